@@ -21,6 +21,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param pushLimit whether stores apply limits
  * @param floatingSum whether stores may sum floating-point numbers, whose last bits then depend on
  *     how regions lie
+ * @param columnar whether stores may answer from column chunks, and build them
  * @param batchRows most rows of a batch
  * @param partitionBytes small neighbouring regions share a task up to this size
  * @param prefetchBatches batches that a task lets a store send ahead
@@ -33,6 +34,7 @@ public record TikvReadOptions(
     boolean pushAggregates,
     boolean pushLimit,
     boolean floatingSum,
+    boolean columnar,
     int batchRows,
     long partitionBytes,
     int prefetchBatches,
@@ -66,6 +68,7 @@ public record TikvReadOptions(
   public static final String PUSH_AGGREGATES = "pushdown.aggregates";
   public static final String PUSH_LIMIT = "pushdown.limit";
   public static final String FLOATING_SUM = "pushdown.floating-sum";
+  public static final String COLUMNAR = "columnar";
   public static final String BATCH_ROWS = "batch.rows";
   public static final String PARTITION_BYTES = "partition.bytes";
   public static final String PREFETCH_BATCHES = "prefetch.batches";
@@ -98,6 +101,7 @@ public record TikvReadOptions(
           PUSH_AGGREGATES,
           PUSH_LIMIT,
           FLOATING_SUM,
+          COLUMNAR,
           BATCH_ROWS,
           PARTITION_BYTES,
           PREFETCH_BATCHES,
@@ -134,6 +138,7 @@ public record TikvReadOptions(
         flag(options, PUSH_AGGREGATES, true),
         flag(options, PUSH_LIMIT, true),
         flag(options, FLOATING_SUM, false),
+        flag(options, COLUMNAR, true),
         (int)
             number(
                 options,

@@ -109,7 +109,8 @@ record ScanSpec(
         .withBatchRowsMax(options.batchRows())
         .withSessionTimeZone(session.timeZone())
         .withAnsi(session.ansi())
-        .withFloatingSumAllowed(options.floatingSum());
+        .withFloatingSumAllowed(options.floatingSum())
+        .withRowsOnly(!options.columnar());
   }
 
   List<KeyRange> ranges() {

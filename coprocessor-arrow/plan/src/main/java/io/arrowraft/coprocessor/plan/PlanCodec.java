@@ -33,7 +33,8 @@ public final class PlanCodec {
             .setMemoryLimitBytes(request.memoryLimitBytes())
             .setSessionTimeZone(request.sessionTimeZone())
             .setAnsi(request.ansi())
-            .setFloatingSumAllowed(request.floatingSumAllowed());
+            .setFloatingSumAllowed(request.floatingSumAllowed())
+            .setRowsOnly(request.rowsOnly());
     plan.addNodes(encodeScan(request.plan().scan()));
     request.plan().steps().forEach(step -> plan.addNodes(encodeStep(step)));
     byte[] bytes = plan.build().toByteArray();
@@ -133,7 +134,8 @@ public final class PlanCodec {
             plan.getMemoryLimitBytes(),
             plan.getSessionTimeZone(),
             plan.getAnsi(),
-            plan.getFloatingSumAllowed()));
+            plan.getFloatingSumAllowed(),
+            plan.getRowsOnly()));
   }
 
   private static Plan decodeSteps(List<Node> nodes) {

@@ -13,6 +13,7 @@ import java.util.Objects;
  * @param ansi whether overflow and division by zero are errors (else NULL or wrap-around)
  * @param floatingSumAllowed whether SUM of FLOAT and DOUBLE may run, whose last bits depend on the
  *     order of rows
+ * @param rowsOnly whether column chunks are neither read nor built for it
  */
 @RecordBuilder
 public record PlanRequest(
@@ -21,7 +22,8 @@ public record PlanRequest(
     long memoryLimitBytes,
     String sessionTimeZone,
     boolean ansi,
-    boolean floatingSumAllowed)
+    boolean floatingSumAllowed,
+    boolean rowsOnly)
     implements PlanRequestBuilder.With {
 
   /** The request type number of plans in a coprocessor request. */
@@ -48,6 +50,6 @@ public record PlanRequest(
   /** A request with default batch size and memory, UTC, ANSI on, no floating-point sums. */
   public static PlanRequest of(Plan plan) {
     return new PlanRequest(
-        plan, BATCH_ROWS_DEFAULT, MEMORY_LIMIT_BYTES_DEFAULT, "UTC", true, false);
+        plan, BATCH_ROWS_DEFAULT, MEMORY_LIMIT_BYTES_DEFAULT, "UTC", true, false, false);
   }
 }

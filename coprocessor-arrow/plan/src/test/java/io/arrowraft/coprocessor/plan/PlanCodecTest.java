@@ -82,7 +82,7 @@ class PlanCodecTest {
 
   @Test
   void plansReturnFromTheirBytes() {
-    PlanRequest request = sample().withAnsi(false).withFloatingSumAllowed(true);
+    PlanRequest request = sample().withAnsi(false).withFloatingSumAllowed(true).withRowsOnly(true);
     assertThat(PlanCodec.decode(PlanCodec.encode(request))).isEqualTo(request);
   }
 

@@ -133,7 +133,7 @@ final class EnginePlanCursor implements PlanCursor {
   @Override
   public Cost cost() {
     ScanStatistics read = source.statistics();
-    return new Cost(source.rowsRead(), read.scannedVersions(), read.valueBytes());
+    return new Cost(source.rowsRead(), read.scannedVersions(), read.valueBytes(), 0);
   }
 
   private void closeExecutor() {

@@ -47,9 +47,10 @@ interface PlanCursor extends AutoCloseable {
    * @param rowsScanned rows that the scan yielded
    * @param versionsScanned versions that it looked at
    * @param bytesScanned bytes of the rows
+   * @param rowsFromChunks those of the rows that came from column chunks
    */
-  record Cost(long rowsScanned, long versionsScanned, long bytesScanned) {
-    static final Cost NONE = new Cost(0, 0, 0);
+  record Cost(long rowsScanned, long versionsScanned, long bytesScanned, long rowsFromChunks) {
+    static final Cost NONE = new Cost(0, 0, 0, 0);
   }
 
   /**

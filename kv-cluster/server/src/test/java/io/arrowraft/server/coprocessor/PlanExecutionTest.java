@@ -156,7 +156,7 @@ class PlanExecutionTest {
 
     @Override
     public Cost cost() {
-      return new Cost(10L * made, 0, 0);
+      return new Cost(10L * made, 0, 0, 0);
     }
 
     @Override
