@@ -30,6 +30,7 @@
     <module>kv-cluster/client</module>
     <module>coprocessor-arrow/plan</module>
     <module>coprocessor-arrow/engine</module>
+    <module>coprocessor-arrow/columnar</module>
     <module>kv-cluster/server</module>
     <module>pd</module>
     <module>coprocessor-arrow/read</module>
@@ -54,6 +55,7 @@
     <arrow.version>19.0.0</arrow.version>
     <protobuf.version>4.33.5</protobuf.version>
     <rocksdb.version>9.8.4</rocksdb.version>
+    <zstd.version>1.5.7-7</zstd.version>
     <jackson.version>2.21.2</jackson.version>
     <parquet.version>1.17.0</parquet.version>
     <hadoop.version>3.5.0</hadoop.version>
@@ -104,6 +106,7 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-pd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-plan</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-columnar</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-read</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-connector</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-embedded</artifactId><version>${project.version}</version></dependency>
@@ -113,6 +116,7 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><version>${arrow.version}</version></dependency>
       <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-core</artifactId><version>${arrow.version}</version></dependency>
       <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-netty</artifactId><version>${arrow.version}</version></dependency>

@@ -48,6 +48,7 @@
                     <exclude>io.arrowraft:arrowraft-client:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-coprocessor-plan:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-coprocessor-engine:*:*:compile</exclude>
+                    <exclude>io.arrowraft:arrowraft-coprocessor-columnar:*:*:compile</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>

@@ -51,6 +51,7 @@
                     <exclude>io.arrowraft:arrowraft-server:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-pd:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-coprocessor-engine:*:*:compile</exclude>
+                    <exclude>io.arrowraft:arrowraft-coprocessor-columnar:*:*:compile</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>

@@ -44,6 +44,7 @@
                     <exclude>io.arrowraft:arrowraft-storage:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-server:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-coprocessor-engine:*:*:compile</exclude>
+                    <exclude>io.arrowraft:arrowraft-coprocessor-columnar:*:*:compile</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>

@@ -17,6 +17,7 @@
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-raft</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-storage</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-engine</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-columnar</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-table</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-pd-client</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-proto</artifactId></dependency>

@@ -1,5 +1,18 @@
 package io.arrowraft.coprocessor.engine;
 
+import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
+import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
+import io.arrowraft.coprocessor.engine.output.BatchEncoder;
+import io.arrowraft.coprocessor.engine.output.EncodedBatch;
+import io.arrowraft.coprocessor.engine.output.OutputOperator;
+import io.arrowraft.coprocessor.engine.scan.ScanOperator;
+import io.arrowraft.coprocessor.engine.source.FillResult;
+import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
+import io.arrowraft.coprocessor.engine.source.RowSource;
+import io.arrowraft.coprocessor.engine.vector.EvaluationException;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.plan.ExecutionSummary;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.keys.Bytes;

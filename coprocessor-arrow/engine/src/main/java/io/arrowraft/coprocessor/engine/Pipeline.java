@@ -1,5 +1,17 @@
 package io.arrowraft.coprocessor.engine;
 
+import io.arrowraft.coprocessor.engine.aggregate.AggregateOperator;
+import io.arrowraft.coprocessor.engine.expression.Evaluator;
+import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.operator.FilterOperator;
+import io.arrowraft.coprocessor.engine.operator.LimitOperator;
+import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
+import io.arrowraft.coprocessor.engine.operator.ProjectOperator;
+import io.arrowraft.coprocessor.engine.operator.TopNOperator;
+import io.arrowraft.coprocessor.engine.output.OutputOperator;
+import io.arrowraft.coprocessor.engine.scan.ScanOperator;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;

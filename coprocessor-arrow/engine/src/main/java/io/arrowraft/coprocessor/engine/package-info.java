@@ -15,7 +15,7 @@
  *   <li>Memory that grows with the data (groups, top-n rows, results) is asked for before it is
  *       taken, but for what the rows of one batch bring. Where there is none, groups and rows are
  *       handed on as they are; only plans that need all of them at once are refused ({@link
- *       io.arrowraft.coprocessor.engine.MemoryLimitExceeded}).
+ *       io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded}).
  * </ol>
  *
  * <p>Threading: an executor and everything below it belong to one thread at a time.

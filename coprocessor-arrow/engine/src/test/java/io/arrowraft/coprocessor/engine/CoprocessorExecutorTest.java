@@ -4,6 +4,11 @@ import static io.arrowraft.coprocessor.plan.Expression.column;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
+import io.arrowraft.coprocessor.engine.output.EncodedBatch;
+import io.arrowraft.coprocessor.engine.source.FillResult;
+import io.arrowraft.coprocessor.engine.source.RowSource;
+import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.Expression;

@@ -2,6 +2,7 @@ package io.arrowraft.coprocessor.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.AggregateFunction;
 import io.arrowraft.coprocessor.plan.Expression;

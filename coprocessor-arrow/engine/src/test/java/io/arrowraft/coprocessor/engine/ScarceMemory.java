@@ -1,5 +1,7 @@
 package io.arrowraft.coprocessor.engine;
 
+import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
+
 /** An account with a few bytes to spare, which gives what an execution cannot do without. */
 final class ScarceMemory implements MemoryAccount {
   private final long spareBytes;

@@ -3,6 +3,7 @@ package io.arrowraft.coprocessor.engine;
 import static io.arrowraft.coprocessor.plan.Expression.column;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;

@@ -1,5 +1,9 @@
 package io.arrowraft.coprocessor.engine;
 
+import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
+import io.arrowraft.coprocessor.engine.output.EncodedBatch;
+import io.arrowraft.coprocessor.engine.source.FillResult;
+import io.arrowraft.coprocessor.engine.source.RowSource;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.ScanColumn;

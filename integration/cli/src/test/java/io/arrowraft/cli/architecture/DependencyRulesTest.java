@@ -159,6 +159,7 @@ class DependencyRulesTest {
             "raft-core",
             "storage",
             "coprocessor-engine",
+            "coprocessor-columnar",
             "coprocessor-plan",
             "table",
             "pd-client",
@@ -320,6 +321,7 @@ class DependencyRulesTest {
     modules.put("pd", "io.arrowraft.pd");
     modules.put("coprocessor-plan", "io.arrowraft.coprocessor.plan");
     modules.put("coprocessor-engine", "io.arrowraft.coprocessor.engine");
+    modules.put("coprocessor-columnar", "io.arrowraft.coprocessor.columnar");
     modules.put("coprocessor-read", "io.arrowraft.coprocessor.read");
     modules.put("spark-connector", "io.arrowraft.spark");
     modules.put("embedded", "io.arrowraft.embedded");

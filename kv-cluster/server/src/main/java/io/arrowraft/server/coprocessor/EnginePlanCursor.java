@@ -2,11 +2,11 @@ package io.arrowraft.server.coprocessor;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.arrowraft.coprocessor.engine.CoprocessorExecutor;
-import io.arrowraft.coprocessor.engine.EncodedBatch;
-import io.arrowraft.coprocessor.engine.EvaluationException;
 import io.arrowraft.coprocessor.engine.ExecutionLimits;
-import io.arrowraft.coprocessor.engine.MemoryLimitExceeded;
 import io.arrowraft.coprocessor.engine.Outcome;
+import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
+import io.arrowraft.coprocessor.engine.output.EncodedBatch;
+import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;

@@ -1,8 +1,8 @@
 package io.arrowraft.server.coprocessor;
 
-import io.arrowraft.coprocessor.engine.FillResult;
-import io.arrowraft.coprocessor.engine.KeyValueBatch;
-import io.arrowraft.coprocessor.engine.RowSource;
+import io.arrowraft.coprocessor.engine.source.FillResult;
+import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
+import io.arrowraft.coprocessor.engine.source.RowSource;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;

@@ -1,6 +1,6 @@
 package io.arrowraft.server.coprocessor;
 
-import io.arrowraft.coprocessor.engine.MemoryAccount;
+import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
 import io.arrowraft.server.flow.MemoryClaim;
 
 /**

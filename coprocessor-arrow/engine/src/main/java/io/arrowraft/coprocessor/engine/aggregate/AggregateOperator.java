@@ -1,0 +1,234 @@
+package io.arrowraft.coprocessor.engine.aggregate;
+
+import io.arrowraft.coprocessor.engine.expression.Evaluator;
+import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.AggregateCall;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.PlanStep;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Partial hash aggregation. Keys become words of fixed width ({@link KeyColumn}), words become
+ * group numbers ({@link GroupTable}), and each aggregate adds its column up by group number. Where
+ * memory is short the groups so far are handed on as they are, and their next rows begin new ones.
+ */
+public final class AggregateOperator extends PhysicalOperator {
+  /** Most text that is handed on at a time, but for a single longer row. */
+  private static final int BATCH_TEXT_BYTES = 1 << 20;
+
+  private final PlanStep.PartialAggregation node;
+  private final List<Evaluator> keyEvaluators;
+  private final List<Evaluator> argumentEvaluators = new ArrayList<>();
+  private final MemoryBudget.Share memory;
+  // Behind the words of the keys: bits that tell which of them are NULL.
+  private final int nullWordsAt;
+  private final int width;
+  private final long[] words;
+  private final int[] groupOf = new int[RowBatch.ROWS_MAX];
+  private final RowBatch result;
+  private final BytesVector[] resultTexts;
+
+  private List<KeyColumn> keyColumns;
+  private List<Accumulator> accumulators;
+  private GroupTable table;
+  private int capacity;
+  // Texts of group keys are kept once, and handed on with each of their groups.
+  private long keyTextBytes;
+  private int drainedGroup;
+  private int drainedPart;
+
+  public AggregateOperator(
+      PlanStep.PartialAggregation node,
+      ExpressionCompiler compiler,
+      MemoryBudget budget,
+      PhysicalOperator next) {
+    super(next);
+    this.node = node;
+    memory = budget.new Share();
+    keyEvaluators = compiler.compileAll(node.groupBy());
+    result = new RowBatch(node.groupBy().size() + node.aggregates().size());
+    int column = 0;
+    int keyWords = 0;
+    long bytesMin = 0;
+    for (Expression key : node.groupBy()) {
+      keyWords += KeyColumn.words(key.type());
+      bytesMin += KeyColumn.bytesMin(key.type());
+      result.columns[column++] = Vector.of(key.type());
+    }
+    nullWordsAt = keyWords;
+    width = keyWords + (node.groupBy().size() + Long.SIZE - 1) / Long.SIZE;
+    words = new long[width * RowBatch.ROWS_MAX];
+    for (AggregateCall aggregate : node.aggregates()) {
+      argumentEvaluators.add(aggregate.argument().map(compiler::compile).orElse(null));
+      result.columns[column++] = Vector.of(aggregate.type());
+    }
+    resultTexts =
+        Arrays.stream(result.columns)
+            .filter(BytesVector.class::isInstance)
+            .toArray(BytesVector[]::new);
+    begin();
+    budget.need(bytesMin + GroupTable.bytesMin(width) + bytesPerGroup() * capacity);
+  }
+
+  /** Without any group. */
+  private void begin() {
+    table = new GroupTable(width, memory);
+    keyColumns = node.groupBy().stream().map(key -> new KeyColumn(key.type(), memory)).toList();
+    accumulators =
+        node.aggregates().stream().map(aggregate -> Accumulator.of(aggregate, memory)).toList();
+    // Without keys there is one group, with or without rows: a COUNT over nothing is 0.
+    capacity = keyColumns.isEmpty() ? 1 : table.capacity();
+    accumulators.forEach(accumulator -> accumulator.grow(capacity));
+    keyTextBytes = 0;
+    drainedGroup = 0;
+    drainedPart = 0;
+  }
+
+  private long bytesPerGroup() {
+    return accumulators.stream().mapToLong(Accumulator::bytesPerGroup).sum();
+  }
+
+  private int groups() {
+    return keyColumns.isEmpty() ? 1 : table.groups();
+  }
+
+  @Override
+  public boolean makeRoom() {
+    if (keyColumns.isEmpty() || table.groups() == 0) {
+      return super.makeRoom();
+    }
+    return !memory.isShort()
+        && keyTextBytes <= memory.limit()
+        && table.makeRoom()
+        && keyColumns.stream().allMatch(KeyColumn::makeRoom)
+        && makeRoomForAggregates()
+        && super.makeRoom();
+  }
+
+  private boolean makeRoomForAggregates() {
+    int larger = table.capacity();
+    if (larger == capacity) {
+      return true;
+    }
+    if (!memory.tryTake(bytesPerGroup() * larger)) {
+      return false;
+    }
+    accumulators.forEach(accumulator -> accumulator.grow(larger));
+    if (capacity > GroupTable.CAPACITY_MIN) {
+      memory.release(bytesPerGroup() * capacity);
+    }
+    capacity = larger;
+    return true;
+  }
+
+  @Override
+  public void accept(RowBatch batch) {
+    int count = batch.count;
+    if (!keyColumns.isEmpty()) {
+      numberGroups(batch, count);
+    }
+    for (int a = 0; a < accumulators.size(); a++) {
+      Evaluator argument = argumentEvaluators.get(a);
+      Vector values = argument == null ? null : argument.evaluate(batch);
+      if (values != null) {
+        values.raiseErrors(count);
+      }
+      accumulators.get(a).add(values, groupOf, count);
+    }
+  }
+
+  private void numberGroups(RowBatch batch, int count) {
+    for (int i = 0; i < count; i++) {
+      Arrays.fill(words, i * width + nullWordsAt, (i + 1) * width, 0);
+    }
+    int at = 0;
+    long textBytes = 0;
+    for (int k = 0; k < keyColumns.size(); k++) {
+      Vector key = keyEvaluators.get(k).evaluate(batch);
+      key.raiseErrors(count);
+      keyColumns.get(k).encode(key, count, words, at, width);
+      if (key.hasNulls) {
+        int nullWord = nullWordsAt + k / Long.SIZE;
+        for (int i = 0; i < count; i++) {
+          if (key.nulls[i]) {
+            words[i * width + nullWord] |= 1L << k;
+          }
+        }
+      }
+      if (key instanceof BytesVector text) {
+        textBytes += text.bytesOf(count);
+      }
+      at += keyColumns.get(k).words();
+    }
+    int before = table.groups();
+    table.find(words, count, groupOf);
+    // As if the new groups had the average texts of their batch.
+    keyTextBytes += textBytes * (table.groups() - before) / Math.max(1, count);
+  }
+
+  @Override
+  public boolean drain() {
+    for (Vector vector : result.columns) {
+      vector.reset(RowBatch.ROWS_MAX);
+    }
+    int row = 0;
+    while (row < RowBatch.ROWS_MAX && drainedGroup < groups() && textBytes() < BATCH_TEXT_BYTES) {
+      emit(drainedGroup, drainedPart, row);
+      row++;
+      drainedPart++;
+      if (drainedPart >= parts(drainedGroup)) {
+        drainedGroup++;
+        drainedPart = 0;
+      }
+    }
+    boolean more = drainedGroup < groups();
+    if (!more) {
+      memory.release();
+      begin();
+    }
+    if (row > 0) {
+      result.count = row;
+      next.accept(result);
+    }
+    return more;
+  }
+
+  private long textBytes() {
+    long bytes = 0;
+    for (BytesVector text : resultTexts) {
+      bytes += text.ownBytes();
+    }
+    return bytes;
+  }
+
+  private int parts(int group) {
+    int parts = 1;
+    for (Accumulator accumulator : accumulators) {
+      parts = Math.max(parts, accumulator.parts(group));
+    }
+    return parts;
+  }
+
+  private void emit(int group, int part, int row) {
+    int at = group * width;
+    for (int k = 0; k < keyColumns.size(); k++) {
+      long nulls = table.keys()[group * width + nullWordsAt + k / Long.SIZE];
+      if ((nulls >>> k & 1) != 0) {
+        result.columns[k].markNull(row);
+      } else {
+        keyColumns.get(k).decode(table.keys(), at, result.columns[k], row);
+      }
+      at += keyColumns.get(k).words();
+    }
+    for (int a = 0; a < accumulators.size(); a++) {
+      accumulators.get(a).emit(group, part, result.columns[keyColumns.size() + a], row);
+    }
+  }
+}

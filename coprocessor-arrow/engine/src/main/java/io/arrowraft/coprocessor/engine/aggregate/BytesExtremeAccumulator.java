@@ -1,0 +1,73 @@
+package io.arrowraft.coprocessor.engine.aggregate;
+
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/** MIN and MAX of text and binary. A better value is rare, so each may be an object of its own. */
+final class BytesExtremeAccumulator extends Accumulator {
+  /** Of a buffer and its array. */
+  private static final long HEADER_BYTES = 72;
+
+  private final int sign;
+  private final MemoryBudget.Share memory;
+  private ByteBuffer[] best = new ByteBuffer[0];
+
+  BytesExtremeAccumulator(int sign, MemoryBudget.Share memory) {
+    this.sign = sign;
+    this.memory = memory;
+  }
+
+  @Override
+  void grow(int groups) {
+    best = Arrays.copyOf(best, groups);
+  }
+
+  @Override
+  int bytesPerGroup() {
+    return Long.BYTES;
+  }
+
+  @Override
+  void add(Vector values, int[] groupOf, int count) {
+    BytesVector texts = (BytesVector) values;
+    for (int i = 0; i < count; i++) {
+      if (!texts.nulls[i]) {
+        offer(texts, i, groupOf[i]);
+      }
+    }
+  }
+
+  private void offer(BytesVector texts, int row, int group) {
+    ByteBuffer current = best[group];
+    int length = texts.lengths[row];
+    if (current != null
+        && BytesVector.compare(texts.data, texts.starts[row], length, current, 0, current.limit())
+                * (long) sign
+            <= 0) {
+      return;
+    }
+    if (current == null || current.capacity() < length) {
+      memory.take(HEADER_BYTES + length);
+      if (current != null) {
+        memory.release(HEADER_BYTES + current.capacity());
+      }
+      current = ByteBuffer.allocate(length);
+      best[group] = current;
+    }
+    current.clear();
+    current.put(0, texts.data, texts.starts[row], length);
+    current.limit(length);
+  }
+
+  @Override
+  void emit(int group, int part, Vector target, int row) {
+    if (part > 0 || best[group] == null) {
+      target.markNull(row);
+    } else {
+      ((BytesVector) target).set(row, best[group], 0, best[group].limit());
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package io.arrowraft.coprocessor.engine.aggregate;
+
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import java.util.Arrays;
+
+/** Numbers group keys of a fixed count of words: an open-addressing table. */
+final class GroupTable {
+  /** So that a few groups never need more, however many batches come. */
+  static final int CAPACITY_MIN = 2 * RowBatch.ROWS_MAX;
+
+  /** Of one array. */
+  private static final int LENGTH_MAX = 1 << 30;
+
+  private final int width;
+  private final MemoryBudget.Share memory;
+  private int capacity = CAPACITY_MIN;
+  private long[] keys;
+  private int[] slots;
+  private int groups;
+
+  GroupTable(int width, MemoryBudget.Share memory) {
+    this.width = width;
+    this.memory = memory;
+    keys = new long[capacity * width];
+    slots = new int[2 * capacity];
+  }
+
+  /** Heap bytes of a table that has not grown; its user accounts for them. */
+  static long bytesMin(int width) {
+    return bytes(width, CAPACITY_MIN);
+  }
+
+  private static long bytes(int width, int capacity) {
+    return (long) capacity * width * Long.BYTES + 2L * capacity * Integer.BYTES;
+  }
+
+  int groups() {
+    return groups;
+  }
+
+  /** How many groups there is room for. */
+  int capacity() {
+    return capacity;
+  }
+
+  long[] keys() {
+    return keys;
+  }
+
+  static long mix(long hash, long word) {
+    long mixed = (hash ^ word) * 0x9E3779B97F4A7C15L;
+    return mixed ^ (mixed >>> 29);
+  }
+
+  /** Makes room for the groups that one more batch may bring; false if there is none. */
+  boolean makeRoom() {
+    if (groups + RowBatch.ROWS_MAX <= capacity) {
+      return true;
+    }
+    int larger = 2 * capacity;
+    if ((long) larger * Math.max(2, width) > LENGTH_MAX || !memory.tryTake(bytes(width, larger))) {
+      return false;
+    }
+    grow(larger);
+    return true;
+  }
+
+  /** Puts the group of each row's key, {@code words[row * width]} and on, into {@code target}. */
+  void find(long[] words, int count, int[] target) {
+    if (groups + count > capacity) {
+      throw new IllegalStateException("no room was made for " + count + " groups");
+    }
+    for (int row = 0; row < count; row++) {
+      target[row] = find(words, row * width);
+    }
+  }
+
+  private int find(long[] words, int at) {
+    int mask = slots.length - 1;
+    int slot = hash(words, at) & mask;
+    while (slots[slot] != 0) {
+      int group = slots[slot] - 1;
+      if (same(words, at, group * width)) {
+        return group;
+      }
+      slot = (slot + 1) & mask;
+    }
+    slots[slot] = groups + 1;
+    System.arraycopy(words, at, keys, groups * width, width);
+    return groups++;
+  }
+
+  private boolean same(long[] words, int at, int keyAt) {
+    for (int i = 0; i < width; i++) {
+      if (words[at + i] != keys[keyAt + i]) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private int hash(long[] words, int at) {
+    long hash = 0;
+    for (int i = 0; i < width; i++) {
+      hash = mix(hash, words[at + i]);
+    }
+    return (int) (hash >>> 32);
+  }
+
+  private void grow(int larger) {
+    keys = Arrays.copyOf(keys, larger * width);
+    slots = new int[2 * larger];
+    for (int group = 0; group < groups; group++) {
+      int slot = hash(keys, group * width) & (slots.length - 1);
+      while (slots[slot] != 0) {
+        slot = (slot + 1) & (slots.length - 1);
+      }
+      slots[slot] = group + 1;
+    }
+    if (capacity > CAPACITY_MIN) {
+      memory.release(bytes(width, capacity));
+    }
+    capacity = larger;
+  }
+}

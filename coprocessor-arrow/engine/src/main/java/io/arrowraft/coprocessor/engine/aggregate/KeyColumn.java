@@ -1,0 +1,114 @@
+package io.arrowraft.coprocessor.engine.aggregate;
+
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.DoubleVector;
+import io.arrowraft.coprocessor.engine.vector.LongVector;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.table.DataType;
+import java.nio.ByteBuffer;
+
+/**
+ * Turns the values of one group key column into words that are equal exactly where the values are,
+ * and back. Text of up to seven bytes is its own word; longer text is numbered in a dictionary.
+ */
+final class KeyColumn {
+  private static final int SHORT_TEXT_MAX = 7;
+  private static final long DICTIONARY = 0xFFL << 56;
+
+  private final DataType type;
+
+  /** Null where values are numbers. */
+  private final TextDictionary texts;
+
+  KeyColumn(DataType type, MemoryBudget.Share memory) {
+    this.type = type;
+    this.texts = isText(type) ? new TextDictionary(memory) : null;
+  }
+
+  private static boolean isText(DataType type) {
+    return switch (type.kind()) {
+      case STRING, JSON, BINARY -> true;
+      default -> false;
+    };
+  }
+
+  /** Heap bytes of a column that has not grown; its user accounts for them. */
+  static long bytesMin(DataType type) {
+    return isText(type) ? TextDictionary.BYTES_MIN : 0;
+  }
+
+  /** Makes room for the values that one more batch may bring; false if there is none. */
+  boolean makeRoom() {
+    return texts == null || texts.makeRoom();
+  }
+
+  /** Words for one value: two for decimals that may be wide. */
+  static int words(DataType type) {
+    return type instanceof DataType.Decimal decimal && !decimal.fitsLong() ? 2 : 1;
+  }
+
+  int words() {
+    return words(type);
+  }
+
+  /** Puts the words of all rows into {@code target[at + row * stride]}; NULL is zero. */
+  void encode(Vector vector, int count, long[] target, int at, int stride) {
+    if (vector instanceof LongVector longs) {
+      for (int i = 0; i < count; i++) {
+        target[at + i * stride] = longs.values[i];
+      }
+      if (words() == 2) {
+        for (int i = 0; i < count; i++) {
+          target[at + i * stride + 1] = longs.highAt(i);
+        }
+      }
+    } else if (vector instanceof DoubleVector doubles) {
+      for (int i = 0; i < count; i++) {
+        target[at + i * stride] = DoubleVector.keyBits(doubles.values[i]);
+      }
+    } else {
+      BytesVector bytes = (BytesVector) vector;
+      for (int i = 0; i < count; i++) {
+        target[at + i * stride] = textWord(bytes.data, bytes.starts[i], bytes.lengths[i]);
+      }
+    }
+  }
+
+  private long textWord(ByteBuffer data, int start, int length) {
+    if (length > SHORT_TEXT_MAX) {
+      return DICTIONARY | texts.number(data, start, length);
+    }
+    long word = length;
+    for (int i = 0; i < length; i++) {
+      word = word << 8 | (data.get(start + i) & 0xFF);
+    }
+    // The length goes to the top byte, whatever the number of bytes behind it.
+    return length == SHORT_TEXT_MAX
+        ? word
+        : (word & ~(-1L << (8 * length))) | ((long) length << 56);
+  }
+
+  /** Sets a row of {@code target} to the value that the words stand for. */
+  void decode(long[] words, int at, Vector target, int row) {
+    if (target instanceof LongVector longs) {
+      if (words() == 2) {
+        longs.set(row, words[at], words[at + 1]);
+      } else {
+        longs.set(row, words[at]);
+      }
+    } else if (target instanceof DoubleVector doubles) {
+      doubles.values[row] = Double.longBitsToDouble(words[at]);
+    } else {
+      decodeText(words[at], (BytesVector) target, row);
+    }
+  }
+
+  private void decodeText(long word, BytesVector target, int row) {
+    if (word >>> 56 == 0xFF) {
+      texts.copy((int) word, target, row);
+      return;
+    }
+    target.set(row, word, (int) (word >>> 56));
+  }
+}

@@ -1,0 +1,177 @@
+package io.arrowraft.coprocessor.engine.expression;
+
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.DoubleVector;
+import io.arrowraft.coprocessor.engine.vector.Int128;
+import io.arrowraft.coprocessor.engine.vector.LongVector;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.EvaluationError;
+import io.arrowraft.coprocessor.plan.function.RowFunction;
+import io.arrowraft.table.DataType;
+import java.math.BigInteger;
+import java.util.List;
+
+/** Evaluator of a {@link RowFunction}, which sees one row of the columns at a time. */
+final class RowByRow implements Evaluator, RowFunction.Arguments, RowFunction.Result {
+  private final RowFunction function;
+  private final List<Evaluator> evaluators;
+  private final Vector[] arguments;
+  private final Vector result;
+  private final Slice slice = new Slice();
+
+  private int row;
+
+  /** What an argument that the function has looked at failed with; 0 for none. */
+  private int failed;
+
+  RowByRow(RowFunction function, List<Evaluator> evaluators, DataType type) {
+    this.function = function;
+    this.evaluators = evaluators;
+    this.arguments = new Vector[evaluators.size()];
+    this.result = Vector.of(type);
+  }
+
+  @Override
+  public Vector evaluate(RowBatch batch) {
+    for (int i = 0; i < arguments.length; i++) {
+      arguments[i] = evaluators.get(i).evaluate(batch);
+    }
+    result.reset(batch.count);
+    for (row = 0; row < batch.count; row++) {
+      result.clearValue(row);
+      failed = 0;
+      if (function.takesNull() || !anyNull()) {
+        function.apply(this, this);
+      } else {
+        result.markNull(row);
+      }
+      if (failed != 0) {
+        result.nulls[row] = false;
+        result.markError(row, Vector.codeOf(failed));
+      }
+    }
+    return result;
+  }
+
+  /** From left to right, as Spark does: an error before the first NULL counts. */
+  private boolean anyNull() {
+    for (int i = 0; i < arguments.length && failed == 0; i++) {
+      if (isNull(i)) {
+        return true;
+      }
+    }
+    return failed != 0;
+  }
+
+  // What the function reads.
+
+  @Override
+  public int count() {
+    return arguments.length;
+  }
+
+  @Override
+  public DataType type(int argument) {
+    return arguments[argument].type;
+  }
+
+  @Override
+  public boolean isNull(int argument) {
+    if (failed == 0) {
+      failed = arguments[argument].errorAt(row);
+    }
+    return arguments[argument].isNull(row);
+  }
+
+  @Override
+  public long number(int argument) {
+    return ((LongVector) arguments[argument]).values[row];
+  }
+
+  @Override
+  public double floating(int argument) {
+    return ((DoubleVector) arguments[argument]).values[row];
+  }
+
+  @Override
+  public BigInteger unscaled(int argument) {
+    return ((LongVector) arguments[argument]).bigAt(row);
+  }
+
+  @Override
+  public RowFunction.Text text(int argument) {
+    slice.vector = (BytesVector) arguments[argument];
+    return slice;
+  }
+
+  private final class Slice implements RowFunction.Text {
+    private BytesVector vector;
+
+    @Override
+    public int length() {
+      return vector.lengths[row];
+    }
+
+    @Override
+    public byte at(int index) {
+      return vector.data.get(vector.starts[row] + index);
+    }
+  }
+
+  @Override
+  public int compare(int left, int right) {
+    if (arguments[left] instanceof LongVector a) {
+      LongVector b = (LongVector) arguments[right];
+      return Int128.compare(a.values[row], a.highAt(row), b.values[row], b.highAt(row));
+    }
+    if (arguments[left] instanceof DoubleVector a) {
+      return DoubleVector.compare(a.values[row], ((DoubleVector) arguments[right]).values[row]);
+    }
+    return BytesVector.compare(
+        (BytesVector) arguments[left], row, (BytesVector) arguments[right], row);
+  }
+
+  // What it yields.
+
+  @Override
+  public void setNull() {
+    result.markNull(row);
+  }
+
+  @Override
+  public void set(long value) {
+    LongVector numbers = (LongVector) result;
+    if (IntegerArithmetic.fits(value, result.type)) {
+      numbers.set(row, value);
+    } else {
+      overflow();
+    }
+  }
+
+  @Override
+  public void set(double value) {
+    ((DoubleVector) result).values[row] = value;
+  }
+
+  @Override
+  public void set(BigInteger unscaled) {
+    ((LongVector) result).setBig(row, unscaled);
+  }
+
+  @Override
+  public void copy(int argument) {
+    result.copyValue(row, arguments[argument], row);
+  }
+
+  @Override
+  public void append(int argument, int from, int length) {
+    BytesVector source = (BytesVector) arguments[argument];
+    ((BytesVector) result).append(row, source.data, source.starts[row] + from, length);
+  }
+
+  @Override
+  public void overflow() {
+    result.markError(row, EvaluationError.ARITHMETIC_OVERFLOW);
+  }
+}

@@ -1,0 +1,113 @@
+package io.arrowraft.coprocessor.engine.output;
+
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.table.DataType;
+import java.util.List;
+import java.util.Optional;
+
+/** Gathers rows until there are enough for a result batch. */
+public final class OutputOperator extends PhysicalOperator {
+  private final int rowsMax;
+  private final int bytesMax;
+  private final List<OutputColumn> columns;
+  private final MemoryBudget budget;
+  private int rows;
+  private long accounted;
+  // Rows that came with the last ones but belong to the next batch.
+  private RowBatch rest;
+  private int restFrom;
+  private int restTo;
+
+  public OutputOperator(List<DataType> types, int rowsMax, int bytesMax, MemoryBudget budget) {
+    super(null);
+    this.rowsMax = rowsMax;
+    this.bytesMax = bytesMax;
+    this.budget = budget;
+    columns = types.stream().map(OutputColumn::new).toList();
+  }
+
+  @Override
+  public void accept(RowBatch batch) {
+    if (rest != null) {
+      throw new IllegalStateException("rows pushed while " + rows + " wait to be taken");
+    }
+    for (Vector vector : batch.columns) {
+      if (vector != null) {
+        vector.raiseErrors(batch.count);
+      }
+    }
+    take(batch, 0, batch.count);
+  }
+
+  private void take(RowBatch batch, int from, int end) {
+    int to = fitting(batch, from, Math.min(end, from + rowsMax - rows));
+    long bytes = 0;
+    for (int c = 0; c < columns.size(); c++) {
+      columns.get(c).append(batch.columns[c], from, to, rows);
+      bytes += columns.get(c).capacityBytes();
+    }
+    rows += to - from;
+    if (bytes > accounted) {
+      budget.need(bytes - accounted);
+      accounted = bytes;
+    }
+    rest = to < end ? batch : null;
+    restFrom = to;
+    // Kept apart: a limit sets the count of its batch back when this step returns.
+    restTo = end;
+  }
+
+  /** The end of the rows of which no column has more bytes than a batch, but for the last row. */
+  private int fitting(RowBatch batch, int from, int to) {
+    long left = bytesMax - dataBytes();
+    int end = to;
+    for (Vector vector : batch.columns) {
+      if (vector instanceof BytesVector text) {
+        long columnLeft = left;
+        for (int row = from; row < end; row++) {
+          columnLeft -= text.lengths[row];
+          if (columnLeft <= 0) {
+            end = row + 1;
+          }
+        }
+      }
+    }
+    return end;
+  }
+
+  private long dataBytes() {
+    long bytes = 0;
+    for (OutputColumn column : columns) {
+      bytes += column.dataBytes();
+    }
+    return bytes;
+  }
+
+  /** Whether a batch should be taken before more rows are pushed. */
+  public boolean isFull() {
+    return rest != null || rows >= rowsMax || dataBytes() >= bytesMax;
+  }
+
+  /** Encodes the rows gathered so far; empty if there are none. */
+  public Optional<EncodedBatch> flush(BatchEncoder encoder) {
+    if (rows == 0) {
+      return Optional.empty();
+    }
+    EncodedBatch encoded = new EncodedBatch(encoder.encode(columns, rows), rows);
+    columns.forEach(OutputColumn::clear);
+    rows = 0;
+    if (rest != null) {
+      take(rest, restFrom, restTo);
+    }
+    return Optional.of(encoded);
+  }
+
+  @Override
+  public boolean satisfied() {
+    return false;
+  }
+}

@@ -1,0 +1,14 @@
+package io.arrowraft.coprocessor.engine.vector;
+
+/** Some rows between two steps. The vectors are good until the step that made them runs again. */
+public final class RowBatch {
+  /** Rows that steps work on at a time: few enough for the columns to stay in the caches. */
+  public static final int ROWS_MAX = 1024;
+
+  public final Vector[] columns;
+  public int count;
+
+  public RowBatch(int columnCount) {
+    columns = new Vector[columnCount];
+  }
+}
