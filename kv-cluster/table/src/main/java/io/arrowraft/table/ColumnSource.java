@@ -1,6 +1,6 @@
 package io.arrowraft.table;
 
-/** Place where a stored row keeps the value of a column. */
+/** Place where a stored row, or an index entry, keeps the value of a column. */
 public sealed interface ColumnSource {
   ColumnSource VALUE = new Value();
 
@@ -9,6 +9,25 @@ public sealed interface ColumnSource {
 
   /** The integer handle in the row key. */
   record Handle() implements ColumnSource {}
+
+  /**
+   * A part of an index entry, counted from 0: first the indexed values, then the parts of the
+   * handle, whether that lies in the entry's key or in its value. With an index on {@code (city,
+   * age)} and the primary key {@code id}, part 2 is {@code id}.
+   */
+  record IndexPart(int position) implements ColumnSource {}
+
+  /**
+   * The composite handle of an index entry, as the bytes with which the row's key ends.
+   *
+   * @param position of its first part: how many columns the index has
+   */
+  record IndexHandle(int position) implements ColumnSource {}
+
+  /** Whether index entries have it, and rows do not. */
+  default boolean isOfIndex() {
+    return this instanceof IndexPart || this instanceof IndexHandle;
+  }
 
   /** One of the encoded parts of a composite row key, counted from 0. */
   record HandlePart(int position) implements ColumnSource {

@@ -95,6 +95,11 @@ public final class Datums {
     require(at + 9 <= end || flag == DECIMAL_FLAG, at, end);
   }
 
+  /** Whether the datum at {@code at} is NULL. */
+  public static boolean isNull(ByteBuffer buffer, int at) {
+    return buffer.get(at) == NULL_FLAG;
+  }
+
   /** The signed number of an int datum. */
   public static long intDatum(ByteBuffer buffer, int at, int end) {
     expect(buffer, at, end, INT_FLAG);

@@ -100,19 +100,38 @@ public final class IndexEntries {
     if (!common) {
       return TableKeys.rowKey(schema.tableId(), integerHandle(value));
     }
-    ByteBuffer stored = ByteBuffer.wrap(value);
-    if (value.length < COMMON_HANDLE_AT
-        || value[1] != VERSION_FLAG
-        || value[3] != COMMON_HANDLE_FLAG
-        || value.length < COMMON_HANDLE_AT + (stored.getShort(4) & 0xFFFF)) {
+    if (!hasCommonHandle(value)) {
       throw new CorruptRowException("an entry of index " + index.name() + " names no row");
     }
-    int end = COMMON_HANDLE_AT + (stored.getShort(4) & 0xFFFF);
-    return commonRowKey(schema, Arrays.copyOfRange(value, COMMON_HANDLE_AT, end));
+    return commonRowKey(schema, commonHandle(value));
   }
 
   private static byte[] commonRowKey(TableSchema schema, byte[] handle) {
     return new KeyBuilder().raw(TableKeys.rowPrefix(schema.tableId())).raw(handle).toByteArray();
+  }
+
+  /**
+   * The handle in the value of a distinct entry, as the datums with which other entries' keys end.
+   */
+  public static byte[] handleDatums(byte[] value) {
+    return hasCommonHandle(value)
+        ? commonHandle(value)
+        : new KeyBuilder().intDatum(integerHandle(value)).toByteArray();
+  }
+
+  private static boolean hasCommonHandle(byte[] value) {
+    return value.length > Long.BYTES
+        && value[1] == VERSION_FLAG
+        && value[3] == COMMON_HANDLE_FLAG
+        && value.length >= commonHandleEnd(value);
+  }
+
+  private static int commonHandleEnd(byte[] value) {
+    return COMMON_HANDLE_AT + (ByteBuffer.wrap(value).getShort(4) & 0xFFFF);
+  }
+
+  private static byte[] commonHandle(byte[] value) {
+    return Arrays.copyOfRange(value, COMMON_HANDLE_AT, commonHandleEnd(value));
   }
 
   /** TiDB puts the handle at the end where the value holds more than that. */

@@ -9,6 +9,7 @@ import io.arrowraft.coprocessor.plan.proto.Node;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Between plan requests and the bytes that travel in a coprocessor request. */
 public final class PlanCodec {
@@ -48,7 +49,13 @@ public final class PlanCodec {
 
   private static Node encodeScan(TableScan scan) {
     Node.Builder encoded = Node.newBuilder();
-    var target = encoded.getTableScanBuilder();
+    var target =
+        scan.indexId().isPresent()
+            ? encoded
+                .getIndexScanBuilder()
+                .setIndexId(scan.indexId().getAsLong())
+                .getEntriesBuilder()
+            : encoded.getTableScanBuilder();
     target.setTableId(scan.tableId()).setDescending(scan.descending());
     scan.columns().forEach(column -> target.addColumns(encodeColumn(column)));
     return encoded.build();
@@ -89,6 +96,10 @@ public final class PlanCodec {
             .setType(ExpressionCodec.encodeType(column.type()));
     if (column.source() instanceof io.arrowraft.table.ColumnSource.HandlePart part) {
       target.setSource(ColumnSource.SOURCE_HANDLE_PART).setHandlePart(part.position());
+    } else if (column.source() instanceof io.arrowraft.table.ColumnSource.IndexPart part) {
+      target.setSource(ColumnSource.SOURCE_INDEX_PART).setHandlePart(part.position());
+    } else if (column.source() instanceof io.arrowraft.table.ColumnSource.IndexHandle handle) {
+      target.setSource(ColumnSource.SOURCE_INDEX_HANDLE).setHandlePart(handle.position());
     } else if (column.source() instanceof io.arrowraft.table.ColumnSource.Handle) {
       target.setSource(ColumnSource.SOURCE_HANDLE);
     } else {
@@ -139,21 +150,25 @@ public final class PlanCodec {
   }
 
   private static Plan decodeSteps(List<Node> nodes) {
-    if (nodes.isEmpty() || nodes.get(0).getStepCase() != Node.StepCase.TABLE_SCAN) {
+    Node first = nodes.isEmpty() ? Node.getDefaultInstance() : nodes.get(0);
+    if (!first.hasTableScan() && !first.hasIndexScan()) {
       throw new PlanException(Code.MALFORMED, "the first step is no table scan");
     }
-    var scan = nodes.get(0).getTableScan();
+    var scan = first.hasIndexScan() ? first.getIndexScan().getEntries() : first.getTableScan();
     return new Plan(
         new TableScan(
             scan.getTableId(),
             scan.getColumnsList().stream().map(PlanCodec::decodeColumn).toList(),
-            scan.getDescending()),
+            scan.getDescending(),
+            first.hasIndexScan()
+                ? OptionalLong.of(first.getIndexScan().getIndexId())
+                : OptionalLong.empty()),
         nodes.stream().skip(1).map(PlanCodec::decodeStep).toList());
   }
 
   private static PlanStep decodeStep(Node node) {
     return switch (node.getStepCase()) {
-      case TABLE_SCAN ->
+      case TABLE_SCAN, INDEX_SCAN ->
           throw new PlanException(Code.MALFORMED, "a table scan that is not the first step");
       case SELECTION ->
           new PlanStep.Selection(
@@ -190,6 +205,10 @@ public final class PlanCodec {
           case SOURCE_HANDLE -> new io.arrowraft.table.ColumnSource.Handle();
           case SOURCE_HANDLE_PART ->
               new io.arrowraft.table.ColumnSource.HandlePart(column.getHandlePart());
+          case SOURCE_INDEX_PART ->
+              new io.arrowraft.table.ColumnSource.IndexPart(column.getHandlePart());
+          case SOURCE_INDEX_HANDLE ->
+              new io.arrowraft.table.ColumnSource.IndexHandle(column.getHandlePart());
           case SOURCE_UNSPECIFIED, UNRECOGNIZED ->
               throw new PlanException(
                   Code.UNSUPPORTED_OPERATION,

@@ -39,7 +39,10 @@ public final class PlanPrinter {
   }
 
   private static String line(TableScan scan) {
-    return "TableScan table="
+    return (scan.indexId().isPresent()
+            ? "IndexScan index=" + scan.indexId().getAsLong()
+            : "TableScan")
+        + " table="
         + scan.tableId()
         + " columns="
         + scan.columns().stream().map(PlanPrinter::column).toList()

@@ -35,12 +35,30 @@ public final class PlanValidator {
     }
     PlanValidator validator = new PlanValidator(request.floatingSumAllowed());
     plan.scan().columns().forEach(validator::checkScanColumn);
+    checkSources(plan.scan());
     List<DataType> columns = bounded(plan.scan().types());
     for (PlanStep step : plan.steps()) {
       validator.check(step, columns);
       columns = bounded(step.columns(columns));
     }
     return request;
+  }
+
+  private static void checkSources(TableScan scan) {
+    for (ScanColumn column : scan.columns()) {
+      ColumnSource source = column.source();
+      if (source.isOfIndex() != scan.indexId().isPresent()
+          || (source instanceof ColumnSource.IndexHandle && column.type().kind() != Kind.BINARY)) {
+        throw new PlanException(
+            Code.INVALID,
+            "a scan of %s cannot read column id %d, %s, from %s"
+                .formatted(
+                    scan.indexId().isPresent() ? "an index" : "rows",
+                    column.columnId(),
+                    column.type().sql(),
+                    source));
+      }
+    }
   }
 
   private static List<DataType> bounded(List<DataType> columns) {

@@ -2,16 +2,29 @@ package io.arrowraft.coprocessor.plan;
 
 import io.arrowraft.table.DataType;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
- * The rows of a table in key order.
+ * The rows of a table, or the entries of one of its indexes, in key order.
  *
  * @param columns what the scan yields, in this order; may be empty (to count rows)
  * @param descending from the last key to the first
+ * @param indexId the index whose entries are read; empty for rows
  */
-public record TableScan(long tableId, List<ScanColumn> columns, boolean descending) {
+public record TableScan(
+    long tableId, List<ScanColumn> columns, boolean descending, OptionalLong indexId) {
   public TableScan {
     columns = List.copyOf(columns);
+  }
+
+  /** A scan of rows. */
+  public TableScan(long tableId, List<ScanColumn> columns, boolean descending) {
+    this(tableId, columns, descending, OptionalLong.empty());
+  }
+
+  /** An ascending scan of index entries. */
+  public static TableScan ofIndex(long tableId, long indexId, List<ScanColumn> columns) {
+    return new TableScan(tableId, columns, false, OptionalLong.of(indexId));
   }
 
   /** The types of its columns. */

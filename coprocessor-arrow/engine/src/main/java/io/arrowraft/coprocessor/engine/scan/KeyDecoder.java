@@ -10,12 +10,13 @@ import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.CorruptRowException;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.Datums;
+import io.arrowraft.table.IndexEntries;
 import io.arrowraft.table.PackedTime;
 import io.arrowraft.table.TableKeys;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 
-/** Decodes a column that lies in the row key. */
+/** Decodes a column that lies in the row key, or in an index entry. */
 final class KeyDecoder {
   private final DataType type;
   private final ColumnSource source;
@@ -30,6 +31,10 @@ final class KeyDecoder {
   void decode(KeyValueBatch batch, int[] alive, int count, Vector target) {
     if (source instanceof ColumnSource.HandlePart part) {
       decodeParts(batch, alive, count, target, part.position());
+    } else if (source instanceof ColumnSource.IndexPart part) {
+      decodeEntries(batch, alive, count, target, part.position());
+    } else if (source instanceof ColumnSource.IndexHandle handle) {
+      decodeEntries(batch, alive, count, target, handle.position());
     } else {
       decodeHandles(batch, alive, count, ((LongVector) target).values);
     }
@@ -61,6 +66,44 @@ final class KeyDecoder {
       }
       decodePart(keys, at, end, target, i);
     }
+  }
+
+  private void decodeEntries(
+      KeyValueBatch batch, int[] alive, int count, Vector target, int position) {
+    int[] offsets = batch.keyOffsets();
+    for (int i = 0; i < count; i++) {
+      ByteBuffer datums = batch.keys();
+      int end = offsets[alive[i] + 1];
+      int at = offsets[alive[i]] + TableKeys.PREFIX_LENGTH + Long.BYTES;
+      int part = 0;
+      for (; part < position && at < end; part++) {
+        at = Datums.skipDatum(datums, at, end);
+      }
+      if (at >= end) {
+        // The key of a distinct entry ends before the handle.
+        datums = ByteBuffer.wrap(IndexEntries.handleDatums(valueOf(batch, alive[i])));
+        end = datums.limit();
+        for (at = 0; part < position; part++) {
+          at = Datums.skipDatum(datums, at, end);
+        }
+      }
+      if (source instanceof ColumnSource.IndexHandle) {
+        byte[] handle = new byte[end - at];
+        datums.get(at, handle);
+        ((BytesVector) target).set(i, handle);
+      } else if (at < end && Datums.isNull(datums, at)) {
+        target.markNull(i);
+      } else {
+        decodePart(datums, at, end, target, i);
+      }
+    }
+  }
+
+  private static byte[] valueOf(KeyValueBatch batch, int row) {
+    int start = batch.valueOffsets()[row];
+    byte[] value = new byte[batch.valueOffsets()[row + 1] - start];
+    batch.values().get(start, value);
+    return value;
   }
 
   private void decodePart(ByteBuffer keys, int at, int end, Vector target, int row) {

@@ -86,7 +86,7 @@ final class DeleteRangeRun {
         .thenCompose(
             next ->
                 next.isEmpty()
-                    ? forget()
+                    ? forget(reclaim.keys())
                     : change((transaction, found) -> goneOn(found, next.get(), transaction))
                         .thenCompose(
                             after ->
@@ -99,10 +99,13 @@ final class DeleteRangeRun {
     return found.owner() == owner ? owned(found.at(next), transaction.timestamp()) : found;
   }
 
-  private CompletableFuture<Boolean> forget() {
+  private CompletableFuture<Boolean> forget(KeyRange keys) {
     return transactions.retrying(
         transaction -> {
           transaction.delete(MetaKeys.reclaim(id));
+          TableKeys.tableIdOf(keys.start().unsafeArray()).stream()
+              .filter(table -> keys.equals(KeyRange.prefix(TableKeys.tablePrefix(table))))
+              .forEach(table -> transaction.delete(MetaKeys.statistics(table)));
           return CompletableFuture.completedFuture(true);
         });
   }

@@ -68,6 +68,11 @@ public final class MetaKeys {
     return Bytes.ofUtf8(ROOT + "counter/row-id/" + tableId);
   }
 
+  /** What planners have found out about a table's rows; removed when these are destroyed. */
+  public static Bytes statistics(long tableId) {
+    return Bytes.ofUtf8(ROOT + "statistics/" + tableId);
+  }
+
   /** The number of the last batch that a stream has written. */
   public static Bytes streamBatch(String stream) {
     return Bytes.ofUtf8(ROOT + "stream/" + stream);
