@@ -148,6 +148,7 @@ public final class PlanPrinter {
       case CALL -> symbol + "(" + join(arguments, names, ", ") + ")";
       case CAST -> "CAST(" + print(arguments.get(0), names) + " AS " + call.type().sql() + ")";
       case IN -> in(arguments, names);
+      case KEY_SET -> print(arguments.get(0), names) + " IN (" + KeySet.of(call) + ")";
       case CASE -> caseWhen(arguments, names);
     };
   }

@@ -53,6 +53,13 @@ public enum ScalarFunction {
    * if it matches none of them and one of them is NULL.
    */
   IN(15, "IN", Notation.IN, Signatures::inList),
+  /** A value and a {@link KeySet} as a BINARY literal: whether the set might contain the value. */
+  IN_KEY_SET(200, "IN", Notation.KEY_SET, KeySet::fits),
+  /**
+   * A DOUBLE from 0 to below 1 that looks random and follows from the arguments alone. Of a seed
+   * and a row's key it draws a sample that no retry, split or replica changes.
+   */
+  SAMPLE(201, "SAMPLE", Notation.CALL, Signatures::sample),
 
   ADD(20, "+", Notation.INFIX, Signatures::arithmetic),
   SUBTRACT(21, "-", Notation.INFIX, Signatures::arithmetic),
@@ -120,6 +127,7 @@ public enum ScalarFunction {
     CALL,
     CAST,
     IN,
+    KEY_SET,
     CASE
   }
 

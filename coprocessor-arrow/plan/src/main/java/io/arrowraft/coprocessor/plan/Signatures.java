@@ -37,6 +37,12 @@ final class Signatures {
             .allMatch(each -> each instanceof Expression.Literal && each.type().equals(type));
   }
 
+  static boolean sample(List<Expression> arguments, DataType result) {
+    return !arguments.isEmpty()
+        && result.equals(DataType.DOUBLE)
+        && arguments.stream().allMatch(each -> KeySet.takes(each.type()));
+  }
+
   static boolean arithmetic(List<Expression> arguments, DataType result) {
     if (arguments.size() != 2) {
       return false;

@@ -4,6 +4,7 @@ import io.arrowraft.coprocessor.engine.vector.LiteralVectors;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
+import io.arrowraft.coprocessor.plan.KeySet;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.DataType.Kind;
 import java.util.List;
@@ -43,6 +44,8 @@ public final class ExpressionCompiler {
       case IS_NULL -> Logic.isNull(compile(arguments.get(0)), true);
       case IS_NOT_NULL -> Logic.isNull(compile(arguments.get(0)), false);
       case IN -> InList.of(compile(arguments.get(0)), arguments);
+      case IN_KEY_SET -> new InKeySet(compile(arguments.get(0)), KeySet.of(call));
+      case SAMPLE -> new Sample(compileAll(arguments));
       case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER -> compileArithmetic(call);
       case NEGATE -> new Negation(compile(arguments.get(0)), call.type(), ansi);
       case CAST -> compileCast(arguments.get(0), call.type());

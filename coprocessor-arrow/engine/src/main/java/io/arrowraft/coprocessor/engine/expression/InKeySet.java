@@ -1,0 +1,47 @@
+package io.arrowraft.coprocessor.engine.expression;
+
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.LongVector;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.KeyHash;
+import io.arrowraft.coprocessor.plan.KeySet;
+import io.arrowraft.table.DataType;
+
+/** The test of values against the keys of a join. */
+final class InKeySet implements Evaluator {
+  private final Evaluator argument;
+  private final KeySet set;
+  private final LongVector result = new LongVector(DataType.BOOLEAN);
+
+  InKeySet(Evaluator argument, KeySet set) {
+    this.argument = argument;
+    this.set = set;
+  }
+
+  @Override
+  public Vector evaluate(RowBatch batch) {
+    int count = batch.count;
+    Vector value = argument.evaluate(batch);
+    StrictOperands.begin(result, value, count);
+    long[] found = result.values;
+    long[] keys = keys(value, count, found);
+    for (int i = 0; i < count; i++) {
+      found[i] = set.mightContain(keys[i]) ? 1 : 0;
+    }
+    StrictOperands.finish(result, count);
+    return result;
+  }
+
+  /** Values as keys: numbers where they are, the hashes of texts in {@code room}. */
+  static long[] keys(Vector values, int count, long[] room) {
+    if (values instanceof LongVector numbers) {
+      return numbers.values;
+    }
+    BytesVector texts = (BytesVector) values;
+    for (int i = 0; i < count; i++) {
+      room[i] = KeyHash.of(texts.data, texts.starts[i], texts.lengths[i]);
+    }
+    return room;
+  }
+}

@@ -1,0 +1,40 @@
+package io.arrowraft.coprocessor.engine.expression;
+
+import io.arrowraft.coprocessor.engine.vector.DoubleVector;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.KeyHash;
+import io.arrowraft.table.DataType;
+import java.util.Arrays;
+import java.util.List;
+
+/** The draw of a sample: a hash of all arguments, as a fraction. NULL counts as zero or empty. */
+final class Sample implements Evaluator {
+  private final List<Evaluator> arguments;
+  private final long[] hashes = new long[RowBatch.ROWS_MAX];
+  private final long[] room = new long[RowBatch.ROWS_MAX];
+  private final DoubleVector result = new DoubleVector(DataType.DOUBLE);
+
+  Sample(List<Evaluator> arguments) {
+    this.arguments = arguments;
+  }
+
+  @Override
+  public Vector evaluate(RowBatch batch) {
+    int count = batch.count;
+    Arrays.fill(hashes, 0, count, 0);
+    for (Evaluator argument : arguments) {
+      Vector values = argument.evaluate(batch);
+      values.raiseErrors(count);
+      long[] keys = InKeySet.keys(values, count, room);
+      for (int i = 0; i < count; i++) {
+        hashes[i] = KeyHash.of(hashes[i] ^ keys[i]);
+      }
+    }
+    result.reset(count);
+    for (int i = 0; i < count; i++) {
+      result.values[i] = (hashes[i] >>> 11) * 0x1p-53;
+    }
+    return result;
+  }
+}

@@ -1,0 +1,175 @@
+package io.arrowraft.coprocessor.plan;
+
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.table.DataType;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.List;
+
+/**
+ * The keys of one side of a join, by which a store filters the other. It holds every key that it
+ * was made of, and perhaps others: the join still compares.
+ *
+ * <p>A key is a long: an integer, days, microseconds, an unscaled decimal, or the {@link KeyHash}
+ * of a text. Keys that lie close together are a bitmap, which is exact: 70, 71 and 74 are {@code
+ * min=70, max=74, 10011}. Others are a Bloom filter with four bits in one word (Lang et al., VLDB
+ * 2019). Either way a test reads one word, in the very bytes that came with the plan:
+ *
+ * <pre>form | min | max | word ...     (64 bits each, little endian)</pre>
+ */
+public final class KeySet {
+  /** So many keys leave eight bits to each, and one stranger in thirty passes. */
+  public static final int KEYS_MAX = 1 << 20;
+
+  private static final int WORDS_MAX = 1 << 17;
+
+  /** A bitmap of 32 KiB is taken however few keys it has. */
+  private static final int SMALL_BITMAP_WORDS = 1 << 12;
+
+  private static final int BLOOM_KEYS_PER_WORD = 4;
+  private static final int LONG_DIGITS = 18;
+  private static final long BITMAP = 1;
+  private static final long BLOOM = 2;
+  private static final int HEADER_BYTES = 3 * Long.BYTES;
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  private final byte[] bytes;
+  private final long form;
+  private final long min;
+  private final long max;
+  private final int words;
+
+  private KeySet(byte[] bytes) {
+    this.bytes = bytes;
+    this.form = (long) LONGS.get(bytes, 0);
+    this.min = (long) LONGS.get(bytes, Long.BYTES);
+    this.max = (long) LONGS.get(bytes, 2 * Long.BYTES);
+    this.words = (bytes.length - HEADER_BYTES) / Long.BYTES;
+  }
+
+  /** Whether values of a type can be keys. */
+  public static boolean takes(DataType type) {
+    return switch (type.kind()) {
+      case TINYINT, SMALLINT, INTEGER, BIGINT, DATE, TIMESTAMP, TIMESTAMP_NTZ, STRING, BINARY ->
+          true;
+      case DECIMAL -> ((DataType.Decimal) type).precision() <= LONG_DIGITS;
+      case BOOLEAN, FLOAT, DOUBLE, JSON -> false;
+    };
+  }
+
+  /** The set of some keys, in at most 1 MiB. */
+  public static KeySet of(long... keys) {
+    long min = Long.MAX_VALUE;
+    long max = Long.MIN_VALUE;
+    for (long key : keys) {
+      min = Math.min(min, key);
+      max = Math.max(max, key);
+    }
+    long bitmapWords = bitmapWords(min, max);
+    boolean dense = bitmapWords <= Math.min(WORDS_MAX, Math.max(SMALL_BITMAP_WORDS, keys.length));
+    int words =
+        dense ? (int) bitmapWords : Math.min(WORDS_MAX, keys.length / BLOOM_KEYS_PER_WORD + 1);
+    byte[] bytes = new byte[HEADER_BYTES + words * Long.BYTES];
+    LONGS.set(bytes, 0, dense ? BITMAP : BLOOM);
+    LONGS.set(bytes, Long.BYTES, min);
+    LONGS.set(bytes, 2 * Long.BYTES, max);
+    KeySet set = new KeySet(bytes);
+    for (long key : keys) {
+      set.add(key);
+    }
+    return set;
+  }
+
+  /** The set of a validated call of {@link ScalarFunction#IN_KEY_SET}; copies nothing. */
+  public static KeySet of(Expression.Call call) {
+    Expression.Literal set = (Expression.Literal) call.arguments().get(1);
+    return new KeySet(((Bytes) set.value().orElseThrow()).unsafeArray());
+  }
+
+  /** The signature of {@link ScalarFunction#IN_KEY_SET}. */
+  static boolean fits(List<Expression> arguments, DataType result) {
+    return arguments.size() == 2
+        && result.equals(DataType.BOOLEAN)
+        && takes(arguments.get(0).type())
+        && arguments.get(1) instanceof Expression.Literal literal
+        && literal.value().orElse(null) instanceof Bytes set
+        && set.length() > HEADER_BYTES
+        && new KeySet(set.unsafeArray()).isWellFormed();
+  }
+
+  private boolean isWellFormed() {
+    return form == BITMAP ? words == bitmapWords(min, max) : form == BLOOM && words > 0;
+  }
+
+  /** The condition that a value is in this set. */
+  public Expression.Call test(Expression value) {
+    return Expression.predicate(
+        ScalarFunction.IN_KEY_SET,
+        value,
+        Expression.Literal.of(DataType.BINARY, Bytes.wrap(bytes)));
+  }
+
+  public boolean mightContain(long key) {
+    if (key < min || key > max) {
+      return false;
+    }
+    if (form == BITMAP) {
+      return ((word(bitmapIndex(key)) >>> (key - min)) & 1) != 0;
+    }
+    long hash = KeyHash.of(key);
+    long bits = bloomBits(hash);
+    return (word(bloomIndex(hash)) & bits) == bits;
+  }
+
+  /** Whether it might contain a key from {@code low} to {@code high}, both included. */
+  public boolean intersects(long low, long high) {
+    long from = Math.max(low, min);
+    long to = Math.min(high, max);
+    if (from > to || form == BLOOM) {
+      return from <= to;
+    }
+    int last = bitmapIndex(to);
+    long wanted = -1L << (from - min);
+    for (int index = bitmapIndex(from); index < last; index++) {
+      if ((word(index) & wanted) != 0) {
+        return true;
+      }
+      wanted = -1L;
+    }
+    return (word(last) & wanted & (-1L >>> ~(to - min))) != 0;
+  }
+
+  private void add(long key) {
+    long hash = KeyHash.of(key);
+    int index = form == BITMAP ? bitmapIndex(key) : bloomIndex(hash);
+    long bits = form == BITMAP ? 1L << (key - min) : bloomBits(hash);
+    LONGS.set(bytes, HEADER_BYTES + index * Long.BYTES, word(index) | bits);
+  }
+
+  private long word(int index) {
+    return (long) LONGS.get(bytes, HEADER_BYTES + index * Long.BYTES);
+  }
+
+  private static long bitmapWords(long min, long max) {
+    return ((max - min) >>> 6) + 1;
+  }
+
+  private int bitmapIndex(long key) {
+    return (int) ((key - min) >>> 6);
+  }
+
+  private int bloomIndex(long hash) {
+    return (int) (((hash >>> 32) * words) >>> 32);
+  }
+
+  private static long bloomBits(long hash) {
+    return (1L << hash) | (1L << (hash >>> 6)) | (1L << (hash >>> 12)) | (1L << (hash >>> 18));
+  }
+
+  @Override
+  public String toString() {
+    return (form == BITMAP ? "bitmap" : "Bloom filter") + " of " + bytes.length + " bytes";
+  }
+}
