@@ -146,6 +146,7 @@ final class NaivePlan {
       case SUM -> values.stream().map(NaivePlan::exact).reduce(NaivePlan::plus).orElse(null);
       case MIN -> values.stream().min(NaivePlan::compare).orElse(null);
       case MAX -> values.stream().max(NaivePlan::compare).orElse(null);
+      default -> throw new IllegalArgumentException("not in the oracle: " + call.function());
     };
   }
 
@@ -232,6 +233,7 @@ final class NaivePlan {
       case STARTS_WITH -> ((String) left).startsWith((String) right);
       case ENDS_WITH -> ((String) left).endsWith((String) right);
       case CONTAINS -> ((String) left).contains((String) right);
+      case REMAINDER -> (Long) left % (Long) right;
       case CAST -> cast(left, call.type());
       case ADD, SUBTRACT, MULTIPLY -> arithmetic(call, left, right);
       default -> throw new IllegalArgumentException("not in the oracle: " + call.function());

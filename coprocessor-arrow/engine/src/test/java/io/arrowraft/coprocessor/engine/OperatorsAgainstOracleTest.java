@@ -240,6 +240,7 @@ class OperatorsAgainstOracleTest {
       case SUM -> Oracle.exact(x).add(Oracle.exact(y));
       case MIN -> Oracle.compare(y, x) < 0 ? y : x;
       case MAX -> Oracle.compare(y, x) > 0 ? y : x;
+      default -> throw new IllegalArgumentException("not in the oracle: " + function);
     };
   }
 
@@ -262,7 +263,7 @@ class OperatorsAgainstOracleTest {
               case COUNT_ALL -> 1L;
               case COUNT -> argument == null ? 0L : 1L;
               case SUM -> argument == null ? null : Oracle.exact(argument);
-              case MIN, MAX -> argument;
+              default -> argument;
             });
       }
       groups.merge(key, values, (a, b) -> merged(a, b, aggregates));

@@ -63,6 +63,11 @@ final class Oracle {
         Object b = evaluate(arguments.get(1), row);
         return (a == null || b == null) ? (a == null && b == null) : compare(a, b) == 0;
       }
+      case DIVIDE, REMAINDER -> {
+        Object divisor = evaluate(arguments.get(1), row);
+        Object dividend = divisor == null ? null : evaluate(arguments.get(0), row);
+        return dividend == null ? null : binary(call, dividend, divisor);
+      }
       case IN -> {
         return in(arguments, row);
       }

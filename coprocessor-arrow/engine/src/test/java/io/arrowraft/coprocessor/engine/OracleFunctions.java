@@ -3,16 +3,23 @@ package io.arrowraft.coprocessor.engine;
 import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.table.DataType;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.temporal.IsoFields;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** The naive reading of the functions that are computed row by row, on the oracle's values. */
 final class OracleFunctions {
+  /** The connector's tests compare these and all others with Spark's own. */
+  static final Set<ScalarFunction> KNOWN =
+      EnumSet.range(ScalarFunction.COALESCE, ScalarFunction.YEAR_OF_WEEK);
+
   private OracleFunctions() {}
 
   /**
@@ -28,6 +35,10 @@ final class OracleFunctions {
           }
         }
         return null;
+      }
+      case CONCAT -> {
+        List<Object> values = arguments.stream().map(Supplier::get).toList();
+        return values.contains(null) ? null : strict(call, values.toArray());
       }
       case GREATEST -> {
         return extreme(arguments, 1);

@@ -184,9 +184,7 @@ final class RandomPlans {
 
   private Expression rowFunction(DataType type, int depth) {
     List<ScalarFunction> functions =
-        Arrays.stream(ScalarFunction.values())
-            .filter(function -> function.rowFunction().isPresent())
-            .toList();
+        Arrays.stream(ScalarFunction.values()).filter(OracleFunctions.KNOWN::contains).toList();
     while (true) {
       ScalarFunction function = functions.get(random.nextInt(functions.size()));
       List<DataType> arguments = new ArrayList<>();

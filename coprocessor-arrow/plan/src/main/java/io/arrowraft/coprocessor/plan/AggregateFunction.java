@@ -13,7 +13,20 @@ public enum AggregateFunction {
   SUM(3, "SUM"),
   /** NaN is largest; -0.0 equals 0.0. */
   MIN(4, "MIN"),
-  MAX(5, "MAX");
+  MAX(5, "MAX"),
+  /** Of the integers that are not NULL, NULL if none is; so are the next two. */
+  BIT_AND(6, "BIT_AND"),
+  BIT_OR(7, "BIT_OR"),
+  BIT_XOR(8, "BIT_XOR"),
+  /** The first value that is not NULL, in the order in which the store meets the rows. */
+  FIRST(9, "FIRST"),
+  /** Count, mean and sum of squared deviations of DOUBLE, as BINARY: three doubles, big-endian. */
+  MOMENTS(10, "MOMENTS"),
+  /**
+   * HyperLogLog sketch of {@link ScalarFunction#HLL_REGISTER}s, as BINARY: the greatest rank at
+   * each index, a byte each; zeros at the end may be left out.
+   */
+  HLL_SKETCH(11, "HLL_SKETCH");
 
   private final int code;
   private final String symbol;

@@ -53,7 +53,7 @@ final class ExpressionValidator {
   }
 
   private static void checkCall(Expression.Call call) {
-    if (!call.function().signature().fits(call.arguments(), call.type())) {
+    if (!call.function().takes(call.arguments(), call.type())) {
       String types =
           call.arguments().stream()
               .limit(TYPES_SHOWN)

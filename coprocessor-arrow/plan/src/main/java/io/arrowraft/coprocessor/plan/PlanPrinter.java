@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 /** The text of a plan, for EXPLAIN and logs: one step a line, the last step first. */
 public final class PlanPrinter {
   private static final int LITERALS_SHOWN = 8;
+  private static final int BYTES_SHOWN = 32;
 
   private PlanPrinter() {}
 
@@ -129,13 +130,17 @@ public final class PlanPrinter {
   private static String literal(DataType type, Object value) {
     return switch (type.kind()) {
       case STRING, JSON -> "'" + ((String) value).replace("'", "''") + "'";
-      case BINARY -> "X'" + (Bytes) value + "'";
+      case BINARY -> binary((Bytes) value);
       case DATE -> "DATE '" + LocalDate.ofEpochDay((Long) value) + "'";
       case TIMESTAMP, TIMESTAMP_NTZ ->
           type.sql() + " '" + Instant.EPOCH.plus((Long) value, ChronoUnit.MICROS) + "'";
       case DECIMAL -> ((BigDecimal) value).toPlainString();
       default -> value.toString();
     };
+  }
+
+  private static String binary(Bytes value) {
+    return value.length() > BYTES_SHOWN ? "<" + value.length() + " bytes>" : "X'" + value + "'";
   }
 
   private static String call(Expression.Call call, List<String> names) {

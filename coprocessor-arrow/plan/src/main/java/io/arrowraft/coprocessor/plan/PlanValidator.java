@@ -135,14 +135,20 @@ public final class PlanValidator {
         switch (aggregate.function()) {
           case COUNT_ALL, COUNT -> to.kind() == Kind.BIGINT;
           case SUM -> sumFits(from, to);
-          case MIN, MAX -> from.equals(to) && from.kind() != Kind.JSON;
+          case MIN, MAX, FIRST -> from.equals(to) && from.kind() != Kind.JSON;
+          case BIT_AND, BIT_OR, BIT_XOR -> from.equals(to) && from.isInteger();
+          case MOMENTS -> from.kind() == Kind.DOUBLE && to.kind() == Kind.BINARY;
+          case HLL_SKETCH -> from.kind() == Kind.INTEGER && to.kind() == Kind.BINARY;
         };
     if (!fits) {
       throw new PlanException(
           Code.INVALID,
           aggregate.function().symbol() + " over " + from.sql() + " cannot yield " + to.sql());
     }
-    if (aggregate.function() == AggregateFunction.SUM && from.isFloating() && !floatingSumAllowed) {
+    boolean sums =
+        aggregate.function() == AggregateFunction.SUM
+            || aggregate.function() == AggregateFunction.MOMENTS;
+    if (sums && from.isFloating() && !floatingSumAllowed) {
       throw new PlanException(
           Code.INVALID,
           "a sum of "

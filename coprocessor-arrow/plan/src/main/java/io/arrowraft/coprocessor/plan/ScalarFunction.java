@@ -4,15 +4,32 @@ import io.arrowraft.coprocessor.plan.function.Absolute;
 import io.arrowraft.coprocessor.plan.function.BitwiseFunction;
 import io.arrowraft.coprocessor.plan.function.BitwiseNot;
 import io.arrowraft.coprocessor.plan.function.Coalesce;
-import io.arrowraft.coprocessor.plan.function.Concat;
-import io.arrowraft.coprocessor.plan.function.DateAdd;
-import io.arrowraft.coprocessor.plan.function.DateDiff;
-import io.arrowraft.coprocessor.plan.function.DateField;
+import io.arrowraft.coprocessor.plan.function.Doubles;
 import io.arrowraft.coprocessor.plan.function.Extreme;
+import io.arrowraft.coprocessor.plan.function.Formula;
 import io.arrowraft.coprocessor.plan.function.RowFunction;
-import io.arrowraft.coprocessor.plan.function.Substring;
-import io.arrowraft.coprocessor.plan.function.TextLength;
+import io.arrowraft.coprocessor.plan.function.WholeNumber;
+import io.arrowraft.coprocessor.plan.function.WidthBucket;
+import io.arrowraft.coprocessor.plan.function.hash.Digests;
+import io.arrowraft.coprocessor.plan.function.hash.HllRegister;
+import io.arrowraft.coprocessor.plan.function.text.CaseMapping;
+import io.arrowraft.coprocessor.plan.function.text.Concat;
+import io.arrowraft.coprocessor.plan.function.text.Like;
+import io.arrowraft.coprocessor.plan.function.text.NumberText;
+import io.arrowraft.coprocessor.plan.function.text.Overlay;
+import io.arrowraft.coprocessor.plan.function.text.Pad;
+import io.arrowraft.coprocessor.plan.function.text.Substring;
+import io.arrowraft.coprocessor.plan.function.text.TextLength;
+import io.arrowraft.coprocessor.plan.function.text.Translate;
+import io.arrowraft.coprocessor.plan.function.text.Trim;
+import io.arrowraft.coprocessor.plan.function.time.DateAdd;
+import io.arrowraft.coprocessor.plan.function.time.DateDiff;
+import io.arrowraft.coprocessor.plan.function.time.DateField;
+import io.arrowraft.coprocessor.plan.function.time.DateTrunc;
+import io.arrowraft.coprocessor.plan.function.time.LocalTimes;
+import io.arrowraft.coprocessor.plan.function.time.ZoneConversion;
 import io.arrowraft.table.DataType;
+import java.math.RoundingMode;
 import java.time.LocalDate;
 import java.time.temporal.IsoFields;
 import java.util.Arrays;
@@ -111,7 +128,59 @@ public enum ScalarFunction {
   /** That of ISO 8601. */
   WEEK(78, new DateField("WEEK", date -> date.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR))),
   /** The year to which {@link #WEEK} belongs. */
-  YEAR_OF_WEEK(79, new DateField("YEAR_OF_WEEK", date -> date.get(IsoFields.WEEK_BASED_YEAR)));
+  YEAR_OF_WEEK(79, new DateField("YEAR_OF_WEEK", date -> date.get(IsoFields.WEEK_BASED_YEAR))),
+  TRUNC(80, new DateTrunc()),
+  HOUR(81, LocalTimes.field("HOUR", 3600, 24)),
+  MINUTE(82, LocalTimes.field("MINUTE", 60, 60)),
+  SECOND(83, LocalTimes.field("SECOND", 1, 60)),
+  DATE_OF(84, LocalTimes.date()),
+  MIDNIGHT(85, LocalTimes.midnight()),
+  AT_ZONE(86, new ZoneConversion()),
+
+  UPPER(100, new CaseMapping("UPPER")),
+  LOWER(101, new CaseMapping("LOWER")),
+  TRIM(102, new Trim("TRIM", true, true)),
+  LTRIM(103, new Trim("LTRIM", true, false)),
+  RTRIM(104, new Trim("RTRIM", false, true)),
+  LPAD(105, new Pad("LPAD", true)),
+  RPAD(106, new Pad("RPAD", false)),
+  OVERLAY(107, new Overlay()),
+  TRANSLATE(108, new Translate()),
+  LIKE(109, new Like()),
+  TEXT_OF(110, new NumberText()),
+  BYTES_OF(
+      111,
+      new Formula(
+          "BYTES_OF",
+          DataType.BINARY,
+          (arguments, result) -> result.append(0, 0, arguments.text(0).length()),
+          DataType.Kind.STRING)),
+
+  FLOOR(120, new WholeNumber("FLOOR", RoundingMode.FLOOR)),
+  CEIL(121, new WholeNumber("CEIL", RoundingMode.CEILING)),
+  SIGN(122, Doubles.unary("SIGN", Math::signum)),
+  SQRT(123, Doubles.unary("SQRT", Math::sqrt)),
+  EXP(124, Doubles.unary("EXP", StrictMath::exp)),
+  POWER(125, Doubles.binary("POWER", StrictMath::pow)),
+  LN(126, Doubles.logarithm("LN", StrictMath::log)),
+  LOG2(127, Doubles.logarithm("LOG2", x -> StrictMath.log(x) / StrictMath.log(2))),
+  LOG10(128, Doubles.logarithm("LOG10", StrictMath::log10)),
+  LOG(129, Doubles.logarithmToBase()),
+  ASIN(130, Doubles.unary("ASIN", StrictMath::asin)),
+  ACOS(131, Doubles.unary("ACOS", StrictMath::acos)),
+  ATAN(132, Doubles.unary("ATAN", StrictMath::atan)),
+  /** Takes -0.0 for 0.0. */
+  ATAN2(133, Doubles.binary("ATAN2", (y, x) -> StrictMath.atan2(y + 0.0, x + 0.0))),
+  ATANH(134, Doubles.unary("ATANH", x -> 0.5 * (StrictMath.log1p(x) - StrictMath.log1p(-x)))),
+  DEGREES(135, Doubles.unary("DEGREES", Math::toDegrees)),
+  RADIANS(136, Doubles.unary("RADIANS", Math::toRadians)),
+  WIDTH_BUCKET(137, new WidthBucket()),
+
+  MD5(150, Digests.of("MD5")),
+  SHA1(151, Digests.of("SHA1")),
+  SHA2(152, Digests.sha2()),
+  CRC32(153, Digests.crc32()),
+  HLL_REGISTER(154, new HllRegister());
 
   /** Which arguments a function takes, and what it then may yield. */
   @FunctionalInterface
@@ -154,6 +223,7 @@ public enum ScalarFunction {
             function
                 .resultOf(arguments.stream().map(Expression::type).toList())
                 .filter(result::equals)
+                .flatMap(type -> prepare(arguments))
                 .isPresent();
     this.rowFunction = Optional.of(function);
   }
@@ -172,13 +242,25 @@ public enum ScalarFunction {
     return notation;
   }
 
-  Signature signature() {
-    return signature;
-  }
-
   /** How it is computed, unless the engine has an evaluator for whole columns. */
   public Optional<RowFunction> rowFunction() {
     return rowFunction;
+  }
+
+  /** The row function for arguments whose types it takes; empty if their constants are unfit. */
+  public Optional<RowFunction> prepare(List<Expression> arguments) {
+    List<Optional<Object>> constants =
+        arguments.stream()
+            .map(
+                each ->
+                    each instanceof Expression.Literal literal ? literal.value() : Optional.empty())
+            .toList();
+    return rowFunction.flatMap(function -> function.prepare(constants));
+  }
+
+  /** Whether a plan may call it so. */
+  public boolean takes(List<Expression> arguments, DataType result) {
+    return signature.fits(arguments, result);
   }
 
   public boolean isComparison() {

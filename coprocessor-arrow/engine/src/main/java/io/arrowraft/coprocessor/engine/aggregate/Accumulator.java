@@ -38,6 +38,13 @@ abstract class Accumulator {
               : new SumAccumulator(aggregate.type());
       case MIN -> extreme(aggregate, -1, memory);
       case MAX -> extreme(aggregate, 1, memory);
+      // With a sign of 0 no later value is better.
+      case FIRST -> extreme(aggregate, 0, memory);
+      case BIT_AND -> new BitsAccumulator((a, b) -> a & b);
+      case BIT_OR -> new BitsAccumulator((a, b) -> a | b);
+      case BIT_XOR -> new BitsAccumulator((a, b) -> a ^ b);
+      case MOMENTS -> new MomentsAccumulator();
+      case HLL_SKETCH -> new SketchAccumulator(memory);
     };
   }
 

@@ -58,7 +58,7 @@ final class DecimalArithmetic implements Evaluator {
     int count = batch.count;
     LongVector a = (LongVector) left.evaluate(batch);
     LongVector b = (LongVector) right.evaluate(batch);
-    StrictOperands.begin(result, a, b, count);
+    StrictOperands.begin(function, result, a, b, count);
     if (!computeNarrow(a, b, count) && !computeWide(a, b, count)) {
       for (int i = 0; i < count; i++) {
         if (StrictOperands.needsValue(result, i)) {

@@ -32,7 +32,7 @@ final class DoubleArithmetic implements Evaluator {
     int count = batch.count;
     DoubleVector a = (DoubleVector) left.evaluate(batch);
     DoubleVector b = (DoubleVector) right.evaluate(batch);
-    StrictOperands.begin(result, a, b, count);
+    StrictOperands.begin(function, result, a, b, count);
     double[] x = a.values;
     double[] y = b.values;
     double[] out = result.values;

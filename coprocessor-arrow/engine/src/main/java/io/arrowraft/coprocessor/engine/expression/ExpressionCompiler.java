@@ -54,7 +54,7 @@ public final class ExpressionCompiler {
       case IF, CASE_WHEN -> new CaseWhen(compileAll(arguments), call.type());
       default ->
           new RowByRow(
-              call.function().rowFunction().orElseThrow(), compileAll(arguments), call.type());
+              call.function().prepare(arguments).orElseThrow(), compileAll(arguments), call.type());
     };
   }
 

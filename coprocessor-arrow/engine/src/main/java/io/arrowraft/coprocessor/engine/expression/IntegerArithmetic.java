@@ -35,7 +35,7 @@ final class IntegerArithmetic implements Evaluator {
     int count = batch.count;
     LongVector a = (LongVector) left.evaluate(batch);
     LongVector b = (LongVector) right.evaluate(batch);
-    StrictOperands.begin(result, a, b, count);
+    StrictOperands.begin(function, result, a, b, count);
     long[] x = a.values;
     long[] y = b.values;
     long[] out = result.values;

@@ -10,6 +10,7 @@ import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.function.RowFunction;
 import io.arrowraft.table.DataType;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Evaluator of a {@link RowFunction}, which sees one row of the columns at a time. */
@@ -114,6 +115,11 @@ final class RowByRow implements Evaluator, RowFunction.Arguments, RowFunction.Re
     }
 
     @Override
+    public byte[] bytes() {
+      return vector.bytesAt(row);
+    }
+
+    @Override
     public byte at(int index) {
       return vector.data.get(vector.starts[row] + index);
     }
@@ -157,6 +163,11 @@ final class RowByRow implements Evaluator, RowFunction.Arguments, RowFunction.Re
   @Override
   public void set(BigInteger unscaled) {
     ((LongVector) result).setBig(row, unscaled);
+  }
+
+  @Override
+  public void set(String text) {
+    ((BytesVector) result).set(row, text.getBytes(StandardCharsets.UTF_8));
   }
 
   @Override

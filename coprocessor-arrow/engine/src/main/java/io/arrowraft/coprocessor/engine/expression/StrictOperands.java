@@ -1,6 +1,7 @@
 package io.arrowraft.coprocessor.engine.expression;
 
 import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.ScalarFunction;
 
 /** NULL and errors of operators that are NULL where an argument is, and look left to right. */
 final class StrictOperands {
@@ -28,6 +29,12 @@ final class StrictOperands {
         }
       }
     }
+  }
+
+  /** For arithmetic: Spark looks at a divisor first. */
+  static void begin(ScalarFunction function, Vector result, Vector a, Vector b, int count) {
+    boolean divides = function == ScalarFunction.DIVIDE || function == ScalarFunction.REMAINDER;
+    begin(result, divides ? b : a, divides ? a : b, count);
   }
 
   static void begin(Vector result, Vector argument, int count) {

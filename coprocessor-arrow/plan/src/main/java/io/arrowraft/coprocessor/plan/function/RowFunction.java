@@ -2,6 +2,7 @@ package io.arrowraft.coprocessor.plan.function;
 
 import io.arrowraft.table.DataType;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,7 +13,7 @@ public abstract class RowFunction {
   /**
    * @param name as Spark's connector expressions have it, and as EXPLAIN shows it
    */
-  RowFunction(String name) {
+  protected RowFunction(String name) {
     this.name = name;
   }
 
@@ -22,6 +23,16 @@ public abstract class RowFunction {
 
   /** The type that it yields; empty if it does not take arguments of these types. */
   public abstract Optional<DataType> resultOf(List<DataType> arguments);
+
+  /**
+   * The function for one call in one execution, with what it can work out beforehand; empty if it
+   * needs a constant that is none, or is unfit.
+   *
+   * @param constants the value of each argument that is a literal other than NULL
+   */
+  public Optional<RowFunction> prepare(List<Optional<Object>> constants) {
+    return Optional.of(this);
+  }
 
   /** Whether it can overflow. It is then asked for only where Spark raises the same error. */
   public boolean canFail(DataType result) {
@@ -69,6 +80,22 @@ public abstract class RowFunction {
 
     byte at(int index);
 
+    /** A copy. */
+    byte[] bytes();
+
+    default String string() {
+      return new String(bytes(), StandardCharsets.UTF_8);
+    }
+
+    /** Where the text goes on after so many characters from byte {@code from} on. */
+    default int skip(int from, long characters) {
+      int next = from;
+      for (long i = 0; i < characters && next < length(); i++) {
+        next += Utf8.bytesOfCharacter(at(next));
+      }
+      return Math.min(next, length());
+    }
+
     /** How many characters it has. */
     default int characters() {
       int characters = 0;
@@ -89,6 +116,8 @@ public abstract class RowFunction {
     void set(double value);
 
     void set(BigInteger unscaled);
+
+    void set(String text);
 
     /** The value of an argument that has the result's type. */
     void copy(int argument);

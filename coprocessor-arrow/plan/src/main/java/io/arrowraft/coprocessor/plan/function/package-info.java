@@ -2,9 +2,8 @@
  * Functions that are computed a row at a time: what each takes, what it yields, and how. One class
  * here and one line in {@link io.arrowraft.coprocessor.plan.ScalarFunction} make a function.
  *
- * <p>Each means what Spark's function of that name means, bit for bit. Where its meaning depends on
- * the session or on a library (case mappings, time zones, rounding of transcendental functions), it
- * is not here, and Spark computes it.
+ * <p>Each means what Spark's function of that name means, bit for bit. What depends on the client's
+ * libraries (case mappings, rules of time zones) comes with the plan, as a constant.
  *
  * <p>Threading: functions are immutable and shared; what they read and write belongs to one
  * execution.

@@ -1,5 +1,7 @@
-package io.arrowraft.coprocessor.plan.function;
+package io.arrowraft.coprocessor.plan.function.text;
 
+import io.arrowraft.coprocessor.plan.function.RowFunction;
+import io.arrowraft.coprocessor.plan.function.Types;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.DataType.Kind;
 import java.util.List;
@@ -24,24 +26,22 @@ public final class Substring extends RowFunction {
 
   @Override
   public void apply(Arguments arguments, Result result) {
+    append(
+        arguments,
+        arguments.number(1),
+        arguments.count() == 3 ? arguments.number(2) : Integer.MAX_VALUE,
+        result);
+  }
+
+  /** Adds a substring of the first argument to the result. */
+  static void append(Arguments arguments, long position, long length, Result result) {
     Text text = arguments.text(0);
-    long position = arguments.number(1);
-    long length = arguments.count() == 3 ? arguments.number(2) : Integer.MAX_VALUE;
     long first =
         position > 0 ? position - 1 : position < 0 ? text.characters() + position : position;
-    int from = skip(text, 0, first);
-    int to = skip(text, from, first + length - Math.max(0, first));
+    int from = text.skip(0, first);
+    int to = text.skip(from, first + length - Math.max(0, first));
     if (length > 0) {
       result.append(0, from, to - from);
     }
-  }
-
-  /** Where the text goes on after so many characters from {@code at} on. */
-  private static int skip(Text text, int at, long characters) {
-    int next = at;
-    for (long i = 0; i < characters && next < text.length(); i++) {
-      next += Utf8.bytesOfCharacter(text.at(next));
-    }
-    return Math.min(next, text.length());
   }
 }

@@ -1,5 +1,7 @@
-package io.arrowraft.coprocessor.plan.function;
+package io.arrowraft.coprocessor.plan.function.text;
 
+import io.arrowraft.coprocessor.plan.function.RowFunction;
+import io.arrowraft.coprocessor.plan.function.Types;
 import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Optional;
@@ -15,8 +17,22 @@ public final class Concat extends RowFunction {
     return Types.common(arguments).filter(DataType.STRING::equals);
   }
 
+  /** Spark computes all arguments first, so an error behind a NULL counts. */
+  @Override
+  public boolean takesNull() {
+    return true;
+  }
+
   @Override
   public void apply(Arguments arguments, Result result) {
+    boolean anyNull = false;
+    for (int i = 0; i < arguments.count(); i++) {
+      anyNull |= arguments.isNull(i);
+    }
+    if (anyNull) {
+      result.setNull();
+      return;
+    }
     for (int i = 0; i < arguments.count(); i++) {
       result.append(i, 0, arguments.text(i).length());
     }

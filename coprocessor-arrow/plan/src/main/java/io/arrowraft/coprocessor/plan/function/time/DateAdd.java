@@ -1,5 +1,6 @@
-package io.arrowraft.coprocessor.plan.function;
+package io.arrowraft.coprocessor.plan.function.time;
 
+import io.arrowraft.coprocessor.plan.function.RowFunction;
 import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,7 @@
-package io.arrowraft.coprocessor.plan.function;
+package io.arrowraft.coprocessor.plan.function.time;
 
+import io.arrowraft.coprocessor.plan.function.RowFunction;
+import io.arrowraft.coprocessor.plan.function.Types;
 import io.arrowraft.table.DataType;
 import java.time.LocalDate;
 import java.util.List;

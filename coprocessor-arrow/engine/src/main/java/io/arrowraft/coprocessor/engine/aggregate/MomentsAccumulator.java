@@ -1,0 +1,51 @@
+package io.arrowraft.coprocessor.engine.aggregate;
+
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.DoubleVector;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/** MOMENTS by Welford's method, which keeps its digits where the mean dwarfs the deviations. */
+final class MomentsAccumulator extends Accumulator {
+  private double[] counts = new double[0];
+  private double[] means = new double[0];
+  private double[] squares = new double[0];
+
+  @Override
+  void grow(int groups) {
+    counts = Arrays.copyOf(counts, groups);
+    means = Arrays.copyOf(means, groups);
+    squares = Arrays.copyOf(squares, groups);
+  }
+
+  @Override
+  int bytesPerGroup() {
+    return 3 * Double.BYTES;
+  }
+
+  @Override
+  void add(Vector values, int[] groupOf, int count) {
+    double[] numbers = ((DoubleVector) values).values;
+    for (int i = 0; i < count; i++) {
+      if (!values.isNull(i)) {
+        int group = groupOf[i];
+        double deviation = numbers[i] - means[group];
+        double shift = deviation / ++counts[group];
+        means[group] += shift;
+        squares[group] += deviation * (deviation - shift);
+      }
+    }
+  }
+
+  @Override
+  void emit(int group, int part, Vector target, int row) {
+    if (part > 0 || counts[group] == 0) {
+      target.markNull(row);
+    } else {
+      ByteBuffer moments = ByteBuffer.allocate(bytesPerGroup());
+      moments.putDouble(counts[group]).putDouble(means[group]).putDouble(squares[group]);
+      ((BytesVector) target).set(row, moments.array());
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.arrowraft.coprocessor.engine.aggregate;
+
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.LongVector;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.function.hash.HllRegister;
+import java.util.Arrays;
+
+/** HLL_SKETCH. The registers of a group grow to the greatest index that it meets. */
+final class SketchAccumulator extends Accumulator {
+  private static final long ARRAY_HEADER_BYTES = 16;
+
+  private final MemoryBudget.Share memory;
+  private byte[][] sketches = new byte[0][];
+
+  SketchAccumulator(MemoryBudget.Share memory) {
+    this.memory = memory;
+  }
+
+  @Override
+  void grow(int groups) {
+    sketches = Arrays.copyOf(sketches, groups);
+  }
+
+  @Override
+  int bytesPerGroup() {
+    return Long.BYTES;
+  }
+
+  @Override
+  void add(Vector values, int[] groupOf, int count) {
+    long[] registers = ((LongVector) values).values;
+    for (int i = 0; i < count; i++) {
+      if (!values.isNull(i)) {
+        int group = groupOf[i];
+        int index = HllRegister.indexOf(registers[i]);
+        byte[] ranks = sketchWith(group, index);
+        ranks[index] = (byte) Math.max(ranks[index], HllRegister.rankOf(registers[i]));
+      }
+    }
+  }
+
+  private byte[] sketchWith(int group, int index) {
+    byte[] ranks = sketches[group];
+    if (ranks == null || index >= ranks.length) {
+      int length = 2 * Integer.highestOneBit(index | 1);
+      memory.take(ranks == null ? ARRAY_HEADER_BYTES + length : (long) length - ranks.length);
+      sketches[group] = ranks == null ? new byte[length] : Arrays.copyOf(ranks, length);
+    }
+    return sketches[group];
+  }
+
+  @Override
+  void emit(int group, int part, Vector target, int row) {
+    if (part > 0 || sketches[group] == null) {
+      target.markNull(row);
+    } else {
+      ((BytesVector) target).set(row, sketches[group]);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.arrowraft.coprocessor.plan.function;
+
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.DataType.Kind;
+import java.util.function.DoubleBinaryOperator;
+import java.util.function.DoubleUnaryOperator;
+
+/** Functions of DOUBLE whose bits are the same on every Java machine. */
+public final class Doubles {
+  private Doubles() {}
+
+  public static RowFunction unary(String name, DoubleUnaryOperator rule) {
+    return new Formula(
+        name,
+        DataType.DOUBLE,
+        (arguments, result) -> result.set(rule.applyAsDouble(arguments.floating(0))),
+        Kind.DOUBLE);
+  }
+
+  public static RowFunction binary(String name, DoubleBinaryOperator rule) {
+    return new Formula(
+        name,
+        DataType.DOUBLE,
+        (arguments, result) ->
+            result.set(rule.applyAsDouble(arguments.floating(0), arguments.floating(1))),
+        Kind.DOUBLE,
+        Kind.DOUBLE);
+  }
+
+  /** NULL for zero and below. */
+  public static RowFunction logarithm(String name, DoubleUnaryOperator rule) {
+    return new Formula(
+        name,
+        DataType.DOUBLE,
+        (arguments, result) -> {
+          if (arguments.floating(0) <= 0) {
+            result.setNull();
+          } else {
+            result.set(rule.applyAsDouble(arguments.floating(0)));
+          }
+        },
+        Kind.DOUBLE);
+  }
+
+  /** LOG(base, number); NULL if one of them is zero or below. */
+  public static RowFunction logarithmToBase() {
+    return new Formula(
+        "LOG",
+        DataType.DOUBLE,
+        (arguments, result) -> {
+          double base = arguments.floating(0);
+          double number = arguments.floating(1);
+          if (base <= 0 || number <= 0) {
+            result.setNull();
+          } else {
+            result.set(StrictMath.log(number) / StrictMath.log(base));
+          }
+        },
+        Kind.DOUBLE,
+        Kind.DOUBLE);
+  }
+}

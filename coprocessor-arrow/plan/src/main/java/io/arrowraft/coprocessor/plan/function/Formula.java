@@ -1,0 +1,31 @@
+package io.arrowraft.coprocessor.plan.function;
+
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.DataType.Kind;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/** Function with one signature whose rule is a line or two. */
+public final class Formula extends RowFunction {
+  private final DataType type;
+  private final BiConsumer<Arguments, Result> rule;
+  private final Kind[] takes;
+
+  public Formula(String name, DataType type, BiConsumer<Arguments, Result> rule, Kind... takes) {
+    super(name);
+    this.type = type;
+    this.rule = rule;
+    this.takes = takes.clone();
+  }
+
+  @Override
+  public Optional<DataType> resultOf(List<DataType> arguments) {
+    return Types.exactly(arguments, type, takes);
+  }
+
+  @Override
+  public void apply(Arguments arguments, Result result) {
+    rule.accept(arguments, result);
+  }
+}

@@ -1,0 +1,71 @@
+package io.arrowraft.coprocessor.plan.function.hash;
+
+import io.arrowraft.coprocessor.plan.function.RowFunction;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.DataType.Kind;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * HLL_REGISTER(value, bits): what a value does to a HyperLogLog sketch of 2<sup>bits</sup>
+ * registers, as the register's index and the value's rank in one INTEGER. Values are hashed as
+ * Spark's {@code approx_count_distinct} hashes them, so the estimate is the very same.
+ */
+public final class HllRegister extends RowFunction {
+  /** Enough for a relative error of 1 %, at 16 KiB a group. */
+  public static final int BITS_MAX = 14;
+
+  public HllRegister() {
+    super("HLL_REGISTER");
+  }
+
+  public static int indexOf(long register) {
+    return (int) (register >>> Byte.SIZE) & ((1 << BITS_MAX) - 1);
+  }
+
+  public static byte rankOf(long register) {
+    return (byte) register;
+  }
+
+  @Override
+  public Optional<DataType> resultOf(List<DataType> arguments) {
+    return arguments.size() == 2
+            && arguments.get(0).kind() != Kind.JSON
+            && arguments.get(1).isInteger()
+        ? Optional.of(DataType.INTEGER)
+        : Optional.empty();
+  }
+
+  @Override
+  public Optional<RowFunction> prepare(List<Optional<Object>> constants) {
+    return constants
+        .get(1)
+        .map(Long.class::cast)
+        .filter(bits -> bits >= 1 && bits <= BITS_MAX)
+        .map(bits -> this);
+  }
+
+  @Override
+  public void apply(Arguments arguments, Result result) {
+    int bits = (int) arguments.number(1);
+    long hash = hash(arguments);
+    long index = hash >>> (Long.SIZE - bits);
+    int rank = Long.numberOfLeadingZeros((hash << bits) | (1L << (bits - 1))) + 1;
+    result.set((index << Byte.SIZE) | rank);
+  }
+
+  /** Adding zero makes 0.0 of -0.0. */
+  private static long hash(Arguments arguments) {
+    return switch (arguments.type(0).kind()) {
+      case BOOLEAN, TINYINT, SMALLINT, INTEGER, DATE -> XxHash64.ofInt((int) arguments.number(0));
+      case BIGINT, TIMESTAMP, TIMESTAMP_NTZ -> XxHash64.ofLong(arguments.number(0));
+      case FLOAT -> XxHash64.ofInt(Float.floatToIntBits((float) arguments.floating(0) + 0f));
+      case DOUBLE -> XxHash64.ofLong(Double.doubleToLongBits(arguments.floating(0) + 0d));
+      case DECIMAL ->
+          ((DataType.Decimal) arguments.type(0)).fitsLong()
+              ? XxHash64.ofLong(arguments.unscaled(0).longValue())
+              : XxHash64.of(arguments.unscaled(0).toByteArray());
+      case STRING, BINARY, JSON -> XxHash64.of(arguments.text(0).bytes());
+    };
+  }
+}

@@ -1,0 +1,29 @@
+package io.arrowraft.coprocessor.plan.function.text;
+
+import io.arrowraft.coprocessor.plan.function.RowFunction;
+import io.arrowraft.table.DataType;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+
+/** Text of an integer or a decimal, with all digits of its scale and no exponent. */
+public final class NumberText extends RowFunction {
+  public NumberText() {
+    super("TEXT_OF");
+  }
+
+  @Override
+  public Optional<DataType> resultOf(List<DataType> arguments) {
+    return arguments.size() == 1 && arguments.get(0).isNumeric() && !arguments.get(0).isFloating()
+        ? Optional.of(DataType.STRING)
+        : Optional.empty();
+  }
+
+  @Override
+  public void apply(Arguments arguments, Result result) {
+    result.set(
+        arguments.type(0) instanceof DataType.Decimal decimal
+            ? new BigDecimal(arguments.unscaled(0), decimal.scale()).toPlainString()
+            : Long.toString(arguments.number(0)));
+  }
+}

@@ -1,0 +1,68 @@
+package io.arrowraft.coprocessor.plan.function.time;
+
+import io.arrowraft.coprocessor.plan.function.RowFunction;
+import io.arrowraft.coprocessor.plan.function.Types;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.DataType.Kind;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * AT_ZONE(value, rules): the local time of a TIMESTAMP, or the TIMESTAMP of a local time or of the
+ * start of a day. The rules are a constant, see {@link ZoneRulesCodec}. A local time that comes
+ * twice is the earlier one; one that is skipped moves on by the length of the gap.
+ */
+public final class ZoneConversion extends RowFunction {
+  private final ZoneRules rules;
+
+  public ZoneConversion() {
+    this(ZoneOffset.UTC.getRules());
+  }
+
+  private ZoneConversion(ZoneRules rules) {
+    super("AT_ZONE");
+    this.rules = rules;
+  }
+
+  @Override
+  public Optional<DataType> resultOf(List<DataType> arguments) {
+    return Types.exactly(arguments, DataType.TIMESTAMP_NTZ, Kind.TIMESTAMP, Kind.BINARY)
+        .or(() -> Types.exactly(arguments, DataType.TIMESTAMP, Kind.TIMESTAMP_NTZ, Kind.BINARY))
+        .or(() -> Types.exactly(arguments, DataType.TIMESTAMP, Kind.DATE, Kind.BINARY));
+  }
+
+  @Override
+  public Optional<RowFunction> prepare(List<Optional<Object>> constants) {
+    return constants
+        .get(1)
+        .flatMap(bytes -> ZoneRulesCodec.decode((Bytes) bytes))
+        .map(ZoneConversion::new);
+  }
+
+  @Override
+  public void apply(Arguments arguments, Result result) {
+    Kind kind = arguments.type(0).kind();
+    long micros = arguments.number(0) * (kind == Kind.DATE ? LocalTimes.DAY_MICROS : 1);
+    long seconds = Math.floorDiv(micros, LocalTimes.SECOND_MICROS);
+    if (kind == Kind.TIMESTAMP) {
+      result.set(micros + microsOf(rules.getOffset(Instant.ofEpochSecond(seconds))));
+      return;
+    }
+    LocalDateTime local = LocalDateTime.ofEpochSecond(seconds, 0, ZoneOffset.UTC);
+    ZoneOffsetTransition transition = kind == Kind.DATE ? rules.getTransition(local) : null;
+    result.set(
+        transition != null && transition.isGap()
+            ? transition.toEpochSecond() * LocalTimes.SECOND_MICROS
+            : micros - microsOf(rules.getOffset(local)));
+  }
+
+  private static long microsOf(ZoneOffset offset) {
+    return offset.getTotalSeconds() * LocalTimes.SECOND_MICROS;
+  }
+}

@@ -1,0 +1,104 @@
+package io.arrowraft.coprocessor.plan.function.time;
+
+import io.arrowraft.keys.Bytes;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.time.DateTimeException;
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.Month;
+import java.time.ZoneOffset;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneOffsetTransitionRule;
+import java.time.zone.ZoneOffsetTransitionRule.TimeDefinition;
+import java.time.zone.ZoneRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Codec of a time zone's rules. A plan carries them and not the zone's name, since governments
+ * change them and a store's Java may be older or newer than its client's.
+ *
+ * <p>The first offset; the number of transitions, and second and new offset of each; then the
+ * yearly rules for the time after them.
+ */
+public final class ZoneRulesCodec {
+  private static final int TRANSITION_BYTES = Long.BYTES + Integer.BYTES;
+  private static final int RULE_BYTES = 5 + 4 * Integer.BYTES;
+  private static final List<TimeDefinition> CLOCKS =
+      List.of(TimeDefinition.UTC, TimeDefinition.WALL, TimeDefinition.STANDARD);
+
+  private ZoneRulesCodec() {}
+
+  public static Bytes encode(ZoneRules rules) {
+    List<ZoneOffsetTransition> transitions = rules.getTransitions();
+    ByteBuffer out =
+        ByteBuffer.allocate(
+            2 * Integer.BYTES
+                + transitions.size() * TRANSITION_BYTES
+                + rules.getTransitionRules().size() * RULE_BYTES);
+    out.putInt(rules.getOffset(Instant.MIN).getTotalSeconds()).putInt(transitions.size());
+    for (ZoneOffsetTransition transition : transitions) {
+      out.putLong(transition.toEpochSecond()).putInt(transition.getOffsetAfter().getTotalSeconds());
+    }
+    for (ZoneOffsetTransitionRule rule : rules.getTransitionRules()) {
+      out.put((byte) (rule.getDayOfWeek() == null ? 0 : rule.getDayOfWeek().getValue()))
+          .put((byte) rule.getMonth().getValue())
+          .put((byte) rule.getDayOfMonthIndicator())
+          .putInt(rule.getLocalTime().toSecondOfDay())
+          .put((byte) (rule.isMidnightEndOfDay() ? 1 : 0))
+          .put((byte) CLOCKS.indexOf(rule.getTimeDefinition()))
+          .putInt(rule.getStandardOffset().getTotalSeconds())
+          .putInt(rule.getOffsetBefore().getTotalSeconds())
+          .putInt(rule.getOffsetAfter().getTotalSeconds());
+    }
+    return Bytes.wrap(out.array());
+  }
+
+  /** Empty if the bytes are no rules. */
+  static Optional<ZoneRules> decode(Bytes bytes) {
+    try {
+      return Optional.of(rules(ByteBuffer.wrap(bytes.toByteArray())));
+    } catch (BufferUnderflowException
+        | DateTimeException
+        | IllegalArgumentException
+        | IndexOutOfBoundsException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  private static ZoneRules rules(ByteBuffer in) {
+    ZoneOffset first = offset(in);
+    ZoneOffset before = first;
+    List<ZoneOffsetTransition> transitions = new ArrayList<>();
+    for (int count = in.getInt(); count > 0; count--) {
+      LocalDateTime local = LocalDateTime.ofEpochSecond(in.getLong(), 0, before);
+      ZoneOffset after = offset(in);
+      transitions.add(ZoneOffsetTransition.of(local, before, after));
+      before = after;
+    }
+    List<ZoneOffsetTransitionRule> yearly = new ArrayList<>();
+    while (in.hasRemaining()) {
+      int weekday = in.get();
+      yearly.add(
+          ZoneOffsetTransitionRule.of(
+              Month.of(in.get()),
+              in.get(),
+              weekday == 0 ? null : DayOfWeek.of(weekday),
+              LocalTime.ofSecondOfDay(in.getInt()),
+              in.get() != 0,
+              CLOCKS.get(in.get()),
+              offset(in),
+              offset(in),
+              offset(in)));
+    }
+    return ZoneRules.of(first, first, List.of(), transitions, yearly);
+  }
+
+  private static ZoneOffset offset(ByteBuffer in) {
+    return ZoneOffset.ofTotalSeconds(in.getInt());
+  }
+}
