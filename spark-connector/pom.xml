@@ -150,7 +150,7 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <argLine>${test.jvm.memory} ${jvm.opens}</argLine>
+              <argLine>${test.jvm.memory} ${test.jvm.compiler} ${jvm.opens}</argLine>
               <systemPropertyVariables>
                 <shaded.jar>${project.build.directory}/${project.build.finalName}-shaded.jar</shaded.jar>
               </systemPropertyVariables>

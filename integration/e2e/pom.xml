@@ -67,6 +67,10 @@
           <systemPropertyVariables>
             <arrowraft.home>${maven.multiModuleProjectDirectory}</arrowraft.home>
           </systemPropertyVariables>
+          <environmentVariables>
+            <ARROWRAFT_SERVER_JAVA_OPTIONS>${test.jvm.compiler}</ARROWRAFT_SERVER_JAVA_OPTIONS>
+            <SPARK_SUBMIT_OPTS>${test.jvm.compiler} -XX:+UseSerialGC</SPARK_SUBMIT_OPTS>
+          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

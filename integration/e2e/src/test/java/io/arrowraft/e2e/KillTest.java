@@ -11,13 +11,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each store in turn is killed with SIGKILL while this process writes and keeps the history. */
 class KillTest {
   private static final int STORES = 3;
-  private static final int ROUNDS = 3;
+
   private static final FaultLoad.Shape SHAPE = new FaultLoad.Shape("kill", 2, 2, 2);
 
   private static final Duration GAP_BOUND = Duration.ofSeconds(15);
@@ -27,6 +28,16 @@ class KillTest {
 
   @Test
   void noAcknowledgedWriteIsLostWhileEachStoreIsKilledInTurn() throws Exception {
+    killEachStore(1);
+  }
+
+  @Test
+  @Tag("long")
+  void noAcknowledgedWriteIsLostWhileThatHappensAgainAndAgain() throws Exception {
+    killEachStore(3);
+  }
+
+  private void killEachStore(int rounds) throws Exception {
     int[] ports = LocalCluster.freePorts(STORES + 1);
     try (LocalCluster cluster =
             LocalCluster.start(data, STORES, ports[0], ports[1], "--split-size=1");
@@ -38,7 +49,7 @@ class KillTest {
       FaultLoad load = new FaultLoad(SHAPE, List.of(client));
       load.start();
       try {
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < rounds; round++) {
           for (int store = 1; store <= STORES; store++) {
             killAndAwaitRecovery(cluster, stores, load, store, addresses(ports), round == 0);
           }
@@ -47,7 +58,7 @@ class KillTest {
         load.stop();
       }
       System.out.printf(
-          "%d kills, %d regions; %s%n", ROUNDS * STORES, stores.regions().size(), load.describe());
+          "%d kills, %d regions; %s%n", rounds * STORES, stores.regions().size(), load.describe());
 
       assertThat(load.judge()).isEmpty();
       assertThat(load.longestGaps())

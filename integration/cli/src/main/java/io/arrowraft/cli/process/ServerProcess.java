@@ -21,6 +21,9 @@ final class ServerProcess {
    */
   private static final String ARCHIVE_OPTION = "arrowraft.archive";
 
+  /** Options that the user adds to the JVM of every child, after ours so that they win. */
+  private static final String USER_OPTIONS = "ARROWRAFT_SERVER_JAVA_OPTIONS";
+
   private final String name;
   private final List<String> jvmOptions;
   private final List<String> arguments;
@@ -105,6 +108,10 @@ final class ServerProcess {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(jvmOptions);
+    String added = System.getenv().getOrDefault(USER_OPTIONS, "").strip();
+    if (!added.isEmpty()) {
+      command.addAll(List.of(added.split("\\s+")));
+    }
     command.add("-XX:+IgnoreUnrecognizedVMOptions");
     String archive = System.getProperty(ARCHIVE_OPTION, "");
     if (!archive.isEmpty()) {

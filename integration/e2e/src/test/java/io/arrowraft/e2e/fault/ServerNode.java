@@ -80,6 +80,8 @@ final class ServerNode {
           .put(
               "ARROWRAFT_JAVA_OPTIONS",
               jvmOptions
+                  + " "
+                  + System.getenv().getOrDefault("ARROWRAFT_SERVER_JAVA_OPTIONS", "")
                   + " -XX:+UseSerialGC -Dlog4j2.configurationFile=log4j2-process.xml"
                   + " -Darrowraft.log.dir="
                   + log);
