@@ -18,6 +18,7 @@
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-plan</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-client</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-table</artifactId></dependency>
+    <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
     <!-- Spark brings Arrow and SLF4J: vectors of a relocated Arrow could not be handed to it. -->
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><scope>provided</scope></dependency>

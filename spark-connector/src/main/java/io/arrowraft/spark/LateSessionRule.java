@@ -22,29 +22,12 @@ import scala.runtime.AbstractPartialFunction;
  */
 final class LateSessionRule extends Rule<LogicalPlan> {
 
-  /** Sees to it that a session has one of the two rules, from its next query on. */
-  static void ensureOneTimestamp(SparkSession session) {
-    if (!(session instanceof org.apache.spark.sql.classic.SparkSession classic)) {
-      return;
-    }
-    var methods = classic.experimental();
-    synchronized (methods) {
-      if (isLate(classic) && !has(methods.extraOptimizations(), LateSessionRule.class)) {
-        List<Rule<LogicalPlan>> rules =
-            new ArrayList<>(CollectionConverters.asJava(methods.extraOptimizations()));
-        rules.add(new LateSessionRule());
-        methods.extraOptimizations_$eq(CollectionConverters.asScala(rules).toList());
-      }
-    }
-  }
-
   /** Whether a session began without the connector's extensions. */
   static boolean isLate(SparkSession session) {
     return !has(session.sessionState().planNormalizationRules(), ReadTimestampRule.class);
   }
 
-  private static boolean has(
-      scala.collection.immutable.Seq<Rule<LogicalPlan>> rules, Class<?> wanted) {
+  static boolean has(scala.collection.immutable.Seq<Rule<LogicalPlan>> rules, Class<?> wanted) {
     return CollectionConverters.asJava(rules).stream().anyMatch(wanted::isInstance);
   }
 

@@ -59,7 +59,7 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
     name = catalogName;
     options = catalogOptions;
     cluster = connect(ClusterLocation.of(catalogOptions));
-    LateSessionRule.ensureOneTimestamp(SparkSession.active());
+    FinalRules.addTo(SparkSession.active());
   }
 
   /** The cluster at this place; tests have another. */

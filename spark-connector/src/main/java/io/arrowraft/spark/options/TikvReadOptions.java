@@ -2,6 +2,7 @@ package io.arrowraft.spark.options;
 
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.spark.error.TikvException;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,27 +20,36 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param pushFilters whether stores evaluate filters
  * @param pushAggregates whether stores aggregate
  * @param pushLimit whether stores apply limits
+ * @param pushSample whether stores draw samples
+ * @param pushJoinKeys whether stores filter one side of a join by the keys of the other
+ * @param joinKeysRowsMin a scan of fewer rows is not worth such a filter
  * @param floatingSum whether stores may sum floating-point numbers, whose last bits then depend on
  *     how regions lie
  * @param columnar whether stores may answer from column chunks, and build them
  * @param batchRows most rows of a batch
- * @param partitionBytes small neighbouring regions share a task up to this size
+ * @param partitionBytes small neighbouring regions share a task up to so many bytes of the columns
+ *     that are read
  * @param prefetchBatches batches that a task lets a store send ahead
  * @param timeout how long a read waits for a batch, all retries included
  * @param hold how long a query keeps the versions that it reads
  */
+@RecordBuilder
 public record TikvReadOptions(
     OptionalLong timestamp,
     boolean pushFilters,
     boolean pushAggregates,
     boolean pushLimit,
+    boolean pushSample,
+    boolean pushJoinKeys,
+    long joinKeysRowsMin,
     boolean floatingSum,
     boolean columnar,
     int batchRows,
     long partitionBytes,
     int prefetchBatches,
     Duration timeout,
-    HoldTimes hold) {
+    HoldTimes hold)
+    implements TikvReadOptionsBuilder.With {
 
   public static final String PD_ADDRESSES = "pd.addresses";
 
@@ -67,6 +77,9 @@ public record TikvReadOptions(
   public static final String PUSH_FILTERS = "pushdown.filters";
   public static final String PUSH_AGGREGATES = "pushdown.aggregates";
   public static final String PUSH_LIMIT = "pushdown.limit";
+  public static final String PUSH_SAMPLE = "pushdown.sample";
+  public static final String PUSH_JOIN_KEYS = "pushdown.join-keys";
+  public static final String JOIN_KEYS_ROWS_MIN = "pushdown.join-keys.rows.min";
   public static final String FLOATING_SUM = "pushdown.floating-sum";
   public static final String COLUMNAR = "columnar";
   public static final String BATCH_ROWS = "batch.rows";
@@ -100,6 +113,9 @@ public record TikvReadOptions(
           PUSH_FILTERS,
           PUSH_AGGREGATES,
           PUSH_LIMIT,
+          PUSH_SAMPLE,
+          PUSH_JOIN_KEYS,
+          JOIN_KEYS_ROWS_MIN,
           FLOATING_SUM,
           COLUMNAR,
           BATCH_ROWS,
@@ -137,6 +153,9 @@ public record TikvReadOptions(
         flag(options, PUSH_FILTERS, true),
         flag(options, PUSH_AGGREGATES, true),
         flag(options, PUSH_LIMIT, true),
+        flag(options, PUSH_SAMPLE, true),
+        flag(options, PUSH_JOIN_KEYS, true),
+        number(options, JOIN_KEYS_ROWS_MIN, 10_000, 0, Long.MAX_VALUE),
         flag(options, FLOATING_SUM, false),
         flag(options, COLUMNAR, true),
         (int)

@@ -12,7 +12,8 @@ public enum ScanMetric {
   REGIONS("regions", "regions read"),
   RETRIES("retries", "repeated region reads"),
   WAIT_MILLIS("waitMillis", "time waited for stores"),
-  /** Known to the driver alone. */
+  /** Known to the driver alone, as is the next. */
+  JOIN_KEYS("joinKeys", "keys of joins sent to stores"),
   READ_TIMESTAMP("readTimestamp", "read timestamp");
 
   private final String key;
@@ -40,7 +41,7 @@ public enum ScanMetric {
       case REGIONS -> OptionalLong.of(statistics.regions());
       case RETRIES -> OptionalLong.of(statistics.retries());
       case WAIT_MILLIS -> OptionalLong.of(statistics.waited().toMillis());
-      case READ_TIMESTAMP -> OptionalLong.empty();
+      case JOIN_KEYS, READ_TIMESTAMP -> OptionalLong.empty();
     };
   }
 }

@@ -24,6 +24,7 @@ final class ScanMetrics {
       case REGIONS -> new Regions();
       case RETRIES -> new Retries();
       case WAIT_MILLIS -> new WaitMillis();
+      case JOIN_KEYS -> new JoinKeysSent();
       case READ_TIMESTAMP -> new ReadTimestamp();
     };
   }
@@ -105,6 +106,12 @@ final class ScanMetrics {
           .toString()
           .substring(2)
           .toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public static final class JoinKeysSent extends Sum {
+    public JoinKeysSent() {
+      super(ScanMetric.JOIN_KEYS);
     }
   }
 

@@ -1,10 +1,15 @@
 package io.arrowraft.spark.scan;
 
+import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanCodec;
+import io.arrowraft.coprocessor.plan.PlanException;
 import io.arrowraft.coprocessor.plan.PlanPrinter;
 import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.pushdown.JoinKeys;
 import io.arrowraft.spark.pushdown.RowIdColumn;
 import io.arrowraft.spark.pushdown.ScanPlan;
 import io.arrowraft.spark.pushdown.SparkTypes;
@@ -12,9 +17,11 @@ import io.arrowraft.spark.pushdown.TikvAggregates;
 import io.arrowraft.spark.pushdown.TikvFilters;
 import io.arrowraft.spark.pushdown.TikvKeyRanges;
 import io.arrowraft.spark.pushdown.TikvOrder;
+import io.arrowraft.spark.pushdown.TikvSample;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +29,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.types.StructType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Specification of a scan: what it reads, as a value.
@@ -29,7 +38,11 @@ import org.apache.spark.sql.types.StructType;
  * @param outputs positions in the table of the columns that Spark wants; unused with aggregates
  * @param order in which the limit counts, if any
  * @param limit rows that each region needs to send at most
+ * @param offset present if one task reads all in key order, and yields exactly the rows from this
+ *     one to before the limit
+ * @param joinKeys none until the query runs
  */
+@RecordBuilder
 record ScanSpec(
     TableSchema schema,
     List<Integer> outputs,
@@ -37,10 +50,17 @@ record ScanSpec(
     Optional<TikvAggregates> aggregates,
     TikvOrder order,
     OptionalInt limit,
+    OptionalInt offset,
+    Optional<TikvSample> sample,
+    List<JoinKeys> joinKeys,
     TikvReadOptions options,
-    PlanningSession session) {
+    PlanningSession session)
+    implements ScanSpecBuilder.With {
+  private static final Logger LOG = LoggerFactory.getLogger(ScanSpec.class);
+
   ScanSpec {
     outputs = List.copyOf(outputs);
+    joinKeys = List.copyOf(joinKeys);
   }
 
   /** A scan of all columns, with nothing pushed down. */
@@ -52,26 +72,50 @@ record ScanSpec(
         Optional.empty(),
         TikvOrder.NONE,
         OptionalInt.empty(),
+        OptionalInt.empty(),
+        Optional.empty(),
+        List.of(),
         options,
         session);
   }
 
-  ScanSpec withOutputs(List<Integer> positions) {
-    return new ScanSpec(schema, positions, filters, aggregates, order, limit, options, session);
-  }
-
-  ScanSpec withFilters(TikvFilters pushed) {
-    return new ScanSpec(schema, outputs, pushed, aggregates, order, limit, options, session);
-  }
-
-  ScanSpec withAggregates(TikvAggregates pushed) {
-    return new ScanSpec(
-        schema, outputs, filters, Optional.of(pushed), order, limit, options, session);
-  }
-
   ScanSpec withFirst(TikvOrder wanted, int rows) {
-    return new ScanSpec(
-        schema, outputs, filters, aggregates, wanted, OptionalInt.of(rows), options, session);
+    return withOrder(wanted).withLimit(OptionalInt.of(rows));
+  }
+
+  /** All that a row must meet, over the table's columns. */
+  List<Expression> conditions() {
+    List<Expression> all = new ArrayList<>();
+    joinKeys.forEach(keys -> all.addAll(keys.conditions()));
+    all.addAll(filters.conditions());
+    sample.ifPresent(drawn -> all.addAll(drawn.conditions()));
+    return all;
+  }
+
+  /** Whether anything drops rows but the tests for NULL that Spark adds to every join. */
+  boolean isSelective() {
+    return !joinKeys.isEmpty()
+        || conditions().stream()
+            .anyMatch(
+                condition ->
+                    !(condition instanceof Expression.Call call
+                        && call.function() == ScalarFunction.IS_NOT_NULL));
+  }
+
+  /** Whether it yields rows by their number, so that one more filter would bring other rows. */
+  boolean countsRows() {
+    return limit.isPresent() || offset.isPresent();
+  }
+
+  /** The position in the table of what Spark reads at an index, if that is a column as it is. */
+  Optional<Integer> positionOf(int index) {
+    if (aggregates.isEmpty()) {
+      return Optional.of(outputs.get(index)).filter(position -> position < schema.columns().size());
+    }
+    List<Expression> keys = aggregates.get().groupBy();
+    return index < keys.size() && keys.get(index) instanceof Expression.ColumnReference column
+        ? Optional.of(column.index())
+        : Optional.empty();
   }
 
   /**
@@ -83,6 +127,20 @@ record ScanSpec(
     RowIdColumn.of(schema).ifPresent(hidden -> all.add(RowIdColumn.position(schema)));
     Collections.reverse(all);
     return withOutputs(all);
+  }
+
+  /** Whether stores take its plan; why not is logged. */
+  boolean isRunnable() {
+    try {
+      PlanCodec.encode(request());
+      return true;
+    } catch (PlanException refused) {
+      LOG.info(
+          "Spark does what no plan can: table={}, reason={}",
+          schema.tableName(),
+          refused.getMessage());
+      return false;
+    }
   }
 
   StructType readSchema() {
@@ -103,8 +161,9 @@ record ScanSpec(
   PlanRequest request() {
     Plan plan =
         aggregates.isPresent()
-            ? ScanPlan.aggregation(schema, aggregates.get(), filters.conditions())
-            : ScanPlan.columns(schema, outputs, filters.conditions(), order, limit);
+            ? ScanPlan.aggregation(schema, aggregates.get(), conditions())
+            : ScanPlan.columns(
+                schema, outputs, conditions(), offset.isPresent() ? TikvOrder.NONE : order, limit);
     return PlanRequest.of(plan)
         .withBatchRowsMax(options.batchRows())
         .withSessionTimeZone(session.timeZone())
@@ -114,7 +173,10 @@ record ScanSpec(
   }
 
   List<KeyRange> ranges() {
-    List<KeyRange> ranges = TikvKeyRanges.of(schema, filters.conditions());
+    List<KeyRange> ranges =
+        joinKeys.stream().anyMatch(keys -> keys.size() == 0)
+            ? List.of()
+            : TikvKeyRanges.of(schema, conditions());
     if (ranges.isEmpty() && aggregates.filter(each -> each.groupBy().isEmpty()).isPresent()) {
       // A count over no rows is 0, and only a store can say so: Spark makes NULL of no answers.
       return List.of(KeyRange.point(TableKeys.rowPrefix(schema.tableId())));
@@ -153,6 +215,8 @@ record ScanSpec(
       text.append(", pushed order=").append(order.text());
     }
     limit.ifPresent(rows -> text.append(", pushed limit=").append(rows));
+    offset.ifPresent(rows -> text.append(", pushed offset=").append(rows));
+    sample.ifPresent(drawn -> text.append(", pushed sample=").append(drawn.text()));
     return text.toString();
   }
 }

@@ -8,9 +8,12 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.pushdown.JoinKeys;
 import io.arrowraft.spark.read.ReadTask;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.InputPartition;
@@ -47,33 +50,61 @@ final class TikvBatch implements Batch {
   synchronized RegionPlan plan() {
     if (plan == null) {
       List<RegionShare> shares = cluster.regions(ranges);
-      plan = RegionPlan.of(shares, bytesPerTask(shares));
+      plan =
+          TaskSizes.divide(
+              spec, shares, Math.max(1, SparkSession.active().sparkContext().defaultParallelism()));
     }
     return plan;
   }
 
-  /** Small tables are divided too, as long as there are regions, so that no core waits. */
-  private long bytesPerTask(List<RegionShare> shares) {
-    int cores = Math.max(1, SparkSession.active().sparkContext().defaultParallelism());
-    long whole = shares.stream().mapToLong(RegionShare::estimatedBytes).sum();
-    return Math.max(1, Math.min(spec.options().partitionBytes(), whole / cores));
+  /** About how many rows its ranges hold. */
+  long rowsInRanges() {
+    return plan().estimatedKeys();
+  }
+
+  /** Another read of the same cluster at the same timestamp. */
+  TikvBatch with(ScanSpec other) {
+    return new TikvBatch(cluster, other, timestamp);
   }
 
   @Override
   public InputPartition[] planInputPartitions() {
     RunningQueries.of(SparkSession.active().sparkContext()).begins(read);
+    List<RegionPlan.Part> parts = plan().parts();
     byte[] encoded = PlanCodec.encode(request);
-    return plan().parts().stream()
-        .map(
-            part ->
-                new TikvInputPartition(
-                    ReadTask.of(encoded, part.ranges(), timestamp()), part.preferredHosts(), read))
+    if (spec.offset().isPresent() && !parts.isEmpty()) {
+      return new InputPartition[] {partition(encoded, ranges, parts.get(0).preferredHosts())};
+    }
+    return parts.stream()
+        .map(part -> partition(ownPlan(part).orElse(encoded), part.ranges(), part.preferredHosts()))
         .toArray(InputPartition[]::new);
+  }
+
+  /** The plan with only those keys of joins that lie in a task's regions, if that can be told. */
+  private Optional<byte[]> ownPlan(RegionPlan.Part part) {
+    List<JoinKeys> own = spec.joinKeys().stream().map(keys -> keys.within(part.ranges())).toList();
+    return own.equals(spec.joinKeys())
+        ? Optional.empty()
+        : Optional.of(PlanCodec.encode(spec.withJoinKeys(own).request()));
+  }
+
+  private InputPartition partition(byte[] encoded, List<KeyRange> own, List<String> hosts) {
+    return new TikvInputPartition(ReadTask.of(encoded, own, timestamp()), hosts, read);
   }
 
   @Override
   public PartitionReaderFactory createReaderFactory() {
-    return new TikvReaderFactory(cluster.batches(spec.options()));
+    TikvReaderFactory batches = readers(spec.options());
+    return spec.offset().isPresent()
+        ? new OffsetReaderFactory(
+            batches,
+            spec.offset().getAsInt(),
+            spec.limit().isPresent() ? spec.limit().getAsInt() : Long.MAX_VALUE)
+        : batches;
+  }
+
+  TikvReaderFactory readers(TikvReadOptions options) {
+    return new TikvReaderFactory(cluster.batches(options));
   }
 
   @Override
@@ -83,6 +114,7 @@ final class TikvBatch implements Batch {
         && spec.schema().equals(that.spec.schema())
         && request.equals(that.request)
         && ranges.equals(that.ranges)
+        && spec.offset().equals(that.spec.offset())
         && timestamp.isSameAs(that.timestamp);
   }
 

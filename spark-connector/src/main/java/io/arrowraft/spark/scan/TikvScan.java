@@ -2,28 +2,73 @@ package io.arrowraft.spark.scan;
 
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.cluster.QueryTimestamp;
-import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.pushdown.TikvExpressions;
 import io.arrowraft.spark.read.ScanMetric;
 import io.arrowraft.table.TableSchema;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import org.apache.spark.sql.connector.expressions.FieldReference;
+import org.apache.spark.sql.connector.expressions.NamedReference;
+import org.apache.spark.sql.connector.expressions.SortOrder;
+import org.apache.spark.sql.connector.expressions.filter.Predicate;
 import org.apache.spark.sql.connector.metric.CustomMetric;
 import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.Statistics;
+import org.apache.spark.sql.connector.read.SupportsReportOrdering;
 import org.apache.spark.sql.connector.read.SupportsReportStatistics;
+import org.apache.spark.sql.connector.read.SupportsRuntimeV2Filtering;
 import org.apache.spark.sql.types.StructType;
 
 /**
  * A scan whose push-down is settled. Two scans are equal if they read the same at the same
  * timestamp, so that Spark shares the work of those and of no others.
  */
-public final class TikvScan implements SupportsReportStatistics {
+public final class TikvScan
+    implements SupportsReportStatistics, SupportsReportOrdering, SupportsRuntimeV2Filtering {
   private final QueryTimestamp timestamp;
   private final TikvBatch batch;
+  private final RuntimeFilteredBatch planned;
+  private final TikvExpressions expressions;
+  private final boolean rowLevel;
 
-  TikvScan(TikvCluster cluster, ScanSpec spec, QueryTimestamp timestamp) {
+  /**
+   * From {@link #filter} to the {@link #toBatch} that Spark calls next. The scan itself stays as it
+   * is: Spark has it as a key of maps, and copies of a plan with other filters share it.
+   */
+  private final Map<Thread, RuntimeFilteredBatch> justFiltered = new ConcurrentHashMap<>();
+
+  /** Whose keys the metrics count. */
+  private volatile RuntimeFilteredBatch running;
+
+  /**
+   * @param rowLevel whether it finds the rows of an UPDATE, DELETE or MERGE
+   */
+  TikvScan(
+      RuntimeFilteredBatch planned,
+      QueryTimestamp timestamp,
+      TikvExpressions expressions,
+      boolean rowLevel) {
     this.timestamp = timestamp;
-    this.batch = new TikvBatch(cluster, spec, timestamp);
+    this.batch = planned.unfiltered();
+    this.planned = planned;
+    this.running = planned;
+    this.expressions = expressions;
+    this.rowLevel = rowLevel;
+  }
+
+  /** This scan as a side of joins. */
+  public JoinSide joinSide() {
+    return new JoinSide(planned);
+  }
+
+  /** The same scan with these filters in the place of those that it has. */
+  public TikvScan filteredBy(List<JoinFilter> filters) {
+    return new TikvScan(new RuntimeFilteredBatch(batch, filters), timestamp, expressions, rowLevel);
   }
 
   public TableSchema schema() {
@@ -41,7 +86,33 @@ public final class TikvScan implements SupportsReportStatistics {
 
   @Override
   public Batch toBatch() {
-    return batch;
+    return Objects.requireNonNullElse(justFiltered.remove(Thread.currentThread()), planned);
+  }
+
+  /** None for rows that are to change: Spark would run the statement's condition twice. */
+  @Override
+  public NamedReference[] filterAttributes() {
+    JoinSide side = joinSide();
+    if (rowLevel || !side.takesBroadcastKeys()) {
+      return new NamedReference[0];
+    }
+    String[] names = readSchema().fieldNames();
+    return IntStream.range(0, names.length)
+        .filter(index -> side.keyPosition(index).isPresent())
+        .mapToObj(index -> FieldReference.column(names[index]))
+        .toArray(NamedReference[]::new);
+  }
+
+  @Override
+  public void filter(Predicate[] predicates) {
+    RuntimeFilteredBatch filtered = planned.and(predicates, expressions);
+    justFiltered.put(Thread.currentThread(), filtered);
+    running = filtered;
+  }
+
+  @Override
+  public SortOrder[] outputOrdering() {
+    return KeyOrder.of(batch.spec());
   }
 
   @Override
@@ -52,6 +123,7 @@ public final class TikvScan implements SupportsReportStatistics {
   @Override
   public String description() {
     return batch.spec().describe()
+        + planned.describe()
         + ", read timestamp="
         + Timestamps.describe(batch.timestamp())
         + ", regions="
@@ -66,18 +138,21 @@ public final class TikvScan implements SupportsReportStatistics {
   @Override
   public CustomTaskMetric[] reportDriverMetrics() {
     return new CustomTaskMetric[] {
-      ScanMetrics.driverValue(ScanMetric.READ_TIMESTAMP, batch.timestamp())
+      ScanMetrics.driverValue(ScanMetric.READ_TIMESTAMP, batch.timestamp()),
+      ScanMetrics.driverValue(ScanMetric.JOIN_KEYS, running.keys())
     };
   }
 
   @Override
   public ColumnarSupportMode columnarSupportMode() {
-    return ColumnarSupportMode.SUPPORTED;
+    return batch.spec().offset().isPresent()
+        ? ColumnarSupportMode.UNSUPPORTED
+        : ColumnarSupportMode.SUPPORTED;
   }
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof TikvScan that && batch.equals(that.batch);
+    return other instanceof TikvScan that && planned.equals(that.planned);
   }
 
   @Override

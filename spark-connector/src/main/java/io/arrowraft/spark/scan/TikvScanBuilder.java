@@ -1,7 +1,5 @@
 package io.arrowraft.spark.scan;
 
-import io.arrowraft.coprocessor.plan.PlanCodec;
-import io.arrowraft.coprocessor.plan.PlanException;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.TikvReadOptions;
@@ -10,30 +8,38 @@ import io.arrowraft.spark.pushdown.TikvAggregates;
 import io.arrowraft.spark.pushdown.TikvExpressions;
 import io.arrowraft.spark.pushdown.TikvFilters;
 import io.arrowraft.spark.pushdown.TikvOrder;
+import io.arrowraft.spark.pushdown.TikvSample;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import org.apache.spark.sql.connector.expressions.SortOrder;
 import org.apache.spark.sql.connector.expressions.aggregate.Aggregation;
 import org.apache.spark.sql.connector.expressions.filter.Predicate;
+import org.apache.spark.sql.connector.read.SampleMethod;
 import org.apache.spark.sql.connector.read.Scan;
 import org.apache.spark.sql.connector.read.SupportsPushDownAggregates;
 import org.apache.spark.sql.connector.read.SupportsPushDownLimit;
+import org.apache.spark.sql.connector.read.SupportsPushDownOffset;
 import org.apache.spark.sql.connector.read.SupportsPushDownRequiredColumns;
+import org.apache.spark.sql.connector.read.SupportsPushDownTableSample;
 import org.apache.spark.sql.connector.read.SupportsPushDownTopN;
 import org.apache.spark.sql.connector.read.SupportsPushDownV2Filters;
 import org.apache.spark.sql.types.StructType;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Gathers what Spark pushes down, in Spark's order: filters, aggregates, limit, columns. */
+/**
+ * Gathers what Spark pushes down, in Spark's order: sample, filters, aggregates, limit, offset,
+ * columns.
+ */
 public final class TikvScanBuilder
     implements SupportsPushDownRequiredColumns,
         SupportsPushDownV2Filters,
         SupportsPushDownAggregates,
         SupportsPushDownLimit,
-        SupportsPushDownTopN {
-  private static final Logger LOG = LoggerFactory.getLogger(TikvScanBuilder.class);
+        SupportsPushDownTopN,
+        SupportsPushDownOffset,
+        SupportsPushDownTableSample {
 
   private final TikvCluster cluster;
   private final QueryTimestamp timestamp;
@@ -41,6 +47,8 @@ public final class TikvScanBuilder
 
   /** What is settled so far: all of it runs in the stores. */
   private ScanSpec spec;
+
+  private boolean rowLevel;
 
   public TikvScanBuilder(
       TikvCluster cluster, TableSchema schema, TikvReadOptions options, QueryTimestamp timestamp) {
@@ -56,17 +64,33 @@ public final class TikvScanBuilder
    * made here, so what the validation of plans refuses is never claimed.
    */
   private boolean claims(ScanSpec pushed) {
-    try {
-      PlanCodec.encode(pushed.withEveryColumnProjected().request());
-    } catch (PlanException refused) {
-      LOG.info(
-          "Spark does what no plan can: table={}, reason={}",
-          spec.schema().tableName(),
-          refused.getMessage());
+    if (!pushed.withEveryColumnProjected().isRunnable()) {
       return false;
     }
     spec = pushed;
     return true;
+  }
+
+  /** The scan is to find the rows of an UPDATE, DELETE or MERGE. */
+  public TikvScanBuilder forRowLevelOperation() {
+    rowLevel = true;
+    return this;
+  }
+
+  @Override
+  @SuppressWarnings("deprecation") // the one that Spark 4.1 calls
+  public boolean pushTableSample(double lower, double upper, boolean withReplacement, long seed) {
+    return spec.options().pushSample()
+        && !withReplacement
+        && spec.sample().isEmpty()
+        && claims(spec.withSample(Optional.of(TikvSample.of(spec.schema(), lower, upper, seed))));
+  }
+
+  /** SYSTEM leaves the size of its blocks to the source: here each is a row. */
+  @Override
+  public boolean pushTableSample(
+      double lower, double upper, boolean withReplacement, long seed, SampleMethod method) {
+    return pushTableSample(lower, upper, withReplacement, seed);
   }
 
   @Override
@@ -106,21 +130,39 @@ public final class TikvScanBuilder
     return options.pushAggregates()
         && spec.filters().residual().isEmpty()
         && TikvAggregates.of(aggregation, expressions, options.floatingSum())
-            .filter(aggregates -> claims(spec.withAggregates(aggregates)))
+            .filter(aggregates -> claims(spec.withAggregates(Optional.of(aggregates))))
             .isPresent();
   }
 
   @Override
   public boolean pushLimit(int rows) {
-    return takesLimit() && claims(spec.withFirst(TikvOrder.NONE, rows));
+    return takesLimit() && !spec.countsRows() && claims(spec.withFirst(TikvOrder.NONE, rows));
   }
 
   @Override
   public boolean pushTopN(SortOrder[] orders, int rows) {
     return takesLimit()
+        && !spec.countsRows()
         && TikvOrder.of(orders, expressions)
-            .filter(order -> claims(spec.withFirst(order, rows)))
+            .map(order -> spec.withFirst(order, rows))
+            .filter(
+                first -> claims(suitsOneTask(first) ? first.withOffset(OptionalInt.of(0)) : first))
             .isPresent();
+  }
+
+  @Override
+  public boolean pushOffset(int rows) {
+    return takesLimit()
+        && spec.offset().orElse(0) == 0
+        && suitsOneTask(spec)
+        && claims(spec.withOffset(OptionalInt.of(rows)));
+  }
+
+  /**
+   * Whether the wanted rows are the first of the ranges, so that more tasks would only read more.
+   */
+  private static boolean suitsOneTask(ScanSpec first) {
+    return KeyOrder.satisfies(first.schema(), first.order()) && KeyOrder.isOnlyBounded(first);
   }
 
   private boolean takesLimit() {
@@ -130,10 +172,10 @@ public final class TikvScanBuilder
         && spec.filters().residual().isEmpty();
   }
 
-  /** Each region sends its own first rows. */
+  /** Each region sends its own first rows; only a single task can count them all. */
   @Override
   public boolean isPartiallyPushed() {
-    return true;
+    return spec.offset().isEmpty();
   }
 
   @Override
@@ -160,6 +202,10 @@ public final class TikvScanBuilder
 
   @Override
   public Scan build() {
-    return new TikvScan(cluster, spec, timestamp);
+    return new TikvScan(
+        new RuntimeFilteredBatch(new TikvBatch(cluster, spec, timestamp), List.of()),
+        timestamp,
+        expressions,
+        rowLevel);
   }
 }

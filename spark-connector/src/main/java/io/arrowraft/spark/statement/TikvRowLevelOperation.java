@@ -3,6 +3,7 @@ package io.arrowraft.spark.statement;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.pushdown.RowIdColumn;
 import io.arrowraft.spark.scan.StampedOptions;
+import io.arrowraft.spark.scan.TikvScanBuilder;
 import io.arrowraft.table.TableSchema;
 import java.util.Arrays;
 import java.util.Optional;
@@ -63,7 +64,8 @@ public final class TikvRowLevelOperation implements SupportsDelta {
 
   @Override
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
-    return table.newScanBuilder(new StampedOptions(options, timestamp()));
+    return ((TikvScanBuilder) table.newScanBuilder(new StampedOptions(options, timestamp())))
+        .forRowLevelOperation();
   }
 
   @Override

@@ -1,0 +1,41 @@
+package io.arrowraft.spark;
+
+import io.arrowraft.spark.optimizer.JoinKeysRule;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.spark.sql.ExperimentalMethods;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.rules.Rule;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * The connector's rules for the end of a session's optimizer. Extensions have no place there, so a
+ * catalog adds them when it is first used.
+ */
+final class FinalRules {
+  private FinalRules() {}
+
+  /** Sees to it that a session has each of them once; one timestamp comes before all else. */
+  static void addTo(SparkSession session) {
+    if (!(session instanceof org.apache.spark.sql.classic.SparkSession classic)) {
+      return;
+    }
+    ExperimentalMethods methods = classic.experimental();
+    synchronized (methods) {
+      if (LateSessionRule.isLate(classic)) {
+        add(methods, new LateSessionRule());
+      }
+      add(methods, new JoinKeysRule());
+    }
+  }
+
+  private static void add(ExperimentalMethods methods, Rule<LogicalPlan> rule) {
+    if (!LateSessionRule.has(methods.extraOptimizations(), rule.getClass())) {
+      List<Rule<LogicalPlan>> rules =
+          new ArrayList<>(CollectionConverters.asJava(methods.extraOptimizations()));
+      rules.add(rule);
+      methods.extraOptimizations_$eq(CollectionConverters.asScala(rules).toList());
+    }
+  }
+}

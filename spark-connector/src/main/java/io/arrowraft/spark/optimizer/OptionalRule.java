@@ -1,0 +1,30 @@
+package io.arrowraft.spark.optimizer;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.rules.Rule;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A rule that only makes queries quicker, and so stands back where Spark's classes have changed.
+ */
+abstract class OptionalRule extends Rule<LogicalPlan> {
+  private static final Logger LOG = LoggerFactory.getLogger(OptionalRule.class);
+
+  private final AtomicBoolean warned = new AtomicBoolean();
+
+  abstract LogicalPlan rewrite(LogicalPlan plan);
+
+  @Override
+  public final LogicalPlan apply(LogicalPlan plan) {
+    try {
+      return rewrite(plan);
+    } catch (LinkageError unknownSpark) {
+      if (warned.compareAndSet(false, true)) {
+        LOG.warn("an optimisation does not fit this Spark: rule={}", ruleName(), unknownSpark);
+      }
+      return plan;
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.arrowraft.spark.optimizer;
+
+import org.apache.spark.sql.catalyst.trees.TreeNode;
+import io.arrowraft.spark.scan.TikvScan;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
+import scala.PartialFunction;
+import scala.collection.immutable.Seq;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** Catalyst's trees for Java. */
+final class Trees {
+  private Trees() {}
+
+  static <T> List<T> list(Seq<T> elements) {
+    return CollectionConverters.asJava(elements);
+  }
+
+  static <T> Seq<T> seq(List<T> elements) {
+    return CollectionConverters.asScala(elements).toList();
+  }
+
+  /** A tree's nodes of one class, without those of its subqueries. */ static <N extends TreeNode<N>, T> List<T> nodes(N tree, Class<T> kind) {
+    return list(tree.<N>map(node -> node)).stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  /** A function as {@code transform} wants it. */
+  static <T> PartialFunction<T, T> everywhere(UnaryOperator<T> rewrite) {
+    return PartialFunction.fromFunction(rewrite::apply);
+  }
+
+  static Optional<TikvScan> scanOf(LogicalPlan plan) {
+    return plan instanceof DataSourceV2ScanRelation relation
+            && relation.scan() instanceof TikvScan scan
+        ? Optional.of(scan)
+        : Optional.empty();
+  }
+
+  /** A relation with another scan, whatever other fields this Spark gives it. */
+  static LogicalPlan withScan(LogicalPlan relation, TikvScan scan) {
+    return relation.makeCopy(
+        IntStream.range(0, relation.productArity())
+            .mapToObj(relation::productElement)
+            .map(field -> field instanceof TikvScan ? scan : field)
+            .toArray());
+  }
+}
