@@ -56,8 +56,9 @@ public final class JoinKeysRule extends OptionalRule {
       }
       for (Filter filter : Trees.nodes(plan, Filter.class)) {
         for (var pruning : Trees.nodes(filter.condition(), DynamicPruningSubquery.class)) {
-Trees.nodes(pruning.pruningKey(), Attribute.class).forEach(key -> pruned.add(key.exprId()));
-}
+          Trees.nodes(pruning.pruningKey(), Attribute.class)
+              .forEach(key -> pruned.add(key.exprId()));
+        }
       }
     }
 
@@ -128,9 +129,7 @@ Trees.nodes(pruning.pruningKey(), Attribute.class).forEach(key -> pruned.add(key
               node ->
                   Trees.scanOf(node)
                       .map(scan -> Trees.withScan(node, transfer.filtered(scan)))
-                      .orElseGet(
-                          () ->
-                              node.transformExpressionsUp(Trees.everywhere(inPrunings)))));
+                      .orElseGet(() -> node.transformExpressionsUp(Trees.everywhere(inPrunings)))));
     }
   }
 }

@@ -1,13 +1,12 @@
 package io.arrowraft.spark.optimizer;
 
-import org.apache.spark.sql.catalyst.trees.TreeNode;
 import io.arrowraft.spark.scan.TikvScan;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.trees.TreeNode;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
 import scala.PartialFunction;
 import scala.collection.immutable.Seq;
@@ -25,8 +24,12 @@ final class Trees {
     return CollectionConverters.asScala(elements).toList();
   }
 
-  /** A tree's nodes of one class, without those of its subqueries. */ static <N extends TreeNode<N>, T> List<T> nodes(N tree, Class<T> kind) {
-    return list(tree.<N>map(node -> node)).stream().filter(kind::isInstance).map(kind::cast).toList();
+  /** A tree's nodes of one class, without those of its subqueries. */
+  static <N extends TreeNode<N>, T> List<T> nodes(N tree, Class<T> kind) {
+    return list(tree.<N>map(node -> node)).stream()
+        .filter(kind::isInstance)
+        .map(kind::cast)
+        .toList();
   }
 
   /** A function as {@code transform} wants it. */
