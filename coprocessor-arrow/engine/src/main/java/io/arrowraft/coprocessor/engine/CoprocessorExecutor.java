@@ -42,6 +42,11 @@ public final class CoprocessorExecutor implements AutoCloseable {
   private final KeyValueBatch raw = new KeyValueBatch();
   private final MemoryBudget budget;
 
+  // A source cannot resume within a window: what was handed on there is announced at its end.
+  private boolean handedOnInWindow;
+
+  private boolean hasRoom;
+  private boolean lastFill;
   private boolean sourceEnded;
   private Optional<Bytes> continuation = Optional.empty();
   private boolean handingOn;
@@ -109,12 +114,12 @@ public final class CoprocessorExecutor implements AutoCloseable {
       if (sourceEnded || handingOn) {
         if (!drain()) {
           Optional<EncodedBatch> last = flush();
-          if (last.isEmpty()) {
-            outcome = drained();
+          if (last.isPresent()) {
+            return last;
           }
-          return last;
+          outcome = drained();
         }
-      } else if (operators.get(0).makeRoom()) {
+      } else if (makeRoom()) {
         fill();
       } else {
         budget.requireHandingOn();
@@ -128,7 +133,9 @@ public final class CoprocessorExecutor implements AutoCloseable {
     if (!sourceEnded) {
       handingOn = false;
       draining = 0;
-      return new Outcome.HandedOn();
+      hasRoom = false;
+      handedOnInWindow = scan.isInWindow();
+      return handedOnInWindow ? new Outcome.Running() : new Outcome.HandedOn();
     }
     return continuation.<Outcome>map(Outcome.Paused::new).orElseGet(Outcome.Finished::new);
   }
@@ -144,38 +151,50 @@ public final class CoprocessorExecutor implements AutoCloseable {
     return batch;
   }
 
+  /** Whether the steps can take a batch; they are asked again only when they have taken one. */
+  private boolean makeRoom() {
+    if (handedOnInWindow && !scan.isInWindow()) {
+      return false;
+    }
+    hasRoom = hasRoom || operators.get(0).makeRoom();
+    return hasRoom;
+  }
+
+  /** Moves on by at most one batch of rows. */
   private void fill() {
-    raw.clear();
-    FillResult result = source.fill(raw, RowBatch.ROWS_MAX);
-    if (raw.rows() > RowBatch.ROWS_MAX) {
-      throw new IllegalStateException(
-          "the source filled "
-              + raw.rows()
-              + " rows, at most "
-              + RowBatch.ROWS_MAX
-              + " were asked for");
+    if (scan.isInWindow()) {
+      hasRoom = !scan.pushBlock();
+    } else {
+      askSource();
     }
-    if (result instanceof FillResult.Cancelled) {
-      outcome = new Outcome.Cancelled();
-      return;
-    }
-    if (result instanceof FillResult.Paused paused) {
-      continuation = Optional.of(paused.continuationKey());
-      sourceEnded = true;
-    } else if (result instanceof FillResult.Filled filled) {
-      sourceEnded = filled.exhausted();
-    }
-    rowsScanned += raw.rows();
-    if (raw.rows() > 0) {
-      RowBatch batch = scan.decode(raw);
-      if (batch.count > 0) {
-        operators.get(0).accept(batch);
-      }
-    }
+    sourceEnded = lastFill && !scan.isInWindow();
     if (operators.get(0).satisfied()) {
       sourceEnded = true;
       continuation = Optional.empty();
     }
+  }
+
+  private void askSource() {
+    raw.clear();
+    FillResult result = source.fill(raw, RowBatch.ROWS_MAX);
+    if (result instanceof FillResult.Cancelled) {
+      outcome = new Outcome.Cancelled();
+      return;
+    }
+    if (result instanceof FillResult.Columns columns) {
+      lastFill = columns.exhausted();
+      rowsScanned += columns.window().visibleRows();
+      scan.open(columns.window());
+      return;
+    }
+    if (result instanceof FillResult.Paused paused) {
+      continuation = Optional.of(paused.continuationKey());
+      lastFill = true;
+    } else if (result instanceof FillResult.Filled filled) {
+      lastFill = filled.exhausted();
+    }
+    rowsScanned += raw.rows();
+    hasRoom = !scan.push(raw);
   }
 
   /** Lets one step hand on rows that it held back; false when none has any left. */

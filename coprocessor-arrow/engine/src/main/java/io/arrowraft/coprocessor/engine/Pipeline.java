@@ -1,8 +1,10 @@
 package io.arrowraft.coprocessor.engine;
 
 import io.arrowraft.coprocessor.engine.aggregate.AggregateOperator;
+import io.arrowraft.coprocessor.engine.condition.ScanCondition;
 import io.arrowraft.coprocessor.engine.expression.Evaluator;
 import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
+import io.arrowraft.coprocessor.engine.expression.Expressions;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.operator.FilterOperator;
 import io.arrowraft.coprocessor.engine.operator.LimitOperator;
@@ -72,7 +74,6 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
       above++;
     }
     boolean[] needed = neededBy(plan.scan(), plan.steps().subList(above, plan.steps().size()));
-    ScanOperator scan = new ScanOperator(plan.scan(), conditions, needed, compiler);
 
     OutputOperator output =
         new OutputOperator(columns, request.batchRowsMax(), limits.batchBytesMax(), budget);
@@ -82,6 +83,13 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
       operators.addFirst(
           operator(plan.steps().get(i), inputs.get(i), operators.getFirst(), compiler, budget));
     }
+    ScanOperator scan =
+        new ScanOperator(
+            plan.scan(),
+            ScanCondition.of(conditions, compiler),
+            needed,
+            operators.getFirst(),
+            budget);
     return new Pipeline(scan, List.copyOf(operators), output);
   }
 
@@ -100,7 +108,7 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
       return new FilterOperator(compiler.compileAll(selection.conditions()), input, next);
     }
     if (step instanceof PlanStep.Projection projection) {
-      return new ProjectOperator(compiler.compileAll(projection.expressions()), next);
+      return new ProjectOperator(projection.expressions(), compiler, next);
     }
     if (step instanceof PlanStep.PartialAggregation aggregation) {
       return new AggregateOperator(aggregation, compiler, budget, next);
@@ -138,7 +146,7 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
   }
 
   private static void mark(Expression expression, boolean[] needed) {
-    for (int column : ScanOperator.columnsOf(expression)) {
+    for (int column : Expressions.columnsOf(expression)) {
       needed[column] = true;
     }
   }

@@ -21,6 +21,11 @@ abstract class Accumulator {
    */
   abstract void add(Vector values, int[] groupOf, int count);
 
+  /** Takes a batch in a way that is quicker for few groups; false if there is none for it. */
+  boolean tryAdd(Vector values, FewGroups groups) {
+    return false;
+  }
+
   /** How many rows the result of a group needs, 1 or more. */
   int parts(int group) {
     return 1;

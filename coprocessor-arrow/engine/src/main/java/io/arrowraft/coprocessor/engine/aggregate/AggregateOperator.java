@@ -1,9 +1,11 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.expression.CommonSubexpressions;
 import io.arrowraft.coprocessor.engine.expression.Evaluator;
 import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
+import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
@@ -26,6 +28,8 @@ public final class AggregateOperator extends PhysicalOperator {
   private final PlanStep.PartialAggregation node;
   private final List<Evaluator> keyEvaluators;
   private final List<Evaluator> argumentEvaluators = new ArrayList<>();
+  private final CommonSubexpressions common = new CommonSubexpressions();
+  private final FewGroups fewGroups = new FewGroups();
   private final MemoryBudget.Share memory;
   // Behind the words of the keys: bits that tell which of them are NULL.
   private final int nullWordsAt;
@@ -38,6 +42,7 @@ public final class AggregateOperator extends PhysicalOperator {
   private List<KeyColumn> keyColumns;
   private List<Accumulator> accumulators;
   private GroupTable table;
+  private GroupsByCode byCode;
   private int capacity;
   // Texts of group keys are kept once, and handed on with each of their groups.
   private long keyTextBytes;
@@ -52,7 +57,8 @@ public final class AggregateOperator extends PhysicalOperator {
     super(next);
     this.node = node;
     memory = budget.new Share();
-    keyEvaluators = compiler.compileAll(node.groupBy());
+    ExpressionCompiler sharing = compiler.sharing(common);
+    keyEvaluators = sharing.compileAll(node.groupBy());
     result = new RowBatch(node.groupBy().size() + node.aggregates().size());
     int column = 0;
     int keyWords = 0;
@@ -66,7 +72,7 @@ public final class AggregateOperator extends PhysicalOperator {
     width = keyWords + (node.groupBy().size() + Long.SIZE - 1) / Long.SIZE;
     words = new long[width * RowBatch.ROWS_MAX];
     for (AggregateCall aggregate : node.aggregates()) {
-      argumentEvaluators.add(aggregate.argument().map(compiler::compile).orElse(null));
+      argumentEvaluators.add(aggregate.argument().map(sharing::compile).orElse(null));
       result.columns[column++] = Vector.of(aggregate.type());
     }
     resultTexts =
@@ -80,6 +86,7 @@ public final class AggregateOperator extends PhysicalOperator {
   /** Without any group. */
   private void begin() {
     table = new GroupTable(width, memory);
+    byCode = new GroupsByCode(node.groupBy());
     keyColumns = node.groupBy().stream().map(key -> new KeyColumn(key.type(), memory)).toList();
     accumulators =
         node.aggregates().stream().map(aggregate -> Accumulator.of(aggregate, memory)).toList();
@@ -131,8 +138,14 @@ public final class AggregateOperator extends PhysicalOperator {
   @Override
   public void accept(RowBatch batch) {
     int count = batch.count;
-    if (!keyColumns.isEmpty()) {
+    common.nextBatch();
+    if (!keyColumns.isEmpty() && !byCode.find(batch, groupOf)) {
       numberGroups(batch, count);
+      byCode.learn(groupOf);
+    }
+    boolean few = groups() <= FewGroups.GROUPS_MAX;
+    if (few) {
+      fewGroups.show(groupOf, count, groups());
     }
     for (int a = 0; a < accumulators.size(); a++) {
       Evaluator argument = argumentEvaluators.get(a);
@@ -140,14 +153,32 @@ public final class AggregateOperator extends PhysicalOperator {
       if (values != null) {
         values.raiseErrors(count);
       }
-      accumulators.get(a).add(values, groupOf, count);
+      if (!few || !accumulators.get(a).tryAdd(values, fewGroups)) {
+        accumulators.get(a).add(values, groupOf, count);
+      }
     }
   }
 
-  private void numberGroups(RowBatch batch, int count) {
-    for (int i = 0; i < count; i++) {
-      Arrays.fill(words, i * width + nullWordsAt, (i + 1) * width, 0);
+  @Override
+  public boolean acceptsCodes() {
+    return true;
+  }
+
+  @Override
+  public boolean acceptStatistics(ColumnWindow window) {
+    List<AggregateCall> aggregates = node.aggregates();
+    if (!keyColumns.isEmpty()
+        || !aggregates.stream().allMatch(each -> HeaderAggregates.answers(each, window))) {
+      return false;
     }
+    for (int a = 0; a < aggregates.size(); a++) {
+      HeaderAggregates.add(aggregates.get(a), window, accumulators.get(a));
+    }
+    return true;
+  }
+
+  private void numberGroups(RowBatch batch, int count) {
+    Arrays.fill(words, 0, count * width, 0);
     int at = 0;
     long textBytes = 0;
     for (int k = 0; k < keyColumns.size(); k++) {

@@ -35,4 +35,19 @@ final class CountAccumulator extends Accumulator {
   void emit(int group, int part, Vector target, int row) {
     ((LongVector) target).set(row, part == 0 ? counts[group] : 0);
   }
+
+  @Override
+  boolean tryAdd(Vector values, FewGroups groups) {
+    if (values != null && values.hasNulls) {
+      return false;
+    }
+    for (int group = 0; group < groups.groups(); group++) {
+      addRows(group, groups.size(group));
+    }
+    return true;
+  }
+
+  void addRows(int group, long rows) {
+    counts[group] += rows;
+  }
 }

@@ -65,15 +65,36 @@ final class SumAccumulator extends Accumulator {
     }
   }
 
+  @Override
+  boolean tryAdd(Vector values, FewGroups groups) {
+    LongVector numbers = (LongVector) values;
+    if (numbers.wide || numbers.magnitudeBound(groups.rows()) > FewGroups.VALUE_BITS_MAX) {
+      return false;
+    }
+    for (int group = 0; numbers.hasNulls && group < groups.groups(); group++) {
+      if (!seen[group] && groups.size(group) > 0) {
+        return false; // a sum of zero would not tell whether all its values were NULL
+      }
+    }
+    long[] sums = groups.sum(numbers.values);
+    for (int group = 0; group < groups.groups(); group++) {
+      seen[group] |= groups.size(group) > 0;
+      addTo(group, sums[group]);
+    }
+    return true;
+  }
+
   private void addNarrow(long[] values, int[] groupOf, int count) {
     for (int i = 0; i < count; i++) {
-      int group = groupOf[i];
-      long value = values[i];
-      long sum = low[group] + value;
-      low[group] = sum;
-      // The carry out of the lower half, and the sign of the value in the upper one.
-      high[group] += (value >> 63) + (sum + Long.MIN_VALUE < value + Long.MIN_VALUE ? 1 : 0);
+      addTo(groupOf[i], values[i]);
     }
+  }
+
+  private void addTo(int group, long value) {
+    long sum = low[group] + value;
+    low[group] = sum;
+    // The carry out of the lower half, and the sign of the value in the upper one.
+    high[group] += (value >> 63) + (sum + Long.MIN_VALUE < value + Long.MIN_VALUE ? 1 : 0);
   }
 
   private void addWide(LongVector values, int[] groupOf, int count) {

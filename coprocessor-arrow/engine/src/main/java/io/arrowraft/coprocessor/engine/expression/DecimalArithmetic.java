@@ -86,8 +86,12 @@ final class DecimalArithmetic implements Evaluator {
     if (a.wide || b.wide) {
       return false;
     }
-    int aBits = a.magnitudeBits(count);
-    int bBits = b.magnitudeBits(count);
+    // A bound costs nothing, but may be far above what this batch holds.
+    return computeNarrow(a, b, a.magnitudeBound(count), b.magnitudeBound(count), count)
+        || computeNarrow(a, b, a.magnitudeBits(count), b.magnitudeBits(count), count);
+  }
+
+  private boolean computeNarrow(LongVector a, LongVector b, int aBits, int bBits, int count) {
     return switch (function) {
       case ADD, SUBTRACT -> addNarrow(a.values, b.values, aBits, bBits, count);
       case MULTIPLY -> multiplyNarrow(a.values, b.values, aBits, bBits, count);
@@ -103,7 +107,8 @@ final class DecimalArithmetic implements Evaluator {
       return false;
     }
     int bits = Math.max(xBits + bitsOf(up), yBits + bitsOf(down)) + 1;
-    if (type.scale() > scale && !scalable(bits, type.scale() - scale)) {
+    if ((type.scale() > scale && !scalable(bits, type.scale() - scale))
+        || scale - type.scale() > 18) {
       return false;
     }
     long xFactor = Int128.power(up);
@@ -118,7 +123,7 @@ final class DecimalArithmetic implements Evaluator {
         out[i] = x[i] * xFactor + y[i] * yFactor;
       }
     }
-    rescaleNarrow(out, scale, count);
+    rescaleNarrow(out, scale, bits, count);
     return true;
   }
 
@@ -134,7 +139,7 @@ final class DecimalArithmetic implements Evaluator {
     for (int i = 0; i < count; i++) {
       out[i] = x[i] * y[i];
     }
-    rescaleNarrow(out, scale, count);
+    rescaleNarrow(out, scale, bits + 1, count); // -4 * -4 needs five bits
     return true;
   }
 
@@ -196,7 +201,7 @@ final class DecimalArithmetic implements Evaluator {
     return Int128.compare(opposite, ~high + (low == 0 ? 1 : 0), limitLow, limitHigh) < 0;
   }
 
-  private void rescaleNarrow(long[] out, int scale, int count) {
+  private void rescaleNarrow(long[] out, int scale, int bits, int count) {
     if (type.scale() > scale) {
       long factor = Int128.power(type.scale() - scale);
       for (int i = 0; i < count; i++) {
@@ -208,24 +213,18 @@ final class DecimalArithmetic implements Evaluator {
         out[i] = Int128.divideHalfUp(out[i], divisor);
       }
     }
+    result.boundMagnitude(bits + bitsOf(Math.max(0, type.scale() - scale)));
     fitPrecision(result, type, count, ansi, EvaluationError.NUMERIC_VALUE_OUT_OF_RANGE);
   }
 
   /** Marks narrow values that have more digits than the type: an error, or NULL. */
   static void fitPrecision(
       LongVector vector, DataType.Decimal type, int count, boolean error, EvaluationError code) {
-    if (!type.fitsLong()) {
+    if (!type.fitsLong() || vector.magnitudeBound(count) < bitsOf(type.precision())) {
       return;
     }
     long limit = Int128.power(type.precision());
     long[] values = vector.values;
-    boolean beyond = false;
-    for (int i = 0; i < count; i++) {
-      beyond |= values[i] >= limit | values[i] <= -limit;
-    }
-    if (!beyond) {
-      return;
-    }
     for (int i = 0; i < count; i++) {
       if ((values[i] >= limit || values[i] <= -limit) && StrictOperands.needsValue(vector, i)) {
         markFailure(vector, i, error, code);

@@ -8,25 +8,39 @@ import io.arrowraft.coprocessor.plan.KeySet;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.DataType.Kind;
 import java.util.List;
+import java.util.Optional;
 
 /** Turns validated expressions into evaluators; picks the kernel by type once, not per row. */
 public final class ExpressionCompiler {
   private final boolean ansi;
 
+  private final Optional<CommonSubexpressions> common;
+
   public ExpressionCompiler(boolean ansi) {
+    this(ansi, Optional.empty());
+  }
+
+  private ExpressionCompiler(boolean ansi, Optional<CommonSubexpressions> common) {
     this.ansi = ansi;
+    this.common = common;
+  }
+
+  /** A compiler for the expressions of one step, whose equal calls are computed once a batch. */
+  public ExpressionCompiler sharing(CommonSubexpressions calls) {
+    return new ExpressionCompiler(ansi, Optional.of(calls));
   }
 
   public Evaluator compile(Expression expression) {
     if (expression instanceof Expression.ColumnReference column) {
       int index = column.index();
-      return batch -> batch.columns[index];
+      return batch -> batch.resolved(index);
     }
     if (expression instanceof Literal literal) {
       Vector vector = LiteralVectors.of(literal);
       return batch -> vector;
     }
-    return compileCall((Expression.Call) expression);
+    Expression.Call call = (Expression.Call) expression;
+    return common.isPresent() ? common.get().share(call, this::compileCall) : compileCall(call);
   }
 
   public List<Evaluator> compileAll(List<Expression> expressions) {
@@ -98,7 +112,7 @@ public final class ExpressionCompiler {
     return new Cast(evaluator, argument.type(), to, ansi);
   }
 
-  static int scaleOf(DataType type) {
+  public static int scaleOf(DataType type) {
     return type.kind() == Kind.DECIMAL ? ((DataType.Decimal) type).scale() : 0;
   }
 }

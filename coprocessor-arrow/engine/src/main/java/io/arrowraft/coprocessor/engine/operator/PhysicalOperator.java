@@ -1,6 +1,9 @@
 package io.arrowraft.coprocessor.engine.operator;
 
+import io.arrowraft.coprocessor.engine.condition.ScanCondition;
+import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import java.util.Optional;
 
 /** One step above the scan. Rows are pushed in; a step hands its own on to the next one. */
 public abstract class PhysicalOperator {
@@ -35,5 +38,24 @@ public abstract class PhysicalOperator {
   /** Whether this step needs no further input. */
   public boolean satisfied() {
     return next != null && next.satisfied();
+  }
+
+  /** For the step above the scan: a test that rows must pass to be of any use to it. */
+  public Optional<ScanCondition> dynamicFilter() {
+    return Optional.empty();
+  }
+
+  /**
+   * For the step above the scan: takes all visible rows of a window by its statistics alone.
+   *
+   * @return false if it needs the rows; it has taken nothing then
+   */
+  public boolean acceptStatistics(ColumnWindow window) {
+    return false;
+  }
+
+  /** Whether text may be pushed as codes of a dictionary that are not resolved. */
+  public boolean acceptsCodes() {
+    return false;
   }
 }

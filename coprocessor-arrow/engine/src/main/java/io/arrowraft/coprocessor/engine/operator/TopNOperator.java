@@ -1,18 +1,18 @@
 package io.arrowraft.coprocessor.engine.operator;
 
+import io.arrowraft.coprocessor.engine.condition.ScanCondition;
 import io.arrowraft.coprocessor.engine.expression.Evaluator;
+import io.arrowraft.coprocessor.engine.expression.Expressions;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
-import io.arrowraft.coprocessor.engine.vector.BytesVector;
-import io.arrowraft.coprocessor.engine.vector.DoubleVector;
-import io.arrowraft.coprocessor.engine.vector.Int128;
-import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.Expression.ColumnReference;
 import io.arrowraft.coprocessor.plan.SortKey;
 import io.arrowraft.table.DataType;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  */
 public final class TopNOperator extends PhysicalOperator {
   private static final long SORT_BYTES = 24;
+  private static final int SHRINK_ROWS_MIN = 64;
 
   private final List<SortKey> keys;
   private final List<Evaluator> keyEvaluators;
@@ -125,7 +126,22 @@ public final class TopNOperator extends PhysicalOperator {
         shrink();
       }
     }
+    if (count >= Math.max(2 * wanted, SHRINK_ROWS_MIN)) {
+      shrink(); // the sooner the bar rises, the fewer rows the scan decodes
+    }
     account();
+  }
+
+  @Override
+  public Optional<ScanCondition> dynamicFilter() {
+    if (wanted == 0
+        || keys.isEmpty()
+        || !(keys.get(0).expression() instanceof ColumnReference column)
+        || keys.stream().anyMatch(key -> Expressions.canFail(key.expression()))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new TopNThreshold(keys, column.index(), wanted, () -> bar == null ? null : bar[0]));
   }
 
   private void append(Vector[] targets, Vector[] sources, int row) {
@@ -194,7 +210,7 @@ public final class TopNOperator extends PhysicalOperator {
     return 0;
   }
 
-  private static int compareKey(SortKey key, Vector left, int a, Vector right, int b) {
+  static int compareKey(SortKey key, Vector left, int a, Vector right, int b) {
     boolean aNull = left.isNull(a);
     boolean bNull = right.isNull(b);
     if (aNull || bNull) {
@@ -203,14 +219,7 @@ public final class TopNOperator extends PhysicalOperator {
       }
       return aNull == key.nullsFirst() ? -1 : 1;
     }
-    int sign;
-    if (left instanceof LongVector x && right instanceof LongVector y) {
-      sign = Int128.compare(x.values[a], x.highAt(a), y.values[b], y.highAt(b));
-    } else if (left instanceof DoubleVector x && right instanceof DoubleVector y) {
-      sign = DoubleVector.compare(x.values[a], y.values[b]);
-    } else {
-      sign = BytesVector.compare((BytesVector) left, a, (BytesVector) right, b);
-    }
+    int sign = left.compareValue(a, right, b);
     return key.descending() ? -Integer.signum(sign) : sign;
   }
 

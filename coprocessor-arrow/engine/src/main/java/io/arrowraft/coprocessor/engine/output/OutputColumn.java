@@ -5,12 +5,22 @@ import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.table.DataType;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** One column of the batch that is being gathered for sending, already in Arrow's layout. */
 final class OutputColumn {
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  /** Text up to this length is copied as three words, whatever follows it: no call, no branch. */
+  private static final int SHORT_TEXT_BYTES = 3 * Long.BYTES;
+
   private final DataType type;
   // Bytes of one value; 0 for bits, -1 for values of any length.
   private final int width;
@@ -78,11 +88,14 @@ final class OutputColumn {
     if (validity.length * 8 < total) {
       validity = Arrays.copyOf(validity, Math.max((total + 7) / 8, validity.length * 2));
     }
-    if (!vector.hasNulls && (rows & 7) == 0) {
-      int whole = (to - from) / 8;
-      Arrays.fill(validity, rows / 8, rows / 8 + whole, (byte) 0xFF);
-      for (int i = from + whole * 8; i < to; i++) {
-        setBit(validity, rows + i - from);
+    if (!vector.hasNulls) {
+      int row = rows;
+      for (; row < total && (row & 7) != 0; row++) {
+        setBit(validity, row);
+      }
+      Arrays.fill(validity, row / 8, total / 8, (byte) 0xFF);
+      for (row = Math.max(row, total & -8); row < total; row++) {
+        setBit(validity, row);
       }
       return;
     }
@@ -101,6 +114,7 @@ final class OutputColumn {
 
   private void appendLongs(LongVector vector, int from, int to, int rows) {
     long[] values = vector.values;
+    byte[] target = data.array();
     int at = rows * width;
     switch (width) {
       case 0 -> {
@@ -122,7 +136,7 @@ final class OutputColumn {
       }
       case 4 -> {
         for (int i = from; i < to; i++, at += 4) {
-          data.putInt(at, (int) values[i]);
+          INT.set(target, at, (int) values[i]);
         }
       }
       case 8 ->
@@ -133,8 +147,8 @@ final class OutputColumn {
               .put(values, from, to - from);
       default -> {
         for (int i = from; i < to; i++, at += 16) {
-          data.putLong(at, values[i]);
-          data.putLong(at + 8, vector.highAt(i));
+          LONG.set(target, at, values[i]);
+          LONG.set(target, at + 8, vector.highAt(i));
         }
       }
     }
@@ -154,25 +168,44 @@ final class OutputColumn {
   private void appendBytes(BytesVector vector, int from, int to, int rows) {
     offsets = withRoom(offsets, (rows + to - from + 1) * Integer.BYTES);
     offsets.putInt(rows * Integer.BYTES, dataBytes);
-    long added = 0;
+    byte[] ends = offsets.array();
+    int[] starts = vector.starts;
+    int[] lengths = vector.lengths;
+    long end = dataBytes;
+    int shift = starts[from] - dataBytes;
+    int gaps = 0;
     for (int i = from; i < to; i++) {
-      added += vector.lengths[i];
+      gaps |= starts[i] - (int) end - shift;
+      end += lengths[i];
+      INT.set(ends, (rows + i - from + 1) * Integer.BYTES, (int) end);
     }
-    data = withRoom(data, Math.toIntExact(dataBytes + added));
+    data = withRoom(data, Math.toIntExact(end + SHORT_TEXT_BYTES));
+    if (gaps == 0) {
+      vector.data.get(starts[from], data.array(), dataBytes, (int) end - dataBytes);
+    } else {
+      copyScattered(vector, from, to);
+    }
+    dataBytes = (int) end;
+  }
+
+  private void copyScattered(BytesVector vector, int from, int to) {
     byte[] target = data.array();
     ByteBuffer source = vector.data;
+    int[] starts = vector.starts;
+    int[] lengths = vector.lengths;
+    int lastShortStart = source.limit() - SHORT_TEXT_BYTES;
+    int at = dataBytes;
     for (int i = from; i < to; i++) {
-      int length = vector.lengths[i];
-      int start = vector.starts[i];
-      if (length <= 8) {
-        for (int k = 0; k < length; k++) {
-          target[dataBytes + k] = source.get(start + k);
-        }
+      int start = starts[i];
+      int length = lengths[i];
+      if (length <= SHORT_TEXT_BYTES && start <= lastShortStart) {
+        LONG.set(target, at, source.getLong(start));
+        LONG.set(target, at + 8, source.getLong(start + 8));
+        LONG.set(target, at + 16, source.getLong(start + 16));
       } else {
-        source.get(start, target, dataBytes, length);
+        source.get(start, target, at, length);
       }
-      dataBytes += length;
-      offsets.putInt((rows + i - from + 1) * Integer.BYTES, dataBytes);
+      at += length;
     }
   }
 

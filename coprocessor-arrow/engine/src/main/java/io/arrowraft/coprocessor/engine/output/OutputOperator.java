@@ -66,7 +66,7 @@ public final class OutputOperator extends PhysicalOperator {
     long left = bytesMax - dataBytes();
     int end = to;
     for (Vector vector : batch.columns) {
-      if (vector instanceof BytesVector text) {
+      if (vector instanceof BytesVector text && text.bytesOf(to) >= left) {
         long columnLeft = left;
         for (int row = from; row < end; row++) {
           columnLeft -= text.lengths[row];

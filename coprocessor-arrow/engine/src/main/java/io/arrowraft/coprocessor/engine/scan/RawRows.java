@@ -16,21 +16,24 @@ final class RawRows {
   private final RowShapes shapes;
   private final RowShape[] shapeOf = new RowShape[RowBatch.ROWS_MAX];
   private KeyValueBatch batch;
+  private boolean shapesKnown;
   private boolean uniform;
 
   RawRows(long[] columnIds) {
     shapes = new RowShapes(columnIds);
   }
 
-  /** Goes on to the rows of a batch; {@code values} are looked at only if a column needs them. */
-  void show(KeyValueBatch next, boolean values) {
+  /** Goes on to the rows of a batch; their values are looked at only if a column needs them. */
+  void show(KeyValueBatch next) {
     batch = next;
-    if (!values) {
-      return;
-    }
-    ByteBuffer buffer = next.values();
-    int[] offsets = next.valueOffsets();
-    int rows = next.rows();
+    shapesKnown = false;
+  }
+
+  private void findShapes() {
+    ByteBuffer buffer = batch.values();
+    int[] offsets = batch.valueOffsets();
+    int rows = batch.rows();
+    shapesKnown = true;
     uniform = true;
     for (int i = 0; i < rows; i++) {
       RowShape shape = shapes.of(buffer, offsets[i], offsets[i + 1]);
@@ -53,6 +56,9 @@ final class RawRows {
   boolean locate(int wanted, int[] alive, int count, int[] starts, int[] ends) {
     if (count == 0) {
       return true;
+    }
+    if (!shapesKnown) {
+      findShapes();
     }
     if (uniform && shapeOf[0].slot(wanted) >= 0) {
       locateUniform(shapeOf[0], wanted, alive, count, starts, ends);

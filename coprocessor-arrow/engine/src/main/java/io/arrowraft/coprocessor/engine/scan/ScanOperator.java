@@ -1,135 +1,180 @@
 package io.arrowraft.coprocessor.engine.scan;
 
-import io.arrowraft.coprocessor.engine.expression.Evaluator;
-import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
+import io.arrowraft.coprocessor.engine.condition.ScanCondition;
+import io.arrowraft.coprocessor.engine.condition.Verdict;
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
+import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
-import io.arrowraft.coprocessor.engine.vector.Filters;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.TableScan;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Decodes rows, and filters while it does: a column is decoded only for the rows that the
- * conditions before it let pass, and columns that no later step reads are not decoded at all.
+ * The first step: reads stored rows or windows of columns, and filters while it does. A column is
+ * read only for the rows that the conditions before it let pass, and not at all if nothing needs
+ * it.
  */
 public final class ScanOperator {
-  private final ColumnDecoder[] decoders;
-  private final List<Filter> filters = new ArrayList<>();
+  private final RowDecoder decoder;
+  private final boolean descending;
+  private final List<ScanCondition> conditions;
   private final int[] laterColumns;
-  private final RawRows rows;
-  private final boolean readsValues;
-  private final Vector[] owned;
-  private final boolean[] decoded;
+  private final PhysicalOperator next;
+  private final MemoryBudget budget;
+
+  // Of each column the last condition that reads it: their number if a later step does, -1 if none.
+  private final int[] lastReader;
+
   private final RowBatch batch;
+  private final boolean[] isRead;
+  private final boolean[] passedByAll;
   private final int[] alive = new int[RowBatch.ROWS_MAX];
   private final int[] kept = new int[RowBatch.ROWS_MAX];
 
-  private record Filter(Evaluator condition, int[] columns) {}
+  // Null unless a window is being read.
+  private WindowCursor cursor;
+  private long accountedBytes;
 
   /**
-   * @param conditions those of the selections directly above the scan, in order
-   * @param neededLater for each column whether a step above the selections reads it
+   * @param selection the conditions directly above the scan, in order
+   * @param neededLater for each column whether a step above them reads it
    */
   public ScanOperator(
       TableScan scan,
-      List<Expression> conditions,
+      List<ScanCondition> selection,
       boolean[] neededLater,
-      ExpressionCompiler compiler) {
+      PhysicalOperator next,
+      MemoryBudget budget) {
+    this.next = next;
+    this.budget = budget;
     int width = scan.columns().size();
-    decoders = new ColumnDecoder[width];
-    owned = new Vector[width];
-    decoded = new boolean[width];
+    decoder = new RowDecoder(scan.columns());
+    descending = scan.descending();
+    conditions = Stream.concat(selection.stream(), next.dynamicFilter().stream()).toList();
+    laterColumns = IntStream.range(0, width).filter(i -> neededLater[i]).toArray();
     batch = new RowBatch(width);
-    long[] ids = new long[width];
-    for (int i = 0; i < width; i++) {
-      ids[i] = scan.columns().get(i).columnId();
-      decoders[i] = new ColumnDecoder(scan.columns().get(i), i);
-      owned[i] = Vector.of(scan.columns().get(i).type());
-    }
-    rows = new RawRows(ids);
-    boolean[] used = neededLater.clone();
-    for (Expression condition : conditions) {
-      int[] columns = columnsOf(condition);
-      for (int column : columns) {
-        used[column] = true;
+    Arrays.setAll(batch.columns, i -> Vector.of(scan.columns().get(i).type()));
+    isRead = new boolean[width];
+    passedByAll = new boolean[conditions.size()];
+    lastReader = new int[width];
+    Arrays.setAll(lastReader, i -> neededLater[i] ? conditions.size() : -1);
+    for (int c = 0; c < conditions.size(); c++) {
+      for (int column : conditions.get(c).columns()) {
+        lastReader[column] = Math.max(lastReader[column], c);
       }
-      filters.add(new Filter(compiler.compile(condition), columns));
-    }
-    laterColumns = positions(neededLater);
-    boolean values = false;
-    for (int column : positions(used)) {
-      values |= decoders[column].readsValue();
-    }
-    readsValues = values;
-  }
-
-  private static int[] positions(boolean[] flags) {
-    return IntStream.range(0, flags.length).filter(i -> flags[i]).toArray();
-  }
-
-  public static int[] columnsOf(Expression expression) {
-    TreeSet<Integer> columns = new TreeSet<>();
-    collect(expression, columns);
-    return columns.stream().mapToInt(Integer::intValue).toArray();
-  }
-
-  private static void collect(Expression expression, TreeSet<Integer> columns) {
-    if (expression instanceof Expression.ColumnReference column) {
-      columns.add(column.index());
-    } else if (expression instanceof Expression.Call call) {
-      call.arguments().forEach(argument -> collect(argument, columns));
     }
   }
 
-  /** Decodes the rows of {@code source} that pass; good until the source is filled again. */
-  public RowBatch decode(KeyValueBatch source) {
-    int count = source.rows();
-    rows.show(source, readsValues);
-    for (int i = 0; i < count; i++) {
+  /** Pushes the stored rows that pass into the next step; returns whether there were any. */
+  public boolean push(KeyValueBatch rows) {
+    decoder.show(rows);
+    for (int i = 0; i < rows.rows(); i++) {
       alive[i] = i;
     }
-    Arrays.fill(decoded, false);
-    for (int f = 0; f < filters.size() && count > 0; f++) {
-      Filter filter = filters.get(f);
-      decodeColumns(filter.columns(), count);
-      batch.count = count;
-      Vector result = filter.condition().evaluate(batch);
-      int passed = Filters.passing(result, count, kept);
-      if (passed < count) {
-        keep(passed);
-        count = passed;
-      }
-    }
-    decodeColumns(laterColumns, count);
-    batch.count = count;
-    return batch;
+    Arrays.fill(passedByAll, false);
+    return filterAndPush(rows.rows());
   }
 
-  private void decodeColumns(int[] columns, int count) {
+  /** Begins a window, and is done with it at once if its statistics say enough. */
+  public void open(ColumnWindow window) {
+    boolean allPass = true;
+    boolean canFail = false;
+    for (int c = 0; c < conditions.size(); c++) {
+      Verdict verdict = conditions.get(c).judge(window);
+      if (verdict == Verdict.NONE && !canFail) {
+        return;
+      }
+      passedByAll[c] = verdict == Verdict.ALL;
+      allPass &= passedByAll[c];
+      canFail |= conditions.get(c).canFail();
+    }
+    // Of 0.0 and -0.0 the first is the extreme, and statistics know the first from the front.
+    if (window.visibleRows() == 0 || (allPass && !descending && next.acceptStatistics(window))) {
+      return;
+    }
+    int blockRows = RowBatch.ROWS_MAX;
+    long bytes = 0;
+    for (int column = 0; column < lastReader.length; column++) {
+      if (lastReader[column] >= 0) {
+        blockRows = Math.min(blockRows, window.column(column).blockRows());
+        bytes += window.column(column).bufferBytes();
+      }
+    }
+    if (bytes > accountedBytes) {
+      budget.need(bytes - accountedBytes);
+      accountedBytes = bytes;
+    }
+    cursor = new WindowCursor(window, blockRows, descending);
+  }
+
+  /** Whether rows of the last window are left for {@link #pushBlock}. */
+  public boolean isInWindow() {
+    return cursor != null;
+  }
+
+  /** Pushes the rows of the window's next block that pass; returns whether there were any. */
+  public boolean pushBlock() {
+    boolean pushed = filterAndPush(cursor.next(alive));
+    if (!cursor.hasNext()) {
+      cursor = null;
+    }
+    return pushed;
+  }
+
+  private boolean filterAndPush(int rows) {
+    batch.count = rows;
+    Arrays.fill(isRead, false);
+    for (int c = 0; c < conditions.size() && batch.count > 0; c++) {
+      if (!passedByAll[c]) {
+        read(conditions.get(c).columns());
+        keep(conditions.get(c).passing(batch, kept), c);
+      }
+    }
+    if (batch.count == 0) {
+      return false;
+    }
+    read(laterColumns);
+    if (!next.acceptsCodes()) {
+      for (int column : laterColumns) {
+        batch.resolved(column);
+      }
+    }
+    next.accept(batch);
+    return true;
+  }
+
+  private void read(int[] columns) {
     for (int column : columns) {
-      if (!decoded[column]) {
-        decoders[column].decode(rows, alive, count, owned[column]);
-        batch.columns[column] = owned[column];
-        decoded[column] = true;
+      if (isRead[column]) {
+        continue;
       }
+      if (cursor == null) {
+        decoder.decode(column, alive, batch.count, batch.columns[column]);
+      } else {
+        cursor.column(column).read(alive, batch.count, batch.columns[column]);
+      }
+      isRead[column] = true;
     }
   }
 
-  /** Drops the rows that did not pass from what has been decoded so far. */
-  private void keep(int passed) {
+  /** Drops the rows that did not pass a condition from the columns that are needed after it. */
+  private void keep(int passed, int condition) {
+    if (passed == batch.count) {
+      return;
+    }
     for (int i = 0; i < passed; i++) {
       alive[i] = alive[kept[i]];
     }
-    for (int column = 0; column < decoded.length; column++) {
-      if (decoded[column]) {
-        owned[column].keep(kept, passed);
+    for (int column = 0; column < isRead.length; column++) {
+      if (isRead[column] && lastReader[column] > condition) {
+        batch.columns[column].keep(kept, passed);
       }
     }
+    batch.count = passed;
   }
 }

@@ -14,6 +14,14 @@ public sealed interface FillResult {
   record Filled(boolean exhausted) implements FillResult {}
 
   /**
+   * The next rows lie in columns, and the batch is empty. The window may have any length; a
+   * descending scan reads it backwards.
+   *
+   * @param exhausted whether there are no rows behind it
+   */
+  record Columns(ColumnWindow window, boolean exhausted) implements FillResult {}
+
+  /**
    * The source has used up what it may take in one request. The execution ends with the rows so
    * far, and a further request goes on from the key.
    */

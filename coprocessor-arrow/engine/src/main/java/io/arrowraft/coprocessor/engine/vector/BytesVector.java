@@ -8,6 +8,9 @@ import java.util.Arrays;
 /**
  * STRING, JSON and BINARY: each value a place in {@link #data}, which is either borrowed (the row
  * source's buffer, good until the next fill) or the vector's own.
+ *
+ * <p>A scan may yield codes of a {@link Dictionary} instead. Then NULLs are marked, but the places
+ * are good only after {@link #resolve}; evaluators yield resolved vectors alone.
  */
 public final class BytesVector extends Vector {
   /** As many bytes come in one batch, but for a single longer row. */
@@ -17,6 +20,12 @@ public final class BytesVector extends Vector {
   public ByteBuffer data = own;
   public int[] starts = new int[0];
   public int[] lengths = new int[0];
+
+  /** Null unless the values came as {@link #codes}. */
+  public Dictionary dictionary;
+
+  public int[] codes = new int[0];
+  private boolean resolved = true;
 
   public BytesVector(DataType type) {
     super(type);
@@ -40,6 +49,8 @@ public final class BytesVector extends Vector {
 
   @Override
   void resetValues() {
+    dictionary = null;
+    resolved = true;
     own.clear();
     data = own;
   }
@@ -53,6 +64,33 @@ public final class BytesVector extends Vector {
   /** Values lie in a buffer of somebody else from now on, until the vector is reset. */
   public void borrow(ByteBuffer buffer) {
     data = buffer;
+  }
+
+  /**
+   * Values are entries of a dictionary until the vector is reset; the caller fills {@link #codes}.
+   */
+  public void useDictionary(Dictionary used) {
+    if (codes.length < starts.length) {
+      codes = new int[starts.length];
+    }
+    dictionary = used;
+    data = used.entries().data;
+    resolved = false;
+  }
+
+  /** Looks up the places of values that came as codes. */
+  public void resolve(int count) {
+    if (resolved) {
+      return;
+    }
+    int[] entryStarts = dictionary.entries().starts;
+    int[] entryLengths = dictionary.entries().lengths;
+    for (int i = 0; i < count; i++) {
+      int code = codes[i];
+      starts[i] = entryStarts[code];
+      lengths[i] = entryLengths[code];
+    }
+    resolved = true;
   }
 
   /** Values lie in the vector's own buffer from now on. */
@@ -171,6 +209,13 @@ public final class BytesVector extends Vector {
 
   @Override
   void keepValues(int[] positions, int count) {
+    if (dictionary != null) {
+      for (int i = 0; i < count; i++) {
+        codes[i] = codes[positions[i]];
+      }
+      resolved = false;
+      return;
+    }
     for (int i = 0; i < count; i++) {
       starts[i] = starts[positions[i]];
       lengths[i] = lengths[positions[i]];
@@ -219,5 +264,10 @@ public final class BytesVector extends Vector {
   @Override
   public int bytesPerRow() {
     return 1 + 2 * Integer.BYTES;
+  }
+
+  @Override
+  public int compareValue(int row, Vector other, int otherRow) {
+    return compare(this, row, (BytesVector) other, otherRow);
   }
 }

@@ -72,4 +72,9 @@ public final class DoubleVector extends Vector {
   public int bytesPerRow() {
     return 1 + Double.BYTES;
   }
+
+  @Override
+  public int compareValue(int row, Vector other, int otherRow) {
+    return compare(values[row], ((DoubleVector) other).values[otherRow]);
+  }
 }

@@ -27,6 +27,9 @@ public final class LiteralVectors {
         set(vector, i, literal.value().orElseThrow());
       }
     }
+    if (vector instanceof LongVector longs && !longs.wide) {
+      longs.boundMagnitude(longs.magnitudeBits(1));
+    }
     return vector;
   }
 

@@ -18,6 +18,8 @@ public final class LongVector extends Vector {
 
   public boolean wide;
 
+  private int knownBits = Long.SIZE;
+
   public LongVector(DataType type) {
     super(type);
   }
@@ -38,6 +40,7 @@ public final class LongVector extends Vector {
 
   @Override
   void resetValues() {
+    knownBits = Long.SIZE;
     wide = false;
   }
 
@@ -107,6 +110,18 @@ public final class LongVector extends Vector {
     wide = false;
   }
 
+  /** Promises, until the next reset, that {@link #magnitudeBits} is at most {@code bits}. */
+  public void boundMagnitude(int bits) {
+    knownBits = bits;
+  }
+
+  /**
+   * At least {@link #magnitudeBits}; the values are not looked at if their producer gave a bound.
+   */
+  public int magnitudeBound(int count) {
+    return knownBits < Long.SIZE ? knownBits : magnitudeBits(count);
+  }
+
   /** Bits that the largest magnitude among the first {@code count} values needs, sign left out. */
   public int magnitudeBits(int count) {
     long bits = 0;
@@ -151,5 +166,11 @@ public final class LongVector extends Vector {
   @Override
   public int bytesPerRow() {
     return 1 + Long.BYTES * (wide ? 2 : 1);
+  }
+
+  @Override
+  public int compareValue(int row, Vector other, int otherRow) {
+    LongVector that = (LongVector) other;
+    return Int128.compare(values[row], highAt(row), that.values[otherRow], that.highAt(otherRow));
   }
 }

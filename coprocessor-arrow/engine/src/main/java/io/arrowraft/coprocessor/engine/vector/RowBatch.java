@@ -11,4 +11,12 @@ public final class RowBatch {
   public RowBatch(int columnCount) {
     columns = new Vector[columnCount];
   }
+
+  /** A column whose values can be read, even if it came as codes of a dictionary. */
+  public Vector resolved(int column) {
+    if (columns[column] instanceof BytesVector text) {
+      text.resolve(count);
+    }
+    return columns[column];
+  }
 }

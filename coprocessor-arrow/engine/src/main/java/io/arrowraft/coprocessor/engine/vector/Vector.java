@@ -178,4 +178,7 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
   public void makeRoom(int count) {
     reserve(count);
   }
+
+  /** Spark's order of a value of this vector and one of the same type; neither is NULL. */
+  public abstract int compareValue(int row, Vector other, int otherRow);
 }

@@ -1,0 +1,32 @@
+package io.arrowraft.coprocessor.columnar.chunk;
+
+import io.arrowraft.coprocessor.engine.source.ColumnReader;
+import io.arrowraft.coprocessor.engine.source.ColumnWindow;
+import java.util.List;
+
+/** One execution's reader of a chunk. Its windows share dictionaries and the text last unpacked. */
+public final class ChunkReader {
+  private final List<ColumnReader> readers;
+
+  /**
+   * @param columns those of the scan, in its order
+   */
+  public ChunkReader(List<PackedColumn> columns) {
+    for (PackedColumn column : columns) {
+      if (column.rows() != columns.get(0).rows()) {
+        throw new IllegalArgumentException(
+            "columns of "
+                + column.rows()
+                + " and "
+                + columns.get(0).rows()
+                + " rows are not of one chunk");
+      }
+    }
+    readers = List.copyOf(columns.stream().map(PackedColumn::reader).toList());
+  }
+
+  /** See {@link ColumnWindow}. */
+  public ColumnWindow window(int from, int to, long[] hidden) {
+    return new ColumnWindow(readers, from, to, hidden);
+  }
+}

@@ -1,0 +1,61 @@
+package io.arrowraft.coprocessor.columnar.chunk;
+
+import io.arrowraft.coprocessor.columnar.encoding.ByteSink;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.zip.CRC32C;
+
+/**
+ * What surrounds each part of a chunk.
+ *
+ * <pre>CRC32C of the rest | version | length of the label | label: what the body holds | body</pre>
+ */
+final class Envelope {
+  private static final int VERSION = 1;
+  private static final int HEADER_BYTES = 3 * Integer.BYTES;
+
+  private Envelope() {}
+
+  /** A sink for the body. */
+  static ByteSink begin(String label) {
+    byte[] text = label.getBytes(StandardCharsets.UTF_8);
+    return new ByteSink().putInt(0).putInt(VERSION).putInt(text.length).put(text, 0, text.length);
+  }
+
+  static byte[] seal(ByteSink sink) {
+    byte[] bytes = sink.toByteArray();
+    view(bytes).putInt(checksum(bytes));
+    return bytes;
+  }
+
+  /** Checks the envelope and returns a buffer that stands at the body. */
+  static ByteBuffer open(byte[] bytes, String label) {
+    ByteBuffer in = view(bytes);
+    if (bytes.length < HEADER_BYTES || in.getInt() != checksum(bytes)) {
+      throw new CorruptChunkException(
+          "the checksum of " + bytes.length + " bytes of " + label + " is wrong");
+    }
+    int version = in.getInt();
+    if (version != VERSION) {
+      throw new CorruptChunkException(
+          "a chunk has format " + version + ", this store reads " + VERSION);
+    }
+    int length = in.getInt();
+    String found = new String(bytes, HEADER_BYTES, length, StandardCharsets.UTF_8);
+    if (!found.equals(label)) {
+      throw new CorruptChunkException("a chunk holds " + found + " in the place of " + label);
+    }
+    return in.position(HEADER_BYTES + length);
+  }
+
+  static ByteBuffer view(byte[] bytes) {
+    return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  private static int checksum(byte[] bytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, Integer.BYTES, bytes.length - Integer.BYTES);
+    return (int) crc.getValue();
+  }
+}

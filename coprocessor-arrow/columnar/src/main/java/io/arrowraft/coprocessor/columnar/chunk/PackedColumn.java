@@ -1,0 +1,209 @@
+package io.arrowraft.coprocessor.columnar.chunk;
+
+import io.arrowraft.coprocessor.columnar.encoding.ByteSink;
+import io.arrowraft.coprocessor.columnar.encoding.Encodings;
+import io.arrowraft.coprocessor.columnar.encoding.PackedLongs;
+import io.arrowraft.coprocessor.columnar.encoding.ValueDecoder;
+import io.arrowraft.coprocessor.engine.scan.RowDecoder;
+import io.arrowraft.coprocessor.engine.source.ColumnReader;
+import io.arrowraft.coprocessor.engine.source.ColumnStatistics;
+import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.LongVector;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.table.DataType;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * One column of a chunk: immutable, and read in the form in which it is stored.
+ *
+ * <pre>rows | NULL count | row of the minimum | row of the maximum | NULL bitmap | encoded values
+ * </pre>
+ */
+public final class PackedColumn {
+  public static final int ROWS_MAX = 1 << 16;
+
+  /** Longer text is not kept as minimum or maximum. */
+  private static final int EXTREME_BYTES_MAX = 256;
+
+  private final DataType type;
+  private final byte[] bytes;
+  private final PackedLongs nulls;
+  private final int valuesAt;
+  private final ColumnStatistics statistics;
+
+  private PackedColumn(DataType type, byte[] bytes) {
+    this.type = type;
+    this.bytes = bytes;
+    ByteBuffer in = Envelope.open(bytes, type.sql());
+    int rows = in.getInt();
+    int nullCount = in.getInt();
+    int minRow = in.getInt();
+    int maxRow = in.getInt();
+    nulls = new PackedLongs(in, rows);
+    valuesAt = in.position();
+    Vector extremes =
+        minRow < 0 ? Vector.of(type) : valuesOf(Encodings.open(in, type, rows), minRow, maxRow);
+    statistics = new ColumnStatistics(rows, nullCount, extremes, minRow, maxRow);
+  }
+
+  private Vector valuesOf(ValueDecoder decoder, int... rows) {
+    Vector values = Vector.of(type);
+    values.reset(rows.length);
+    Vector one = Vector.of(type);
+    for (int i = 0; i < rows.length; i++) {
+      one.reset(1);
+      decoder.decode(new int[] {rows[i]}, 1, one);
+      if (one instanceof BytesVector text) {
+        text.resolve(1);
+      }
+      values.copyRow(i, one, 0);
+    }
+    return values;
+  }
+
+  public static Builder builder(ScanColumn column) {
+    return new Builder(column);
+  }
+
+  /**
+   * The column that {@link #toBytes} gave; the array is not copied.
+   *
+   * @throws CorruptChunkException if it is damaged, or of another type or version
+   */
+  public static PackedColumn fromBytes(DataType type, byte[] bytes) {
+    return new PackedColumn(type, bytes);
+  }
+
+  /** The column's own array, which nobody may change. */
+  public byte[] toBytes() {
+    return bytes;
+  }
+
+  public int byteSize() {
+    return bytes.length;
+  }
+
+  public int rows() {
+    return statistics.rows();
+  }
+
+  ColumnReader reader() {
+    return new Reader();
+  }
+
+  private final class Reader implements ColumnReader {
+    private final ValueDecoder decoder =
+        Encodings.open(Envelope.view(bytes).position(valuesAt), type, rows());
+
+    @Override
+    public ColumnStatistics statistics() {
+      return statistics;
+    }
+
+    @Override
+    public int blockRows() {
+      return decoder.blockRows();
+    }
+
+    @Override
+    public int bufferBytes() {
+      return decoder.bufferBytes();
+    }
+
+    @Override
+    public void read(int[] rows, int count, Vector target) {
+      target.reset(count);
+      decoder.decode(rows, count, target);
+      if (statistics.nullCount() > 0) {
+        for (int i = 0; i < count; i++) {
+          if (nulls.get(rows[i]) != 0) {
+            target.markNull(i);
+          }
+        }
+      }
+      if (statistics.hasExtremes()
+          && statistics.extremes() instanceof LongVector extremes
+          && !extremes.wide) {
+        ((LongVector) target).boundMagnitude(extremes.magnitudeBits(2));
+      }
+    }
+  }
+
+  /**
+   * Gathers a column from stored rows, and holds it unpacked until it is built. A row that is older
+   * than the column gets the default of the {@link ScanColumn}, so the result serves equal scan
+   * columns alone.
+   */
+  public static final class Builder {
+    private final RowDecoder decoder;
+    private final int[] all = IntStream.range(0, RowBatch.ROWS_MAX).toArray();
+    private final Vector decoded;
+    private final Vector values;
+    private int rows;
+
+    private Builder(ScanColumn column) {
+      decoder = new RowDecoder(List.of(column));
+      decoded = Vector.of(column.type());
+      values = Vector.of(column.type());
+    }
+
+    /**
+     * Appends at most {@link RowBatch#ROWS_MAX} rows.
+     *
+     * @throws io.arrowraft.table.CorruptRowException if one has no value of the column's type
+     */
+    public Builder add(KeyValueBatch batch) {
+      int count = batch.rows();
+      if (rows + count > ROWS_MAX) {
+        throw new IllegalArgumentException(
+            "a chunk holds " + ROWS_MAX + " rows, not " + (rows + count));
+      }
+      decoder.show(batch);
+      decoder.decode(0, all, count, decoded);
+      values.reserve(rows + count);
+      for (int i = 0; i < count; i++) {
+        values.copyRow(rows++, decoded, i);
+      }
+      return this;
+    }
+
+    public PackedColumn build() {
+      ByteSink out = Envelope.begin(values.type.sql());
+      writeStatistics(out);
+      PackedLongs.write(rows, row -> values.isNull(row) ? 1 : 0, out);
+      Encodings.write(values, rows, out);
+      return new PackedColumn(values.type, Envelope.seal(out));
+    }
+
+    private void writeStatistics(ByteSink out) {
+      int nullCount = 0;
+      int minRow = -1;
+      int maxRow = -1;
+      for (int row = 0; row < rows; row++) {
+        if (values.isNull(row)) {
+          nullCount++;
+        } else if (minRow < 0) {
+          minRow = row;
+          maxRow = row;
+        } else if (values.compareValue(row, values, minRow) < 0) {
+          minRow = row;
+        } else if (values.compareValue(row, values, maxRow) > 0) {
+          maxRow = row;
+        }
+      }
+      boolean tooLong =
+          minRow >= 0
+              && values instanceof BytesVector text
+              && Math.max(text.lengths[minRow], text.lengths[maxRow]) > EXTREME_BYTES_MAX;
+      out.putInt(rows)
+          .putInt(nullCount)
+          .putInt(tooLong ? -1 : minRow)
+          .putInt(tooLong ? -1 : maxRow);
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.arrowraft.coprocessor.columnar.chunk;
+
+import io.arrowraft.coprocessor.columnar.encoding.ByteSink;
+import io.arrowraft.coprocessor.columnar.encoding.PackedLongs;
+import io.arrowraft.keys.Bytes;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+
+/**
+ * The ascending keys of a chunk's rows, front coded: "apple", "apply" are (0, "apple"), (4, "y").
+ * Every sixteenth key is a restart point, which shares its prefix with the first key instead of the
+ * one before.
+ *
+ * <pre>rows | longest key | shared lengths | suffix lengths | offsets of restarts | suffixes</pre>
+ */
+public final class PackedKeys {
+  private static final String LABEL = "keys";
+  private static final int RESTART_ROWS = 16;
+
+  private final byte[] bytes;
+  private final int rows;
+  private final int keyBytesMax;
+  private final PackedLongs shared;
+  private final PackedLongs suffixLengths;
+  private final PackedLongs restarts;
+  private final int suffixesAt;
+
+  private PackedKeys(byte[] bytes) {
+    this.bytes = bytes;
+    ByteBuffer in = Envelope.open(bytes, LABEL);
+    rows = in.getInt();
+    keyBytesMax = in.getInt();
+    shared = new PackedLongs(in, rows);
+    suffixLengths = new PackedLongs(in, rows);
+    restarts = new PackedLongs(in, restartCount());
+    suffixesAt = in.position();
+  }
+
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /**
+   * The keys that {@link #toBytes} gave; the array is not copied.
+   *
+   * @throws CorruptChunkException if it is damaged or of another version
+   */
+  public static PackedKeys fromBytes(byte[] bytes) {
+    return new PackedKeys(bytes);
+  }
+
+  /** The keys' own array, which nobody may change. */
+  public byte[] toBytes() {
+    return bytes;
+  }
+
+  public int byteSize() {
+    return bytes.length;
+  }
+
+  public int rows() {
+    return rows;
+  }
+
+  private int restartCount() {
+    return (rows + RESTART_ROWS - 1) / RESTART_ROWS;
+  }
+
+  public Bytes key(int row) {
+    Objects.checkIndex(row, rows);
+    Cursor cursor = new Cursor();
+    for (int each = row - row % RESTART_ROWS; each <= row; each++) {
+      cursor.moveTo(each);
+    }
+    return Bytes.wrap(Arrays.copyOf(cursor.key, cursor.length));
+  }
+
+  /** The row of a key; if it is absent, {@code -(the row that it would get) - 1}. */
+  public int search(Bytes key) {
+    Cursor cursor = new Cursor();
+    int low = 0;
+    int high = restartCount() - 1;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      cursor.moveTo(middle * RESTART_ROWS);
+      if (cursor.compareWith(key) <= 0) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    for (int row = low * RESTART_ROWS; row < rows; row++) {
+      cursor.moveTo(row);
+      int sign = cursor.compareWith(key);
+      if (sign >= 0) {
+        return sign == 0 ? row : -row - 1;
+      }
+    }
+    return -rows - 1;
+  }
+
+  private final class Cursor {
+    private final byte[] key = new byte[keyBytesMax];
+    private int length;
+    private int suffixAt;
+
+    /** To a restart point, or to the row behind the current one. */
+    void moveTo(int row) {
+      int prefix = shared.getInt(row);
+      int suffix = suffixLengths.getInt(row);
+      if (row % RESTART_ROWS == 0) {
+        System.arraycopy(bytes, suffixesAt, key, 0, prefix);
+        suffixAt = suffixesAt + restarts.getInt(row / RESTART_ROWS);
+      }
+      System.arraycopy(bytes, suffixAt, key, prefix, suffix);
+      suffixAt += suffix;
+      length = prefix + suffix;
+    }
+
+    int compareWith(Bytes other) {
+      return Arrays.compareUnsigned(key, 0, length, other.unsafeArray(), 0, other.length());
+    }
+  }
+
+  /** Takes keys in ascending order, and is built once. */
+  public static final class Builder {
+    private final LongStream.Builder shared = LongStream.builder();
+    private final LongStream.Builder suffixLengths = LongStream.builder();
+    private final LongStream.Builder restarts = LongStream.builder();
+    private final ByteSink suffixes = new ByteSink();
+    private Bytes first;
+    private Bytes last;
+    private int rows;
+    private int keyBytesMax;
+
+    private Builder() {}
+
+    public Builder add(Bytes key) {
+      boolean restart = rows % RESTART_ROWS == 0;
+      int prefix = 0;
+      if (rows == 0) {
+        first = key;
+      } else if (key.compareTo(last) > 0) {
+        prefix = Arrays.mismatch(key.unsafeArray(), (restart ? first : last).unsafeArray());
+      } else {
+        throw new IllegalArgumentException("keys must ascend, but " + key + " follows " + last);
+      }
+      if (restart) {
+        restarts.add(suffixes.size());
+      }
+      shared.add(prefix);
+      suffixLengths.add(key.length() - prefix);
+      suffixes.put(key.unsafeArray(), prefix, key.length() - prefix);
+      keyBytesMax = Math.max(keyBytesMax, key.length());
+      last = key;
+      rows++;
+      return this;
+    }
+
+    public PackedKeys build() {
+      ByteSink out = Envelope.begin(LABEL).putInt(rows).putInt(keyBytesMax);
+      for (LongStream.Builder numbers : List.of(shared, suffixLengths, restarts)) {
+        PackedLongs.write(numbers.build().toArray(), out);
+      }
+      return new PackedKeys(Envelope.seal(out.put(suffixes)));
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.arrowraft.coprocessor.columnar.encoding;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.function.IntToLongFunction;
+
+/**
+ * Numbers as {@code base + code * step}, with bit-packed codes (frame of reference): 500, 100, 300
+ * are base 100, step 200 and the codes 2, 0, 1 of two bits each. Any value is one unaligned load
+ * away.
+ *
+ * <pre>base | step | width | codes | a word of padding</pre>
+ */
+public final class PackedLongs {
+  private static final VarHandle WORD =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  /** A wider code could span nine bytes, and takes a whole word instead. */
+  private static final int PACKED_WIDTH_MAX = 56;
+
+  private final byte[] bytes;
+  private final int offset;
+  private final long base;
+  private final long step;
+  private final int width;
+  private final long mask;
+
+  /** A view of {@code count} values at the position of a heap buffer, which moves past them. */
+  public PackedLongs(ByteBuffer in, int count) {
+    base = in.getLong();
+    step = in.getLong();
+    width = in.getInt();
+    mask = width == Long.SIZE ? -1L : (1L << width) - 1;
+    bytes = in.array();
+    offset = in.position();
+    in.position(offset + words(count, width) * Long.BYTES);
+  }
+
+  private static int words(int count, int width) {
+    return (Math.multiplyExact(count, width) + Long.SIZE - 1) / Long.SIZE + 1;
+  }
+
+  public static void write(long[] values, ByteSink out) {
+    long min = values.length == 0 ? 0 : values[0];
+    long max = min;
+    for (long value : values) {
+      min = Math.min(min, value);
+      max = Math.max(max, value);
+    }
+    // A span beyond a long wraps, and wraps back when it is read.
+    long step = max - min > 0 ? commonStep(values, min) : 1;
+    int needed = Long.SIZE - Long.numberOfLeadingZeros((max - min) / step);
+    int width = needed > PACKED_WIDTH_MAX ? Long.SIZE : needed;
+    long[] words = new long[words(values.length, width)];
+    for (int i = 0, bit = 0; i < values.length; i++, bit += width) {
+      long code = step == 1 ? values[i] - min : (values[i] - min) / step;
+      words[bit / Long.SIZE] |= code << bit;
+      if (bit % Long.SIZE + width > Long.SIZE) {
+        words[bit / Long.SIZE + 1] = code >>> -bit;
+      }
+    }
+    out.putLong(min).putLong(step).putInt(width);
+    for (long word : words) {
+      out.putLong(word);
+    }
+  }
+
+  /** Writes {@code count} values that a function yields. */
+  public static void write(int count, IntToLongFunction value, ByteSink out) {
+    long[] values = new long[count];
+    Arrays.setAll(values, value);
+    write(values, out);
+  }
+
+  /** The greatest common divisor of the distances from the least value. */
+  private static long commonStep(long[] values, long min) {
+    long divisor = 0;
+    for (int i = 0; i < values.length && divisor != 1; i++) {
+      long other = values[i] - min;
+      while (divisor != 0) {
+        long rest = other % divisor;
+        other = divisor;
+        divisor = rest;
+      }
+      divisor = other;
+    }
+    return divisor;
+  }
+
+  public long get(int index) {
+    int bit = index * width;
+    return base + (((long) WORD.get(bytes, offset + (bit >>> 3)) >>> (bit & 7)) & mask) * step;
+  }
+
+  public int getInt(int index) {
+    return (int) get(index);
+  }
+
+  /** Puts the values at {@code indexes[0..count)} into the first places of {@code target}. */
+  void gather(int[] indexes, int count, long[] target) {
+    for (int i = 0; i < count; i++) {
+      target[i] = get(indexes[i]);
+    }
+  }
+
+  void gather(int[] indexes, int count, int[] target) {
+    for (int i = 0; i < count; i++) {
+      target[i] = getInt(indexes[i]);
+    }
+  }
+}

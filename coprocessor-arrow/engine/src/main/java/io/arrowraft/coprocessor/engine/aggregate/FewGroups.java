@@ -1,0 +1,79 @@
+package io.arrowraft.coprocessor.engine.aggregate;
+
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import java.util.Arrays;
+
+/**
+ * The rows of a batch by group, while there are few groups. Neighbouring rows add to different
+ * lanes of their group, so that no addition waits for the one before; rows are counted once for all
+ * aggregates.
+ */
+final class FewGroups {
+  static final int GROUPS_MAX = 64;
+
+  /** A batch of values with so many bits adds up within a long. */
+  static final int VALUE_BITS_MAX =
+      Long.SIZE - 2 - Integer.numberOfTrailingZeros(RowBatch.ROWS_MAX);
+
+  private static final int LANES = 4;
+
+  private final int[] laneOf = new int[RowBatch.ROWS_MAX];
+  private final long[] lanes = new long[GROUPS_MAX * LANES];
+  private final long[] sizes = new long[GROUPS_MAX];
+  private final long[] sums = new long[GROUPS_MAX];
+  private int groups;
+  private int rows;
+
+  /** Goes on to a batch. */
+  void show(int[] groupOf, int count, int groupCount) {
+    groups = groupCount;
+    rows = count;
+    if (groups == 1) {
+      sizes[0] = count;
+      return;
+    }
+    for (int i = 0; i < count; i++) {
+      int lane = groupOf[i] * LANES + (i & (LANES - 1));
+      laneOf[i] = lane;
+      lanes[lane]++;
+    }
+    fold(sizes);
+  }
+
+  int groups() {
+    return groups;
+  }
+
+  int rows() {
+    return rows;
+  }
+
+  long size(int group) {
+    return sizes[group];
+  }
+
+  /** The sum of each group, good until the next call. */
+  long[] sum(long[] values) {
+    if (groups == 1) {
+      long sum = 0;
+      for (int i = 0; i < rows; i++) {
+        sum += values[i];
+      }
+      sums[0] = sum;
+      return sums;
+    }
+    for (int i = 0; i < rows; i++) {
+      lanes[laneOf[i]] += values[i];
+    }
+    fold(sums);
+    return sums;
+  }
+
+  private void fold(long[] totals) {
+    Arrays.fill(totals, 0, groups, 0);
+    for (int lane = 0; lane < groups * LANES; lane++) {
+      totals[lane / LANES] += lanes[lane];
+      lanes[lane] = 0;
+    }
+  }
+}

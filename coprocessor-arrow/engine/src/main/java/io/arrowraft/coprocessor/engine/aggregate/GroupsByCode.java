@@ -1,0 +1,87 @@
+package io.arrowraft.coprocessor.engine.aggregate;
+
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.Dictionary;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.Expression.ColumnReference;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A cache before the {@link GroupTable} for keys that are all codes of small dictionaries: with (A,
+ * N, R) and (F, O), the group of "R", "O" is kept at place 2 * 2 + 1. Nothing is hashed and no text
+ * is read.
+ */
+final class GroupsByCode {
+  private static final int PLACES_MAX = 4096;
+
+  // Of each key its column, or -1 if it is computed.
+  private final int[] columns;
+  private final Dictionary[] dictionaries;
+  private final int[] placeOf = new int[RowBatch.ROWS_MAX];
+  private int[] groupAt;
+  private int placedRows;
+
+  GroupsByCode(List<Expression> keys) {
+    columns =
+        keys.stream()
+            .mapToInt(key -> key instanceof ColumnReference column ? column.index() : -1)
+            .toArray();
+    dictionaries = new Dictionary[columns.length];
+  }
+
+  /** Finds the group of every row; or returns false, and then wants to {@link #learn} them. */
+  boolean find(RowBatch batch, int[] groupOf) {
+    placedRows = 0;
+    if (!adoptDictionaries(batch)) {
+      return false;
+    }
+    int count = batch.count;
+    Arrays.fill(placeOf, 0, count, 0);
+    for (int k = 0; k < columns.length; k++) {
+      int[] codes = ((BytesVector) batch.columns[columns[k]]).codes;
+      int size = dictionaries[k].size();
+      for (int i = 0; i < count; i++) {
+        placeOf[i] = placeOf[i] * size + codes[i];
+      }
+    }
+    placedRows = count;
+    int signs = 0;
+    for (int i = 0; i < count; i++) {
+      int group = groupAt[placeOf[i]];
+      groupOf[i] = group;
+      signs |= group;
+    }
+    return signs >= 0;
+  }
+
+  /** Remembers the groups of the batch that {@link #find} last saw. */
+  void learn(int[] groupOf) {
+    for (int i = 0; i < placedRows; i++) {
+      groupAt[placeOf[i]] = groupOf[i];
+    }
+  }
+
+  private boolean adoptDictionaries(RowBatch batch) {
+    int places = 1;
+    for (int k = 0; k < columns.length; k++) {
+      if (columns[k] < 0
+          || !(batch.columns[columns[k]] instanceof BytesVector text)
+          || text.dictionary == null
+          || places * text.dictionary.size() > PLACES_MAX) {
+        return false;
+      }
+      places *= text.dictionary.size();
+      if (!text.dictionary.equals(dictionaries[k])) {
+        dictionaries[k] = text.dictionary;
+        groupAt = null;
+      }
+    }
+    if (groupAt == null) {
+      groupAt = new int[places];
+      Arrays.fill(groupAt, -1);
+    }
+    return true;
+  }
+}

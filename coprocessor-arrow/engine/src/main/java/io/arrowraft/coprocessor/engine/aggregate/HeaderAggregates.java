@@ -1,0 +1,45 @@
+package io.arrowraft.coprocessor.engine.aggregate;
+
+import io.arrowraft.coprocessor.engine.source.ColumnStatistics;
+import io.arrowraft.coprocessor.engine.source.ColumnWindow;
+import io.arrowraft.coprocessor.plan.AggregateCall;
+import io.arrowraft.coprocessor.plan.AggregateFunction;
+import io.arrowraft.coprocessor.plan.Expression.ColumnReference;
+import java.util.Optional;
+
+/**
+ * COUNT, MIN and MAX without keys from a chunk's statistics. Hidden rows and a partial window do no
+ * harm to an extreme as long as the row that holds it is visible.
+ */
+final class HeaderAggregates {
+  private HeaderAggregates() {}
+
+  static boolean answers(AggregateCall aggregate, ColumnWindow window) {
+    if (aggregate.function() == AggregateFunction.COUNT_ALL) {
+      return true;
+    }
+    if (!(aggregate.argument().orElseThrow() instanceof ColumnReference column)) {
+      return false;
+    }
+    ColumnStatistics statistics = window.statistics(column.index());
+    return switch (aggregate.function()) {
+      case COUNT -> statistics.nullCount() == 0 || window.visibleRows() == statistics.rows();
+      case MIN -> statistics.allNull() || window.isVisible(statistics.minRow());
+      case MAX -> statistics.allNull() || window.isVisible(statistics.maxRow());
+      default -> false;
+    };
+  }
+
+  /** Adds a window that {@link #answers} the aggregate to group 0. */
+  static void add(AggregateCall aggregate, ColumnWindow window, Accumulator accumulator) {
+    Optional<ColumnStatistics> statistics =
+        aggregate.argument().map(column -> window.statistics(((ColumnReference) column).index()));
+    if (accumulator instanceof CountAccumulator count) {
+      count.addRows(
+          0, window.visibleRows() - statistics.map(ColumnStatistics::nullCount).orElse(0));
+    } else if (statistics.orElseThrow().hasExtremes()) {
+      // The other extreme, whose row may be hidden, cannot win.
+      accumulator.add(statistics.get().extremes(), new int[2], 2);
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.arrowraft.coprocessor.engine.condition;
+
+import io.arrowraft.coprocessor.engine.expression.Evaluator;
+import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
+import io.arrowraft.coprocessor.engine.expression.Expressions;
+import io.arrowraft.coprocessor.engine.source.ColumnWindow;
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.Dictionary;
+import io.arrowraft.coprocessor.engine.vector.Filters;
+import io.arrowraft.coprocessor.engine.vector.LongVector;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.Expression;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** One condition of a selection, applied in the cheapest way that a batch allows. */
+final class ExpressionCondition implements ScanCondition {
+  private final Evaluator evaluator;
+  private final int[] columns;
+  private final boolean canFail;
+  private final ZoneMap zoneMap;
+  private final Optional<LongRange> range;
+
+  // The dictionary last seen, and 1 for each of its entries that passes; null if one of them fails.
+  private Dictionary dictionary;
+  private long[] entryPasses;
+
+  ExpressionCondition(Expression condition, ExpressionCompiler compiler) {
+    evaluator = compiler.compile(condition);
+    columns = Expressions.columnsOf(condition);
+    canFail = Expressions.canFail(condition);
+    zoneMap = canFail ? ZoneMap.UNDECIDED : ZoneMap.of(condition);
+    range = LongRange.of(condition);
+  }
+
+  @Override
+  public int[] columns() {
+    return columns;
+  }
+
+  @Override
+  public boolean canFail() {
+    return canFail;
+  }
+
+  @Override
+  public Verdict judge(ColumnWindow window) {
+    return zoneMap.judge(window);
+  }
+
+  @Override
+  public int passing(RowBatch batch, int[] kept) {
+    if (columns.length == 1) {
+      Vector only = batch.columns[columns[0]];
+      if (range.isPresent() && only instanceof LongVector numbers && !numbers.wide) {
+        return range.get().passing(numbers, batch.count, kept);
+      }
+      if (only instanceof BytesVector text && text.dictionary != null && decides(text.dictionary)) {
+        return passingCodes(text.codes, batch.count, kept);
+      }
+    }
+    return Filters.passing(evaluator.evaluate(batch), batch.count, kept);
+  }
+
+  /**
+   * Evaluates the entries once. One that fails may belong to no row that is alive: rows decide
+   * then.
+   */
+  private boolean decides(Dictionary next) {
+    if (!next.equals(dictionary)) {
+      RowBatch entries = new RowBatch(columns[0] + 1);
+      entries.columns[columns[0]] = next.entries();
+      entries.count = next.size();
+      LongVector result = (LongVector) evaluator.evaluate(entries);
+      entryPasses = result.hasErrors ? null : Arrays.copyOf(result.values, next.size());
+      dictionary = next;
+    }
+    return entryPasses != null;
+  }
+
+  private int passingCodes(int[] codes, int count, int[] kept) {
+    int passed = 0;
+    for (int i = 0; i < count; i++) {
+      kept[passed] = i;
+      passed += (int) entryPasses[codes[i]];
+    }
+    return passed;
+  }
+}

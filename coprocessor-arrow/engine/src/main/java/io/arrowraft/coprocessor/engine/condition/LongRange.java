@@ -1,0 +1,87 @@
+package io.arrowraft.coprocessor.engine.condition;
+
+import io.arrowraft.coprocessor.engine.expression.Expressions;
+import io.arrowraft.coprocessor.engine.vector.LongVector;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.Expression.Call;
+import io.arrowraft.coprocessor.plan.ScalarFunction;
+import java.util.Optional;
+
+/**
+ * The values from {@code low} to {@code high}, both included: the commonest condition, in one pass.
+ */
+public record LongRange(long low, long high) {
+  private static final LongRange EMPTY = new LongRange(1, 0);
+
+  public static LongRange below(long bound, boolean included) {
+    return !included && bound == Long.MIN_VALUE
+        ? EMPTY
+        : new LongRange(Long.MIN_VALUE, included ? bound : bound - 1);
+  }
+
+  public static LongRange above(long bound, boolean included) {
+    return !included && bound == Long.MAX_VALUE
+        ? EMPTY
+        : new LongRange(included ? bound : bound + 1, Long.MAX_VALUE);
+  }
+
+  /** Empty unless the expression says no more than that one column lies in a range. */
+  static Optional<LongRange> of(Expression expression) {
+    if (expression instanceof Call call
+        && call.function() == ScalarFunction.AND
+        && Expressions.columnsOf(call).length == 1) {
+      return call.arguments().stream()
+          .map(LongRange::of)
+          .reduce((left, right) -> left.flatMap(range -> right.map(range::intersection)))
+          .orElseThrow();
+    }
+    return ColumnComparison.of(expression).flatMap(LongRange::acceptedBy);
+  }
+
+  private static Optional<LongRange> acceptedBy(ColumnComparison comparison) {
+    if (!(comparison.constant() instanceof LongVector constant)
+        || constant.wide
+        || (comparison.below() && comparison.above())) {
+      return Optional.empty();
+    }
+    long bound = constant.values[0];
+    if (comparison.below()) {
+      return Optional.of(below(bound, comparison.equal()));
+    }
+    return Optional.of(
+        comparison.above() ? above(bound, comparison.equal()) : new LongRange(bound, bound));
+  }
+
+  private LongRange intersection(LongRange other) {
+    return new LongRange(Math.max(low, other.low), Math.min(high, other.high));
+  }
+
+  /**
+   * Puts the positions of a narrow vector's values in the range into {@code kept}, and counts them.
+   */
+  public int passing(LongVector vector, int count, int[] kept) {
+    if (low > high) {
+      return 0;
+    }
+    long[] values = vector.values;
+    long first = low;
+    long span = high - low;
+    int passed = 0;
+    for (int i = 0; i < count; i++) {
+      long offset = values[i] - first;
+      kept[passed] = i;
+      // offset <= span without sign and without a branch (Hacker's Delight, 2-12).
+      passed += (int) (((~offset | span) & ((offset ^ span) | ~(span - offset))) >>> 63);
+    }
+    if (!vector.hasNulls) {
+      return passed;
+    }
+    int present = 0;
+    for (int i = 0; i < passed; i++) {
+      int row = kept[i];
+      kept[present] = row;
+      present += vector.nulls[row] ? 0 : 1;
+    }
+    return present;
+  }
+}

@@ -1,0 +1,115 @@
+package io.arrowraft.coprocessor.engine.condition;
+
+import static io.arrowraft.coprocessor.engine.source.ColumnStatistics.MAX;
+import static io.arrowraft.coprocessor.engine.source.ColumnStatistics.MIN;
+
+import io.arrowraft.coprocessor.engine.source.ColumnStatistics;
+import io.arrowraft.coprocessor.engine.source.ColumnWindow;
+import io.arrowraft.coprocessor.engine.vector.LiteralVectors;
+import io.arrowraft.coprocessor.engine.vector.LongVector;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.Expression.Call;
+import io.arrowraft.coprocessor.plan.Expression.ColumnReference;
+import io.arrowraft.coprocessor.plan.Expression.Literal;
+import io.arrowraft.coprocessor.plan.KeySet;
+import io.arrowraft.coprocessor.plan.ScalarFunction;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The test of a condition against minimum, maximum and NULL count of a chunk's columns. */
+@FunctionalInterface
+interface ZoneMap {
+  ZoneMap UNDECIDED = window -> Verdict.UNKNOWN;
+
+  Verdict judge(ColumnWindow window);
+
+  /**
+   * @param condition one that cannot fail
+   */
+  static ZoneMap of(Expression condition) {
+    Optional<ColumnComparison> comparison = ColumnComparison.of(condition);
+    if (comparison.isPresent()) {
+      return byExtremes(comparison.get().column(), comparison.get()::judge);
+    }
+    if (!(condition instanceof Call call)) {
+      return UNDECIDED;
+    }
+    if (call.function() == ScalarFunction.AND || call.function() == ScalarFunction.OR) {
+      return ofLogic(call);
+    }
+    if (!(call.arguments().get(0) instanceof ColumnReference column)) {
+      return UNDECIDED;
+    }
+    return switch (call.function()) {
+      case IS_NULL -> byNulls(column.index(), Verdict.ALL, Verdict.NONE);
+      case IS_NOT_NULL -> byNulls(column.index(), Verdict.NONE, Verdict.ALL);
+      case IN -> ofList(column, call.arguments().subList(1, call.arguments().size()));
+      case IN_KEY_SET -> ofKeys(column.index(), KeySet.of(call));
+      default -> UNDECIDED;
+    };
+  }
+
+  private static ZoneMap ofLogic(Call call) {
+    List<ZoneMap> parts = call.arguments().stream().map(ZoneMap::of).toList();
+    return window ->
+        parts.stream()
+            .map(part -> part.judge(window))
+            .reduce(call.function() == ScalarFunction.AND ? Verdict::and : Verdict::or)
+            .orElseThrow();
+  }
+
+  private static ZoneMap ofList(ColumnReference column, List<Expression> literals) {
+    List<Object> values =
+        literals.stream().flatMap(each -> ((Literal) each).value().stream()).toList();
+    Vector list = Vector.of(column.type());
+    list.reset(values.size());
+    for (int i = 0; i < values.size(); i++) {
+      LiteralVectors.set(list, i, values.get(i));
+    }
+    return byExtremes(
+        column.index(),
+        extremes -> {
+          for (int i = 0; i < values.size(); i++) {
+            if (extremes.compareValue(MIN, list, i) <= 0
+                && extremes.compareValue(MAX, list, i) >= 0) {
+              return Verdict.UNKNOWN;
+            }
+          }
+          return Verdict.NONE;
+        });
+  }
+
+  private static ZoneMap ofKeys(int column, KeySet keys) {
+    return byExtremes(
+        column,
+        extremes ->
+            extremes instanceof LongVector numbers
+                    && !numbers.wide
+                    && !keys.intersects(numbers.values[MIN], numbers.values[MAX])
+                ? Verdict.NONE
+                : Verdict.UNKNOWN);
+  }
+
+  private static ZoneMap byNulls(int column, Verdict ifAllNull, Verdict ifNoneNull) {
+    return window -> {
+      ColumnStatistics statistics = window.statistics(column);
+      if (statistics.allNull()) {
+        return ifAllNull;
+      }
+      return statistics.nullCount() == 0 ? ifNoneNull : Verdict.UNKNOWN;
+    };
+  }
+
+  /** For a condition that NULL does not pass. */
+  private static ZoneMap byExtremes(int column, Function<Vector, Verdict> test) {
+    ZoneMap notNull = byNulls(column, Verdict.NONE, Verdict.ALL);
+    return window -> {
+      ColumnStatistics statistics = window.statistics(column);
+      return notNull
+          .judge(window)
+          .and(statistics.hasExtremes() ? test.apply(statistics.extremes()) : Verdict.UNKNOWN);
+    };
+  }
+}

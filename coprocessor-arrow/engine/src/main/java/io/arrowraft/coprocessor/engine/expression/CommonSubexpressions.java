@@ -1,0 +1,47 @@
+package io.arrowraft.coprocessor.engine.expression;
+
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.Expression.Call;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The calls of one step, each computed once a batch however many expressions contain it. */
+public final class CommonSubexpressions {
+  private final Map<Call, Evaluator> calls = new HashMap<>();
+  private long batchNumber;
+
+  /** Forgets all results; the step calls it before it evaluates anything of a batch. */
+  public void nextBatch() {
+    batchNumber++;
+  }
+
+  Evaluator share(Call call, Function<Call, Evaluator> compiler) {
+    Evaluator shared = calls.get(call);
+    if (shared == null) {
+      shared = new Remembered(compiler.apply(call));
+      calls.put(call, shared);
+    }
+    return shared;
+  }
+
+  private final class Remembered implements Evaluator {
+    private final Evaluator evaluator;
+    private long computedFor = -1;
+    private Vector result;
+
+    Remembered(Evaluator evaluator) {
+      this.evaluator = evaluator;
+    }
+
+    @Override
+    public Vector evaluate(RowBatch batch) {
+      if (computedFor != batchNumber) {
+        result = evaluator.evaluate(batch);
+        computedFor = batchNumber;
+      }
+      return result;
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package io.arrowraft.coprocessor.engine.operator;
+
+import io.arrowraft.coprocessor.engine.condition.LongRange;
+import io.arrowraft.coprocessor.engine.condition.ScanCondition;
+import io.arrowraft.coprocessor.engine.condition.Verdict;
+import io.arrowraft.coprocessor.engine.source.ColumnStatistics;
+import io.arrowraft.coprocessor.engine.source.ColumnWindow;
+import io.arrowraft.coprocessor.engine.vector.LongVector;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.SortKey;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * The first sort key of a top-n as a condition of the scan: a row, or a whole chunk, that lies
+ * behind the n-th row so far is dropped before its other columns are read.
+ */
+final class TopNThreshold implements ScanCondition {
+  private final SortKey key;
+  private final boolean tiesPass;
+  private final int[] columns;
+  private final int wanted;
+  private final Supplier<Vector> bar;
+  private final long[] sorted = new long[RowBatch.ROWS_MAX];
+
+  /**
+   * @param bar the first key of the n-th row so far; null while there are fewer
+   */
+  TopNThreshold(List<SortKey> keys, int column, int wanted, Supplier<Vector> bar) {
+    key = keys.get(0);
+    tiesPass = keys.size() > 1;
+    columns = new int[] {column};
+    this.wanted = wanted;
+    this.bar = bar;
+  }
+
+  @Override
+  public int[] columns() {
+    return columns;
+  }
+
+  @Override
+  public boolean canFail() {
+    return false;
+  }
+
+  @Override
+  public Verdict judge(ColumnWindow window) {
+    ColumnStatistics statistics = window.statistics(columns[0]);
+    Vector last = bar.get();
+    if (last == null
+        || !statistics.hasExtremes()
+        || (key.nullsFirst() && statistics.nullCount() > 0)) {
+      return Verdict.UNKNOWN;
+    }
+    int best = key.descending() ? ColumnStatistics.MAX : ColumnStatistics.MIN;
+    return passes(statistics.extremes(), best, last) ? Verdict.UNKNOWN : Verdict.NONE;
+  }
+
+  private boolean passes(Vector values, int row, Vector last) {
+    int sign = TopNOperator.compareKey(key, values, row, last, 0);
+    return sign < 0 || (sign == 0 && tiesPass);
+  }
+
+  @Override
+  public int passing(RowBatch batch, int[] kept) {
+    Vector values = batch.resolved(columns[0]);
+    Vector last = bar.get();
+    if (isPlain(values) && (last == null || isPlain(last))) {
+      return passingNumbers((LongVector) values, (LongVector) last, batch.count, kept);
+    }
+    int passed = 0;
+    for (int row = 0; row < batch.count; row++) {
+      if (last == null || passes(values, row, last)) {
+        kept[passed++] = row;
+      }
+    }
+    return passed;
+  }
+
+  private static boolean isPlain(Vector vector) {
+    return vector instanceof LongVector numbers && !numbers.wide && !numbers.hasNulls;
+  }
+
+  private int passingNumbers(LongVector numbers, LongVector last, int count, int[] kept) {
+    LongRange range =
+        last == null
+            ? new LongRange(Long.MIN_VALUE, Long.MAX_VALUE)
+            : before(last.values[0], tiesPass);
+    int passed = range.passing(numbers, count, kept);
+    if (passed / 2 <= wanted) {
+      return passed;
+    }
+    // Values that improve with the row key, as times do, all pass: the batch's own n-th is the bar.
+    for (int i = 0; i < passed; i++) {
+      sorted[i] = numbers.values[kept[i]];
+    }
+    Arrays.sort(sorted, 0, passed);
+    return before(sorted[key.descending() ? passed - wanted : wanted - 1], true)
+        .passing(numbers, count, kept);
+  }
+
+  private LongRange before(long value, boolean included) {
+    return key.descending() ? LongRange.above(value, included) : LongRange.below(value, included);
+  }
+}

@@ -1,0 +1,43 @@
+package io.arrowraft.coprocessor.engine.scan;
+
+import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.ScanColumn;
+import java.util.Arrays;
+import java.util.List;
+
+/** The decoder of stored rows into vectors, a column at a time. */
+public final class RowDecoder {
+  private final ColumnDecoder[] decoders;
+  private final RawRows rows;
+
+  public RowDecoder(List<ScanColumn> columns) {
+    decoders = new ColumnDecoder[columns.size()];
+    Arrays.setAll(decoders, i -> new ColumnDecoder(columns.get(i), i));
+    rows = new RawRows(columns.stream().mapToLong(ScanColumn::columnId).toArray());
+  }
+
+  /** Goes on to a batch of at most {@link RowBatch#ROWS_MAX} rows. */
+  public void show(KeyValueBatch next) {
+    if (next.rows() > RowBatch.ROWS_MAX) {
+      throw new IllegalStateException(
+          "the source filled "
+              + next.rows()
+              + " rows, at most "
+              + RowBatch.ROWS_MAX
+              + " were asked for");
+    }
+    rows.show(next);
+  }
+
+  /**
+   * Resets {@code target} to a column of the rows {@code alive[0..count)}; text is lent by the
+   * batch.
+   *
+   * @throws io.arrowraft.table.CorruptRowException if a row holds no value of the column's type
+   */
+  public void decode(int column, int[] alive, int count, Vector target) {
+    decoders[column].decode(rows, alive, count, target);
+  }
+}

@@ -1,0 +1,86 @@
+package io.arrowraft.coprocessor.engine.source;
+
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The rows {@code from} to {@code to} (excluded) of a chunk of columns, less those that are hidden.
+ */
+public final class ColumnWindow {
+  private final List<ColumnReader> columns;
+  private final int from;
+  private final int to;
+  private final long[] hidden;
+  private final int visibleRows;
+
+  /**
+   * @param columns one for each column of the scan, in its order
+   * @param hidden a bit for each row of the chunk, as {@link java.util.BitSet#toLongArray} gives
+   *     them; null for none. Not copied.
+   */
+  public ColumnWindow(List<ColumnReader> columns, int from, int to, long[] hidden) {
+    Objects.checkFromToIndex(from, to, columns.isEmpty() ? to : columns.get(0).statistics().rows());
+    this.columns = List.copyOf(columns);
+    this.from = from;
+    this.to = to;
+    this.hidden = hidden == null ? new long[0] : hidden;
+    int visible = 0;
+    for (int first = from & -Long.SIZE; first < to; first += Long.SIZE) {
+      visible += Long.bitCount(visibleBits(first, from, to));
+    }
+    visibleRows = visible;
+  }
+
+  /** A bit for each of the 64 rows from {@code first} that is in the interval and not hidden. */
+  private long visibleBits(int first, int start, int end) {
+    int word = first / Long.SIZE;
+    long bits = word < hidden.length ? ~hidden[word] : -1L;
+    if (start > first) {
+      bits &= -1L << start;
+    }
+    return end - first < Long.SIZE ? bits & ~(-1L << end) : bits;
+  }
+
+  public ColumnReader column(int index) {
+    return columns.get(index);
+  }
+
+  public ColumnStatistics statistics(int column) {
+    return columns.get(column).statistics();
+  }
+
+  public int from() {
+    return from;
+  }
+
+  public int to() {
+    return to;
+  }
+
+  public int visibleRows() {
+    return visibleRows;
+  }
+
+  public boolean isVisible(int row) {
+    return row >= from && row < to && visibleBits(row & -Long.SIZE, row, row + 1) != 0;
+  }
+
+  /**
+   * Puts the visible rows of a part of the window into {@code rows}; returns how many there are.
+   */
+  public int listVisible(int start, int end, int[] rows) {
+    if (visibleRows == to - from) {
+      for (int i = 0; i < end - start; i++) {
+        rows[i] = start + i;
+      }
+      return end - start;
+    }
+    int count = 0;
+    for (int first = start & -Long.SIZE; first < end; first += Long.SIZE) {
+      for (long bits = visibleBits(first, start, end); bits != 0; bits &= bits - 1) {
+        rows[count++] = first + Long.numberOfTrailingZeros(bits);
+      }
+    }
+    return count;
+  }
+}
