@@ -3,6 +3,7 @@ package io.arrowraft.spark;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.scan.TikvScan;
+import io.arrowraft.spark.scan.TimestampedScan;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,8 @@ final class LateSessionRule extends Rule<LogicalPlan> {
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
     List<QueryTimestamp> first = new ArrayList<>();
-    for (TikvScan scan : CollectionConverters.asJava(plan.collectWithSubqueries(new Scans()))) {
+    for (TimestampedScan scan :
+        CollectionConverters.asJava(plan.collectWithSubqueries(new Scans()))) {
       QueryTimestamp timestamp = scan.timestamp();
       if (!timestamp.isChosen()) {
         first.stream()
@@ -46,12 +48,17 @@ final class LateSessionRule extends Rule<LogicalPlan> {
     return plan;
   }
 
-  private static void share(TikvScan scan, QueryTimestamp timestamp) {
+  private static void share(TimestampedScan scan, QueryTimestamp timestamp) {
     if (scan.timestamp().isSameAs(timestamp)) {
       return;
     }
     scan.timestamp().share(timestamp);
-    TableSchema planned = scan.schema();
+    if (scan instanceof TikvScan table) {
+      requireUnchanged(table.schema(), timestamp);
+    }
+  }
+
+  private static void requireUnchanged(TableSchema planned, QueryTimestamp timestamp) {
     if (!timestamp.cluster().schemaAt(planned.tableName(), timestamp.value()).equals(planned)) {
       throw TikvException.of(
           TikvException.Code.INVALID_TIMESTAMP,
@@ -61,11 +68,11 @@ final class LateSessionRule extends Rule<LogicalPlan> {
     }
   }
 
-  private static final class Scans extends AbstractPartialFunction<LogicalPlan, TikvScan> {
+  private static final class Scans extends AbstractPartialFunction<LogicalPlan, TimestampedScan> {
     @Override
     public boolean isDefinedAt(LogicalPlan plan) {
       return plan instanceof DataSourceV2ScanRelation relation
-          && relation.scan() instanceof TikvScan;
+          && relation.scan() instanceof TimestampedScan;
     }
 
     @Override
@@ -74,7 +81,8 @@ final class LateSessionRule extends Rule<LogicalPlan> {
         return otherwise.apply(plan);
       }
       LogicalPlan relation = plan;
-      @SuppressWarnings("unchecked") // B1 is a supertype of TikvScan by the function's bounds
+      @SuppressWarnings(
+          "unchecked") // B1 is a supertype of TimestampedScan by the function's bounds
       B1 scan = (B1) ((DataSourceV2ScanRelation) relation).scan();
       return scan;
     }

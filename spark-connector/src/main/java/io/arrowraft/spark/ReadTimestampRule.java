@@ -54,11 +54,12 @@ final class ReadTimestampRule extends Rule<LogicalPlan> {
 
     @Override
     public boolean isDefinedAt(LogicalPlan plan) {
-      return isOurs(plan) || (plan instanceof V2WriteCommand write && isOurs(write.table()));
+      return isOf(ClusterTable.class, plan)
+          || (plan instanceof V2WriteCommand write && isOf(TikvTable.class, write.table()));
     }
 
-    private static boolean isOurs(Object relation) {
-      return relation instanceof DataSourceV2Relation known && known.table() instanceof TikvTable;
+    private static boolean isOf(Class<? extends ClusterTable> kind, Object relation) {
+      return relation instanceof DataSourceV2Relation known && kind.isInstance(known.table());
     }
 
     @Override
@@ -76,7 +77,7 @@ final class ReadTimestampRule extends Rule<LogicalPlan> {
     }
 
     private DataSourceV2Relation read(DataSourceV2Relation relation) {
-      TikvTable table = ((TikvTable) relation.table()).read();
+      ClusterTable table = ((ClusterTable) relation.table()).read();
       return relation.copy(
           table,
           relation.output(),

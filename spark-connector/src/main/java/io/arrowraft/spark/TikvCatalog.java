@@ -90,13 +90,13 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
 
   @Override
   public Table loadTable(Identifier identifier) throws NoSuchTableException {
-    return table(identifier, OptionalLong.empty());
+    return tableOrView(identifier, OptionalLong.empty());
   }
 
   /** {@code VERSION AS OF n}: a raw timestamp. */
   @Override
   public Table loadTable(Identifier identifier, String version) throws NoSuchTableException {
-    return table(identifier, OptionalLong.of(version(version)));
+    return tableOrView(identifier, OptionalLong.of(version(version)));
   }
 
   static long version(String text) {
@@ -126,7 +126,7 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
       throw TikvException.of(
           TikvException.Code.INVALID_TIMESTAMP, "no data is older than 1970: " + millis + " ms");
     }
-    return table(identifier, OptionalLong.of(Timestamps.lastOf(millis)));
+    return tableOrView(identifier, OptionalLong.of(Timestamps.lastOf(millis)));
   }
 
   /** {@code CHANGES FROM VERSION a TO VERSION b}, from Spark 4.2 on. */
@@ -137,6 +137,13 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
     TableName table = tableName(identifier).orElseThrow(() -> new NoSuchTableException(identifier));
     return TikvChangelog.of(cluster, table, context, options)
         .orElseThrow(() -> new NoSuchTableException(identifier));
+  }
+
+  private Table tableOrView(Identifier identifier, OptionalLong timeTravel)
+      throws NoSuchTableException {
+    return KeyValueView.isNamed(identifier)
+        ? new KeyValueView(cluster, identifier, options, timeTravel)
+        : table(identifier, timeTravel);
   }
 
   private TikvTable table(Identifier identifier, OptionalLong timeTravel)

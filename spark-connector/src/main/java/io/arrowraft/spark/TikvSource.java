@@ -146,7 +146,7 @@ public final class TikvSource
     }
   }
 
-  private TikvTable named(CaseInsensitiveStringMap properties) {
+  private ClusterTable named(CaseInsensitiveStringMap properties) {
     CaseInsensitiveStringMap options = optionsOf(properties);
     if (options.containsKey(TikvReadOptions.TIMESTAMP_AS_OF)) {
       throw TikvException.of(
@@ -167,7 +167,7 @@ public final class TikvSource
           version.isPresent()
               ? tables.loadTable(identifier, version.get())
               : tables.loadTable(identifier);
-      return ((TikvTable) table).with(options);
+      return ((ClusterTable) table).with(options);
     } catch (NoSuchTableException none) {
       throw TikvException.of(
           TikvException.Code.INVALID_OPTION,

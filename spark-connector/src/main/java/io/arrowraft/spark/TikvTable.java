@@ -29,7 +29,6 @@ import java.util.Set;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
-import org.apache.spark.sql.connector.catalog.SupportsRead;
 import org.apache.spark.sql.connector.catalog.SupportsRowLevelOperations;
 import org.apache.spark.sql.connector.catalog.SupportsWrite;
 import org.apache.spark.sql.connector.catalog.TableCapability;
@@ -51,7 +50,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * changes with an overwrite, after which Spark would refuse every Dataset of before.
  */
 final class TikvTable
-    implements SupportsRead,
+    implements ClusterTable,
         SupportsWrite,
         SupportsRowLevelOperations,
         SupportsMetadataColumns,
@@ -99,8 +98,8 @@ final class TikvTable
     this.writing = writing;
   }
 
-  /** The same table with options that hold for all of its reads which do not say otherwise. */
-  TikvTable with(CaseInsensitiveStringMap options) {
+  @Override
+  public TikvTable with(CaseInsensitiveStringMap options) {
     return new TikvTable(
         cluster, schema, TikvReadOptions.merged(catalogOptions, options), timeTravel);
   }
@@ -122,12 +121,13 @@ final class TikvTable
     return timeTravel.isPresent();
   }
 
-  /** The same table for queries, however it was found: Spark compares it with what is cached. */
-  TikvTable read() {
+  @Override
+  public TikvTable read() {
     return writing == null ? this : new TikvTable(cluster, schema, catalogOptions, timeTravel);
   }
 
-  TikvCluster cluster() {
+  @Override
+  public TikvCluster cluster() {
     return cluster;
   }
 
@@ -188,7 +188,7 @@ final class TikvTable
   @Override
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap relationOptions) {
     TikvReadOptions options = TikvReadOptions.of(options(relationOptions));
-    QueryTimestamp timestamp = timestamp(options, relationOptions);
+    QueryTimestamp timestamp = timestamp(cluster, timeTravel, options, relationOptions);
     return new TikvScanBuilder(cluster, schemaAt(timestamp.value()), options, timestamp);
   }
 
@@ -279,8 +279,12 @@ final class TikvTable
     return then;
   }
 
-  private QueryTimestamp timestamp(
-      TikvReadOptions options, CaseInsensitiveStringMap relationOptions) {
+  /** The one that the text names, or an option; or else that of the query. */
+  static QueryTimestamp timestamp(
+      TikvCluster cluster,
+      OptionalLong timeTravel,
+      TikvReadOptions options,
+      CaseInsensitiveStringMap relationOptions) {
     OptionalLong fixed = timeTravel.isPresent() ? timeTravel : options.timestamp();
     if (fixed.isPresent()) {
       return QueryTimestamp.fixed(cluster, fixed.getAsLong());

@@ -59,7 +59,8 @@ public final class TransactionalTikvCatalog extends TikvCatalog
 
     @Override
     public Table loadTable(Identifier identifier) throws NoSuchTableException {
-      return ((TikvTable) super.loadTable(identifier)).within(statement);
+      Table found = super.loadTable(identifier);
+      return found instanceof TikvTable table ? table.within(statement) : found;
     }
   }
 

@@ -1,5 +1,6 @@
 package io.arrowraft.spark;
 
+import io.arrowraft.client.region.KeySpace;
 import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
@@ -13,6 +14,7 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.cluster.ClusterCatalog;
 import io.arrowraft.spark.cluster.ClusterHistory;
 import io.arrowraft.spark.cluster.RowTransaction;
+import io.arrowraft.spark.cluster.StoredPairs;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.HoldTimes;
 import io.arrowraft.spark.options.TikvReadOptions;
@@ -377,6 +379,11 @@ public final class FakeCluster implements TikvCluster {
   @Override
   public ClusterCatalog catalog() {
     throw new UnsupportedOperationException("the fake changes no definitions");
+  }
+
+  @Override
+  public StoredPairs pairs(KeySpace space) {
+    throw new UnsupportedOperationException("the fake has tables only");
   }
 
   @Override

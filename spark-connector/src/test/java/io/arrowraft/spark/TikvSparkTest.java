@@ -62,6 +62,7 @@ class TikvSparkTest extends JavaDataFrameSuiteBase {
     cluster.tasks.clear();
     spark().conf().set("spark.sql.catalog.shop.pd.addresses", "fake:2379");
     spark().conf().set("spark.sql.catalog.shop", FakeCatalog.class.getName());
+    spark().conf().set("spark.sql.catalog.shop.partition.bytes", "1");
     spark().conf().set("spark.sql.shuffle.partitions", "1");
     spark().conf().set("spark.sql.ansi.enabled", "true");
     codegen(true);

@@ -3,6 +3,7 @@ package io.arrowraft.spark.cluster;
 import io.arrowraft.client.ArrowraftClient;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.region.KeySpace;
 import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.client.table.TableHandle;
 import io.arrowraft.client.table.change.SchemaJob;
@@ -173,6 +174,11 @@ public final class ConnectedCluster implements TikvCluster {
   @Override
   public ClusterCatalog catalog() {
     return new ClusterCatalog(location);
+  }
+
+  @Override
+  public StoredPairs pairs(KeySpace space) {
+    return new StoredPairs(location, space);
   }
 
   @Override

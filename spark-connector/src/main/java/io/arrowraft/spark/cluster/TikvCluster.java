@@ -1,5 +1,6 @@
 package io.arrowraft.spark.cluster;
 
+import io.arrowraft.client.region.KeySpace;
 import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.coprocessor.read.RegionShare;
 import io.arrowraft.keys.KeyRange;
@@ -109,6 +110,9 @@ public interface TikvCluster {
 
   /** Changes namespaces and tables. */
   ClusterCatalog catalog();
+
+  /** Its keys and values, whether they belong to a table or not. */
+  StoredPairs pairs(KeySpace space);
 
   /** What has changed here. */
   ClusterHistory history();

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.apache.spark.sql.connector.read.InputPartition;
 
 /** Input partition of one task: what it reads, and where it would best run. */
-final class TikvInputPartition implements InputPartition {
+public final class TikvInputPartition implements InputPartition {
   private static final long serialVersionUID = 1L;
 
   private final ReadTask task;
@@ -19,13 +19,13 @@ final class TikvInputPartition implements InputPartition {
   /**
    * @param hosts of the leaders of its regions
    */
-  TikvInputPartition(ReadTask task, List<String> hosts, RunningQueries.Read read) {
+  public TikvInputPartition(ReadTask task, List<String> hosts, RunningQueries.Read read) {
     this.task = task;
     this.hosts = hosts;
     this.read = read;
   }
 
-  ReadTask task() {
+  public ReadTask task() {
     return task;
   }
 

@@ -29,7 +29,10 @@ import org.apache.spark.sql.types.StructType;
  * timestamp, so that Spark shares the work of those and of no others.
  */
 public final class TikvScan
-    implements SupportsReportStatistics, SupportsReportOrdering, SupportsRuntimeV2Filtering {
+    implements TimestampedScan,
+        SupportsReportStatistics,
+        SupportsReportOrdering,
+        SupportsRuntimeV2Filtering {
   private final QueryTimestamp timestamp;
   private final TikvBatch batch;
   private final RuntimeFilteredBatch planned;
@@ -75,6 +78,7 @@ public final class TikvScan
     return batch.spec().schema();
   }
 
+  @Override
   public QueryTimestamp timestamp() {
     return timestamp;
   }

@@ -68,6 +68,11 @@ public final class RawClient {
     this.puts = new SharedRequests<>(calls, new SharedPuts(calls));
   }
 
+  /** The keys inside of a range at which regions begin, in order: where to divide a large scan. */
+  public CompletableFuture<List<Bytes>> regionStarts(Bytes start, Bytes end) {
+    return calls.operation(backoff -> calls.regionStarts(KeySpace.RAW, start, end, backoff));
+  }
+
   /**
    * Brings many pairs in, past the Raft log: for ranges that nobody else writes to until it has
    * ended, as the page of {@code io.arrowraft.client.bulk} explains.

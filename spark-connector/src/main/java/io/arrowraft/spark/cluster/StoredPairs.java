@@ -1,0 +1,44 @@
+package io.arrowraft.spark.cluster;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.keyvalue.ScanPage;
+import io.arrowraft.client.keyvalue.ScanRange;
+import io.arrowraft.client.region.KeySpace;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.spark.error.ClusterFailures;
+import io.arrowraft.spark.options.ClusterLocation;
+import java.io.Serializable;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** The raw or the transactional pairs of a cluster. Travels to executors. */
+public record StoredPairs(ClusterLocation location, KeySpace space) implements Serializable {
+  /** The keys inside of a range at which regions begin, in order. */
+  public List<Bytes> regionStarts(Bytes start, Bytes end) {
+    return ask(
+        client ->
+            space == KeySpace.RAW
+                ? client.raw().regionStarts(start, end)
+                : client.transactions().regionStarts(start, end));
+  }
+
+  /**
+   * The first pairs of a range.
+   *
+   * @param timestamp means nothing to raw pairs, which have no versions
+   */
+  public ScanPage scan(ScanRange range, long timestamp, int limit) {
+    return ask(
+        client ->
+            space == KeySpace.RAW
+                ? client.raw().scan(range, limit)
+                : client.snapshotAt(new Timestamp(timestamp)).scan(range, limit));
+  }
+
+  private <T> T ask(Function<ArrowraftClient, CompletionStage<T>> question) {
+    ArrowraftClient client = SharedClients.instance().to(location).client();
+    return ClusterFailures.translated(() -> client.await(question.apply(client)));
+  }
+}
