@@ -1,5 +1,6 @@
 package io.arrowraft.spark;
 
+import io.arrowraft.client.coprocessor.ReplicaRouting;
 import io.arrowraft.client.region.KeySpace;
 import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.coprocessor.plan.PlanCodec;
@@ -330,7 +331,7 @@ public final class FakeCluster implements TikvCluster {
   }
 
   @Override
-  public List<RegionShare> regions(List<KeyRange> ranges) {
+  public List<RegionShare> regions(List<KeyRange> ranges, ReplicaRouting routing) {
     List<RegionShare> shares = new ArrayList<>();
     for (FakeTable table : everMade.values()) {
       KeyRange all = TableKeys.tableRange(table.schema().tableId());

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.cluster;
 
 import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.coprocessor.ReplicaRouting;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.region.KeySpace;
@@ -146,10 +147,10 @@ public final class ConnectedCluster implements TikvCluster {
   }
 
   @Override
-  public List<RegionShare> regions(List<KeyRange> ranges) {
+  public List<RegionShare> regions(List<KeyRange> ranges, ReplicaRouting routing) {
     SharedClients.Connection connection = SharedClients.instance().to(location);
     return ClusterFailures.translated(
-        () -> new RangeSizes(connection.client(), connection.readers()).of(ranges));
+        () -> new RangeSizes(connection.client(), connection.readers(), routing).of(ranges));
   }
 
   @Override
@@ -188,7 +189,8 @@ public final class ConnectedCluster implements TikvCluster {
 
   @Override
   public BatchSource batches(TikvReadOptions options) {
-    return new Stores(location, options.prefetchBatches(), options.timeout().toSeconds());
+    return new Stores(
+        location, options.prefetchBatches(), options.timeout().toSeconds(), options.routing());
   }
 
   @Override
@@ -197,7 +199,8 @@ public final class ConnectedCluster implements TikvCluster {
   }
 
   /** Reads from the stores. Travels to executors, so it holds plain values only. */
-  private record Stores(ClusterLocation location, int prefetchBatches, long timeoutSeconds)
+  private record Stores(
+      ClusterLocation location, int prefetchBatches, long timeoutSeconds, ReplicaRouting routing)
       implements BatchSource {
     private static final long serialVersionUID = 1L;
 
@@ -217,7 +220,8 @@ public final class ConnectedCluster implements TikvCluster {
                   new Timestamp(task.timestamp()),
                   ReadLimits.defaults()
                       .withPrefetchBatches(prefetchBatches)
-                      .withTimeout(Duration.ofSeconds(timeoutSeconds))));
+                      .withTimeout(Duration.ofSeconds(timeoutSeconds)),
+                  routing));
     }
   }
 }

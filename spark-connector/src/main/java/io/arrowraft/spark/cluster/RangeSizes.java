@@ -2,6 +2,7 @@ package io.arrowraft.spark.cluster;
 
 import io.arrowraft.client.ArrowraftClient;
 import io.arrowraft.client.coprocessor.RegionRanges;
+import io.arrowraft.client.coprocessor.ReplicaRouting;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.region.KeySpace;
 import io.arrowraft.coprocessor.plan.Plan;
@@ -56,15 +57,18 @@ public final class RangeSizes {
 
   private final ArrowraftClient client;
   private final TableReaders readers;
+  private final ReplicaRouting routing;
 
-  RangeSizes(ArrowraftClient client, TableReaders readers) {
+  RangeSizes(ArrowraftClient client, TableReaders readers, ReplicaRouting routing) {
     this.client = client;
     this.readers = readers;
+    this.routing = routing;
   }
 
   /** The regions that hold the ranges, in key order, and how much each has of them. */
   public List<RegionShare> of(List<KeyRange> ranges) {
-    List<RegionRanges> targets = client.await(client.coprocessor().currentRegionsOf(ranges));
+    List<RegionRanges> targets =
+        client.await(client.coprocessor().currentRegionsOf(ranges, routing));
     List<RegionRanges> whole = targets.stream().filter(RangeSizes::isWhole).toList();
     if (targets.size() - whole.size() > REGIONS_COUNTED_MAX) {
       RangeStatistics all = statistics(targets);
@@ -138,7 +142,8 @@ public final class RangeSizes {
             PlanRequest.of(rows),
             target.ranges(),
             client.await(client.timestamp()),
-            ReadLimits.defaults().withTimeout(COUNT_WITHIN));
+            ReadLimits.defaults().withTimeout(COUNT_WITHIN),
+            routing);
     try (TableReader reader = readers.open(request)) {
       while (reader.next().isPresent()) {
         // The reader counts.

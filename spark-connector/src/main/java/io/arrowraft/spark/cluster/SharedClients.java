@@ -3,6 +3,7 @@ package io.arrowraft.spark.cluster;
 import io.arrowraft.client.ArrowraftClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.coprocessor.read.TableReaders;
+import io.arrowraft.coprocessor.read.Waiting;
 import io.arrowraft.runtime.threads.Blocking;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.spark.error.ClusterFailures;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
+import org.apache.spark.TaskContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,7 +103,19 @@ final class SharedClients {
     ArrowraftClient client = ClusterFailures.translated(() -> ArrowraftClient.connect(options));
     BufferAllocator allocator = new RootAllocator();
     return new Connection(
-        client, new TableReaders(client.coprocessor(), SystemTime.INSTANCE, allocator), allocator);
+        client,
+        new TableReaders(
+            client.coprocessor(),
+            SystemTime.INSTANCE,
+            Waiting.asleepUnless(SharedClients::isTaskKilled),
+            allocator),
+        allocator);
+  }
+
+  /** Spark interrupts the threads of a cancelled job only where the job has asked for that. */
+  private static boolean isTaskKilled() {
+    TaskContext task = TaskContext.get();
+    return task != null && task.isInterrupted();
   }
 
   /** Closes every client; they are made again when needed. */

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.cluster;
 
+import io.arrowraft.client.coprocessor.ReplicaRouting;
 import io.arrowraft.client.region.KeySpace;
 import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.coprocessor.read.RegionShare;
@@ -88,7 +89,12 @@ public interface TikvCluster {
       TableSchema table, long timestamp, int shares, String stream, long batch);
 
   /** The regions that hold the ranges, in key order. */
-  List<RegionShare> regions(List<KeyRange> ranges);
+  List<RegionShare> regions(List<KeyRange> ranges, ReplicaRouting routing);
+
+  /** The same with the hosts of their leaders. */
+  default List<RegionShare> regions(List<KeyRange> ranges) {
+    return regions(ranges, ReplicaRouting.LEADER);
+  }
 
   /**
    * Keeps the versions that reads at a timestamp need, until the result is closed.

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.options;
 
+import io.arrowraft.client.coprocessor.ReplicaRouting;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.spark.error.TikvException;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -31,6 +32,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  *     that are read
  * @param prefetchBatches batches that a task lets a store send ahead
  * @param timeout how long a read waits for a batch, all retries included
+ * @param routing which replicas are read
  * @param hold how long a query keeps the versions that it reads
  */
 @RecordBuilder
@@ -48,6 +50,7 @@ public record TikvReadOptions(
     long partitionBytes,
     int prefetchBatches,
     Duration timeout,
+    ReplicaRouting routing,
     HoldTimes hold)
     implements TikvReadOptionsBuilder.With {
 
@@ -86,6 +89,8 @@ public record TikvReadOptions(
   public static final String PARTITION_BYTES = "partition.bytes";
   public static final String PREFETCH_BATCHES = "prefetch.batches";
   public static final String TIMEOUT_SECONDS = "timeout.seconds";
+  public static final String REPLICA_READ = "replica.read";
+  public static final String FRESHNESS_MILLIS = "freshness.millis";
   public static final String HOLD_SECONDS_MAX = "hold.seconds.max";
   public static final String HOLD_SECONDS_IDLE = "hold.seconds.idle";
   public static final String HOLD_SECONDS_ORPHANED = "hold.seconds.orphaned";
@@ -122,6 +127,8 @@ public record TikvReadOptions(
           PARTITION_BYTES,
           PREFETCH_BATCHES,
           TIMEOUT_SECONDS,
+          REPLICA_READ,
+          FRESHNESS_MILLIS,
           HOLD_SECONDS_MAX,
           HOLD_SECONDS_IDLE,
           HOLD_SECONDS_ORPHANED,
@@ -168,10 +175,29 @@ public record TikvReadOptions(
         number(options, PARTITION_BYTES, 64L << 20, 1, Long.MAX_VALUE),
         (int) number(options, PREFETCH_BATCHES, 4, 1, 1_024),
         Duration.ofSeconds(number(options, TIMEOUT_SECONDS, 60, 1, 86_400)),
+        routing(options),
         new HoldTimes(
             Duration.ofSeconds(number(options, HOLD_SECONDS_MAX, 86_400, 0, 30 * 86_400)),
             Duration.ofSeconds(number(options, HOLD_SECONDS_IDLE, 3_600, 0, 30 * 86_400)),
             Duration.ofSeconds(number(options, HOLD_SECONDS_ORPHANED, 120, 3, 86_400))));
+  }
+
+  private static ReplicaRouting routing(CaseInsensitiveStringMap options) {
+    long usual = ReplicaRouting.AUTO.freshnessBound().toMillis();
+    Duration bound = Duration.ofMillis(number(options, FRESHNESS_MILLIS, usual, 1, 60_000));
+    String text = options.getOrDefault(REPLICA_READ, "auto");
+    for (ReplicaRouting.Replica replica : ReplicaRouting.Replica.values()) {
+      if (replica.name().equalsIgnoreCase(text.trim())) {
+        return new ReplicaRouting(replica, bound);
+      }
+    }
+    throw TikvException.of(
+        TikvException.Code.INVALID_OPTION,
+        "option '"
+            + REPLICA_READ
+            + "' must be auto, leader, follower or learner, not '"
+            + text
+            + "'");
   }
 
   /** Options with others laid over them. */

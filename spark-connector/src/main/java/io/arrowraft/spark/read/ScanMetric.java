@@ -6,10 +6,15 @@ import java.util.OptionalLong;
 /** Metric of a finished scan, in Spark's UI and in {@code metrics} of its node. */
 public enum ScanMetric {
   ROWS_SCANNED("rowsScanned", "rows scanned by stores"),
+  ROWS_FROM_CHUNKS("rowsFromChunks", "rows scanned in column chunks"),
   ROWS_SENT("rowsSent", "rows sent by stores"),
   BYTES_SENT("bytesSent", "bytes sent by stores"),
   BATCHES("batches", "batches sent by stores"),
   REGIONS("regions", "regions read"),
+  REPLICA_REGIONS("replicaRegions", "regions read from learners or followers"),
+  /** The UI shows the greatest of all tasks; Spark's accumulator, as always, their sum. */
+  FRESHNESS_MICROS("freshnessMicros", "freshness (commit to visible, slowest region)"),
+  STORE_MILLIS("storeMillis", "time executed by stores"),
   RETRIES("retries", "repeated region reads"),
   WAIT_MILLIS("waitMillis", "time waited for stores"),
   /** Known to the driver alone, as is the next. */
@@ -39,6 +44,10 @@ public enum ScanMetric {
       case BYTES_SENT -> OptionalLong.of(statistics.bytesReturned());
       case BATCHES -> OptionalLong.of(statistics.batches());
       case REGIONS -> OptionalLong.of(statistics.regions());
+      case ROWS_FROM_CHUNKS -> OptionalLong.of(statistics.rowsFromChunks());
+      case REPLICA_REGIONS -> OptionalLong.of(statistics.replicaRegions());
+      case FRESHNESS_MICROS -> OptionalLong.of(statistics.freshness().toNanos() / 1_000);
+      case STORE_MILLIS -> OptionalLong.of(statistics.storeTime().toMillis());
       case RETRIES -> OptionalLong.of(statistics.retries());
       case WAIT_MILLIS -> OptionalLong.of(statistics.waited().toMillis());
       case JOIN_KEYS, READ_TIMESTAMP -> OptionalLong.empty();

@@ -108,7 +108,8 @@ public final class TikvColumnarReader implements PartitionReader<ColumnarBatch> 
   private record Value(String name, long value) implements CustomTaskMetric {
     @Override
     public CustomTaskMetric mergeWith(CustomTaskMetric other) {
-      return new Value(name, value + other.value());
+      boolean greatest = name.equals(ScanMetric.FRESHNESS_MICROS.key());
+      return new Value(name, greatest ? Math.max(value, other.value()) : value + other.value());
     }
   }
 

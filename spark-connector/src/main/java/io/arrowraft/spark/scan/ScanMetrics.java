@@ -22,6 +22,10 @@ final class ScanMetrics {
       case BYTES_SENT -> new BytesSent();
       case BATCHES -> new Batches();
       case REGIONS -> new Regions();
+      case ROWS_FROM_CHUNKS -> new RowsFromChunks();
+      case REPLICA_REGIONS -> new ReplicaRegions();
+      case FRESHNESS_MICROS -> new Freshness();
+      case STORE_MILLIS -> new StoreMillis();
       case RETRIES -> new Retries();
       case WAIT_MILLIS -> new WaitMillis();
       case JOIN_KEYS -> new JoinKeysSent();
@@ -95,9 +99,45 @@ final class ScanMetrics {
     }
   }
 
-  public static final class WaitMillis extends Sum {
+  public static final class RowsFromChunks extends Sum {
+    public RowsFromChunks() {
+      super(ScanMetric.ROWS_FROM_CHUNKS);
+    }
+  }
+
+  public static final class ReplicaRegions extends Sum {
+    public ReplicaRegions() {
+      super(ScanMetric.REPLICA_REGIONS);
+    }
+  }
+
+  public static final class Freshness extends Sum {
+    public Freshness() {
+      super(ScanMetric.FRESHNESS_MICROS);
+    }
+
+    @Override
+    public String aggregateTaskMetrics(long[] values) {
+      return String.format(Locale.ROOT, "%.1f ms", Arrays.stream(values).max().orElse(0) / 1e3);
+    }
+  }
+
+  public static final class WaitMillis extends Millis {
     public WaitMillis() {
       super(ScanMetric.WAIT_MILLIS);
+    }
+  }
+
+  public static final class StoreMillis extends Millis {
+    public StoreMillis() {
+      super(ScanMetric.STORE_MILLIS);
+    }
+  }
+
+  /** A sum of milliseconds. */
+  abstract static class Millis extends Sum {
+    Millis(ScanMetric metric) {
+      super(metric);
     }
 
     @Override

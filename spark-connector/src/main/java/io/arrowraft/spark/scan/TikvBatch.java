@@ -49,7 +49,7 @@ final class TikvBatch implements Batch {
   /** Looked up once: statistics, EXPLAIN and tasks speak of the same regions. */
   synchronized RegionPlan plan() {
     if (plan == null) {
-      List<RegionShare> shares = cluster.regions(ranges);
+      List<RegionShare> shares = cluster.regions(ranges, spec.options().routing());
       plan =
           TaskSizes.divide(
               spec, shares, Math.max(1, SparkSession.active().sparkContext().defaultParallelism()));

@@ -104,6 +104,15 @@ public final class CoprocessorExecutor implements AutoCloseable {
    * what it had.
    */
   public Optional<EncodedBatch> next() {
+    return next(Long.MAX_VALUE);
+  }
+
+  /**
+   * As {@link #next()} with a yield point: also empty, and still {@link Outcome.Running}, once the
+   * source has been asked for rows {@code fillsMax} times.
+   */
+  public Optional<EncodedBatch> next(long fillsMax) {
+    long fills = 0;
     if (outcome instanceof Outcome.HandedOn) {
       outcome = new Outcome.Running();
     }
@@ -119,7 +128,10 @@ public final class CoprocessorExecutor implements AutoCloseable {
           }
           outcome = drained();
         }
+      } else if (fills == fillsMax) {
+        break;
       } else if (makeRoom()) {
+        fills++;
         fill();
       } else {
         budget.requireHandingOn();

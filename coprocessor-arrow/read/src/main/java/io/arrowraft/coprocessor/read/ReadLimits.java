@@ -34,10 +34,10 @@ public record ReadLimits(
     }
   }
 
-  /** 4 batches, 2 regions, 256 MiB, a minute for waits and retries, an hour for a region. */
+  /** 4 batches, 4 regions, 256 MiB, a minute for waits and retries, an hour for a region. */
   public static ReadLimits defaults() {
     return new ReadLimits(
-        4, 2, 256L << 20, Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofHours(1));
+        4, 4, 256L << 20, Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofHours(1));
   }
 
   public ReadLimits withPrefetchBatches(int batches) {

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.read;
 
+import io.arrowraft.client.coprocessor.ReplicaRouting;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
@@ -12,11 +13,26 @@ import java.util.Objects;
  * @param ranges plain keys, ascending and apart
  */
 public record ReadRequest(
-    PlanRequest plan, List<KeyRange> ranges, Timestamp timestamp, ReadLimits limits) {
+    PlanRequest plan,
+    List<KeyRange> ranges,
+    Timestamp timestamp,
+    ReadLimits limits,
+    ReplicaRouting routing) {
   public ReadRequest {
     Objects.requireNonNull(plan, "plan");
     ranges = List.copyOf(ranges);
     Objects.requireNonNull(timestamp, "timestamp");
     Objects.requireNonNull(limits, "limits");
+    Objects.requireNonNull(routing, "routing");
+  }
+
+  /** Of columnar learners where there are any, else of leaders. */
+  public ReadRequest(
+      PlanRequest plan, List<KeyRange> ranges, Timestamp timestamp, ReadLimits limits) {
+    this(plan, ranges, timestamp, limits, ReplicaRouting.AUTO);
+  }
+
+  public ReadRequest withRouting(ReplicaRouting other) {
+    return new ReadRequest(plan, ranges, timestamp, limits, other);
   }
 }

@@ -72,7 +72,7 @@ final class RegionRead implements AutoCloseable {
   /** Closes this one; what it has not covered can be read again from the start. */
   RegionRead again() {
     close();
-    return new RegionRead(new RegionRanges(target.region(), target.storeAddress(), left));
+    return new RegionRead(target.withRanges(left));
   }
 
   /** Frees what does not count, and cancels the stream. Idempotent. */

@@ -8,7 +8,7 @@ import java.util.Objects;
  * Part of the ranges to read that one region holds.
  *
  * @param ranges ascending and apart
- * @param host where the region's leader is, as {@code host:port}; empty if unknown
+ * @param host where the replica to read is, as {@code host:port}; empty if unknown
  * @param estimatedBytes size of the region, or 0 if unknown
  * @param estimatedKeys keys of the region, or 0 if unknown
  */

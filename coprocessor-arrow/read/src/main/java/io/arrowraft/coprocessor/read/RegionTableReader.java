@@ -6,6 +6,7 @@ import io.arrowraft.client.coprocessor.CoprocessorRequest;
 import io.arrowraft.client.coprocessor.CoprocessorSession;
 import io.arrowraft.client.coprocessor.Interruption;
 import io.arrowraft.client.coprocessor.RegionRanges;
+import io.arrowraft.client.coprocessor.ReplicaRouting;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.read.ReadFailedException.Code;
@@ -13,9 +14,10 @@ import io.arrowraft.coprocessor.read.grpc.BatchFrame;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.proto.coprocessor.Response;
-import io.arrowraft.proto.kvrpcpb.ScanDetailV2;
 import io.arrowraft.runtime.TimeSource;
+import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcMethod;
+import io.arrowraft.runtime.rpc.RpcStatus;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,6 +39,9 @@ import org.slf4j.LoggerFactory;
 final class RegionTableReader implements TableReader {
   private static final Logger LOG = LoggerFactory.getLogger(RegionTableReader.class);
 
+  /** One more with each region that is finished: who wants a few rows starts little work. */
+  private static final int STREAMS_FIRST = 2;
+
   private final CoprocessorCalls calls;
   private final RpcMethod<Request, BatchFrame> method;
   private final ReadLimits limits;
@@ -54,8 +59,7 @@ final class RegionTableReader implements TableReader {
   /** How many regions are read at once at the moment. */
   private int streams;
 
-  private ReadStatistics statistics = ReadStatistics.NONE;
-  private long waitedNanos;
+  private final ReadCounters counters = new ReadCounters();
   private boolean closed;
 
   RegionTableReader(
@@ -68,7 +72,7 @@ final class RegionTableReader implements TableReader {
     this.calls = calls;
     this.method = method;
     this.limits = read.limits();
-    this.streams = limits.streamsMax();
+    this.streams = Math.min(STREAMS_FIRST, limits.streamsMax());
     this.time = time;
     this.waiting = waiting;
     this.request =
@@ -76,9 +80,10 @@ final class RegionTableReader implements TableReader {
             PlanRequest.REQUEST_TYPE,
             Bytes.wrap(PlanCodec.encode(read.plan())),
             read.timestamp(),
-            Set.of());
+            Set.of(),
+            read.routing());
     this.session = await(calls.session(limits.retryTimeout()));
-    for (RegionRanges target : await(calls.regionsOf(read.ranges(), session))) {
+    for (RegionRanges target : await(calls.regionsOf(read.ranges(), read.routing(), session))) {
       regions.add(new RegionRead(target));
     }
     this.decoder = new BatchDecoder(ArrowSchemas.of(read.plan().plan().columns()), allocator);
@@ -135,23 +140,32 @@ final class RegionTableReader implements TableReader {
     try {
       return region.stream()
           .take(limits.batchTimeout(), waiting)
-          .orElseThrow(
-              () ->
-                  new ReadFailedException(
-                      Code.TIMED_OUT,
-                      "no batch came within "
-                          + limits.batchTimeout()
-                          + " from "
-                          + region.target().region()
-                          + " at "
-                          + region.target().storeAddress()));
+          .orElseGet(() -> silence(region.target()));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new ReadFailedException(
           Code.CANCELLED, "interrupted while waiting for a batch", interrupted);
     } finally {
-      waitedNanos += time.nanos() - started;
+      counters.waited(time.nanos() - started);
     }
+  }
+
+  /** The end of the read, unless the leader can stand in for a replica that says nothing. */
+  private RegionStream.Event silence(RegionRanges target) {
+    String text =
+        "no batch came within "
+            + limits.batchTimeout()
+            + " from "
+            + target.region()
+            + " at "
+            + target.storeAddress();
+    if (!target.replicaRead() || request.routing().replica() == ReplicaRouting.Replica.LEARNER) {
+      throw new ReadFailedException(Code.TIMED_OUT, text);
+    }
+    // The leaders get the whole time, once: no other replica is tried after this.
+    request = request.withRouting(ReplicaRouting.LEADER);
+    session.progressed();
+    return new RegionStream.Event.Broken(new RpcException(RpcStatus.DEADLINE_EXCEEDED, text));
   }
 
   private void arrived(RegionRead region, BatchFrame frame) {
@@ -172,7 +186,8 @@ final class RegionTableReader implements TableReader {
     } else if (!envelope.getOtherError().isEmpty()) {
       throw ReadFailedException.planFailed(envelope.getOtherError(), envelope.getPlanError());
     } else {
-      count(envelope, frame);
+      counters.arrived(frame);
+      calls.observeConfVer(region.target().region(), envelope.getPlanDetails().getConfVer());
       if (envelope.hasRange()) {
         region.covered(Bytes.copyOf(envelope.getRange().getEnd().toByteArray()), deliverable);
         session.progressed();
@@ -180,27 +195,12 @@ final class RegionTableReader implements TableReader {
     }
   }
 
-  private void count(Response envelope, BatchFrame frame) {
-    ScanDetailV2 scanned = envelope.getExecDetailsV2().getScanDetailV2();
-    statistics =
-        statistics.plus(
-            new ReadStatistics(
-                scanned.getProcessedVersions(),
-                scanned.getProcessedVersionsSize(),
-                frame.data().map(BatchDecoder::rows).orElse(0L),
-                frame.data().isPresent() ? 1 : 0,
-                frame.data().map(ArrowBuf::capacity).orElse(0L),
-                0,
-                0,
-                Duration.ZERO));
-  }
-
   private void finished(RegionRead region) {
     region.close();
     regions.remove();
     session.progressed();
     streams = Math.min(streams + 1, limits.streamsMax());
-    statistics = statistics.plus(new ReadStatistics(0, 0, 0, 0, 0, 1, 0, Duration.ZERO));
+    counters.finished(region.target().replicaRead());
   }
 
   private void interrupted(RegionRead region, Interruption interruption) {
@@ -214,7 +214,7 @@ final class RegionTableReader implements TableReader {
         region.target().regionId(),
         region.target().storeAddress(),
         interruption);
-    statistics = statistics.plus(new ReadStatistics(0, 0, 0, 0, 0, 0, 1, Duration.ZERO));
+    counters.retried();
     if (interruption instanceof Interruption.RegionFailed failed
         && failed.error().hasServerIsBusy()) {
       readOneAtATime();
@@ -222,13 +222,35 @@ final class RegionTableReader implements TableReader {
     long started = time.nanos();
     Resumption resumption =
         await(calls.recover(region.target(), region.left(), request, interruption, session));
-    waitedNanos += time.nanos() - started;
+    counters.waited(time.nanos() - started);
     request = resumption.request();
     regions.remove();
+    if (region.target().replicaRead() && interruption instanceof Interruption.StreamBroken) {
+      routeAround(region.target().storeAddress());
+    }
     List<RegionRanges> targets = new ArrayList<>(resumption.targets());
     for (int i = targets.size() - 1; i >= 0; i--) {
       regions.addFirst(new RegionRead(targets.get(i)));
     }
+  }
+
+  /**
+   * Finds replicas anew for the regions to come, so that each need not find out that a store is
+   * gone.
+   */
+  private void routeAround(String lostStore) {
+    List<RegionRead> routed = new ArrayList<>();
+    for (RegionRead region : regions) {
+      if (region.target().storeAddress().equals(lostStore)) {
+        region.close();
+        await(calls.regionsOf(region.left(), request.routing(), session))
+            .forEach(target -> routed.add(new RegionRead(target)));
+      } else {
+        routed.add(region);
+      }
+    }
+    regions.clear();
+    regions.addAll(routed);
   }
 
   /**
@@ -256,7 +278,7 @@ final class RegionTableReader implements TableReader {
 
   @Override
   public ReadStatistics statistics() {
-    return statistics.plus(new ReadStatistics(0, 0, 0, 0, 0, 0, 0, Duration.ofNanos(waitedNanos)));
+    return counters.statistics();
   }
 
   @Override

@@ -36,6 +36,34 @@ public interface Waiting {
       };
 
   /**
+   * Asleep, for callers that are cancelled without an interrupt. A wait for a store then fails
+   * within a tenth of a second.
+   *
+   * @param cancelled asked on the thread that pulls
+   */
+  static Waiting asleepUnless(BooleanSupplier cancelled) {
+    return new Waiting() {
+      @Override
+      public <T> T await(
+          CompletionStage<T> stage,
+          Duration bound,
+          Supplier<? extends RuntimeException> onTimeout) {
+        return ASLEEP.await(stage, bound, onTimeout);
+      }
+
+      @Override
+      public void until(BooleanSupplier arrived, Object monitor, Duration bound)
+          throws InterruptedException {
+        ASLEEP.until(() -> arrived.getAsBoolean() || cancelled.getAsBoolean(), monitor, bound);
+        if (cancelled.getAsBoolean()) {
+          throw new ReadFailedException(
+              ReadFailedException.Code.CANCELLED, "cancelled while waiting for a batch");
+        }
+      }
+    };
+  }
+
+  /**
    * The stage's result, or its own failure.
    *
    * @param onTimeout what to throw if {@code bound} passes first

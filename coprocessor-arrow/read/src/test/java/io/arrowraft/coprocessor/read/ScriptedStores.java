@@ -154,6 +154,12 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
         .orElseThrow();
   }
 
+  private synchronized List<RegionInfo> described() {
+    return regions.stream()
+        .map(region -> new RegionInfo(region, Optional.of(region.getPeers(0))))
+        .toList();
+  }
+
   private PdClient placementDriver() {
     return (PdClient)
         Proxy.newProxyInstance(
@@ -168,6 +174,7 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
                     yield CompletableFuture.completedFuture(
                         Optional.of(new RegionInfo(found, Optional.of(found.getPeers(0)))));
                   }
+                  case "scanRegions" -> CompletableFuture.completedFuture(described());
                   case "store" ->
                       CompletableFuture.completedFuture(
                           Optional.of(

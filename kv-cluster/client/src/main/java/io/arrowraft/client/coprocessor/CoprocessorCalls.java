@@ -4,15 +4,16 @@ import com.google.protobuf.ByteString;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.keyvalue.Wire;
-import io.arrowraft.client.region.KeySpace;
 import io.arrowraft.client.region.Region;
 import io.arrowraft.client.region.RegionCalls;
 import io.arrowraft.client.retry.Backoff;
+import io.arrowraft.client.retry.BackoffKind;
 import io.arrowraft.client.txn.LockResolver;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.proto.coprocessor.Response;
+import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
@@ -21,9 +22,7 @@ import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends coprocessor requests to regions. Safe for use by any thread. */
@@ -34,10 +33,12 @@ public final class CoprocessorCalls {
 
   private final RegionCalls calls;
   private final LockResolver resolver;
+  private final ReplicaSelector replicas;
 
   public CoprocessorCalls(RegionCalls calls, LockResolver resolver) {
     this.calls = calls;
     this.resolver = resolver;
+    this.replicas = new ReplicaSelector(calls);
   }
 
   /**
@@ -54,47 +55,61 @@ public final class CoprocessorCalls {
   }
 
   /**
-   * Cuts ranges by region.
+   * Cuts ranges by region, for their leaders.
    *
    * @param ranges plain keys, ascending and apart
    */
   public CompletableFuture<List<RegionRanges>> regionsOf(List<KeyRange> ranges) {
-    return calls.operation(backoff -> cut(ranges, backoff));
+    return calls.operation(backoff -> cut(ranges, ReplicaRouting.LEADER, backoff));
   }
 
   /**
    * As {@link #regionsOf(List)} as of now: what this client remembers is older than what others
    * have loaded since.
    */
-  public CompletableFuture<List<RegionRanges>> currentRegionsOf(List<KeyRange> ranges) {
+  public CompletableFuture<List<RegionRanges>> currentRegionsOf(
+      List<KeyRange> ranges, ReplicaRouting routing) {
     if (ranges.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
-    Bytes start = RangeCutter.plain(ranges.get(0).start());
-    Bytes end = RangeCutter.plain(ranges.get(ranges.size() - 1).end());
+    Bytes start = RangeCutter.regionKey(ranges.get(0).start());
+    Bytes end = RangeCutter.regionKey(ranges.get(ranges.size() - 1).end());
     return calls.operation(
         backoff ->
             calls
-                .learnRegions(
-                    KeySpace.TRANSACTIONAL.regionKey(start),
-                    KeySpace.TRANSACTIONAL.regionKey(end),
-                    backoff)
-                .thenCompose(learned -> cut(ranges, backoff)));
+                .learnRegions(start, end, backoff)
+                .thenCompose(learned -> cut(ranges, routing, backoff)));
   }
 
-  /** As {@link #regionsOf(List)} with a session's deadline: to find where to resume. */
+  /** The same with the leaders. */
+  public CompletableFuture<List<RegionRanges>> currentRegionsOf(List<KeyRange> ranges) {
+    return currentRegionsOf(ranges, ReplicaRouting.LEADER);
+  }
+
+  /** As {@link #regionsOf(List)} with a choice of replicas and a session's deadline. */
   public CompletableFuture<List<RegionRanges>> regionsOf(
-      List<KeyRange> ranges, CoprocessorSession session) {
-    return calls.operation(backoff -> cut(ranges, session.backoff()));
+      List<KeyRange> ranges, ReplicaRouting routing, CoprocessorSession session) {
+    return calls.operation(backoff -> cut(ranges, routing, session.backoff()));
   }
 
-  private CompletableFuture<List<RegionRanges>> cut(List<KeyRange> ranges, Backoff backoff) {
-    return new RangeCutter(calls, backoff).cut(ranges);
+  private CompletableFuture<List<RegionRanges>> cut(
+      List<KeyRange> ranges, ReplicaRouting routing, Backoff backoff) {
+    return new RangeCutter(calls, replicas, routing, backoff).cut(ranges);
   }
 
   /**
-   * Opens a stream to the store that leads a region. Nothing arrives before the receiver asks by
-   * {@link RpcStream#request}; {@link RpcStream#fail} cancels.
+   * A store has said which {@code conf_ver} a region has: if a later one, its replicas are looked
+   * up anew.
+   */
+  public void observeConfVer(Region region, long confVer) {
+    if (confVer > region.epoch().getConfVer()) {
+      calls.loop().run(() -> calls.forget(region));
+    }
+  }
+
+  /**
+   * Opens a stream to a replica. Nothing arrives before the receiver asks by {@link
+   * RpcStream#request}; {@link RpcStream#fail} cancels.
    *
    * @param method the coprocessor stream, with whatever codec suits the receiver
    * @param timeout of the whole stream
@@ -120,11 +135,13 @@ public final class CoprocessorCalls {
                 Context.newBuilder()
                     .setRegionId(region.id())
                     .setRegionEpoch(region.epoch())
-                    .setPeer(region.leader())
+                    .setPeer(target.peer())
+                    .setReplicaRead(target.replicaRead())
                     .setPriority(Wire.of(calls.options().priority()))
                     .setMaxExecutionDurationMs(timeout.toMillis())
                     .addAllResolvedLocks(request.resolvedLocks()))
             .setTp(request.type())
+            .setFreshnessBoundMs(request.routing().freshnessBound().toMillis())
             .setData(Wire.of(request.plan()))
             .setStartTs(request.readTimestamp().value());
     for (KeyRange range : target.ranges()) {
@@ -154,7 +171,7 @@ public final class CoprocessorCalls {
         ignored -> {
           session.begin(calls::backoffWithin);
           return mend(target, request, interruption, session)
-              .thenCompose(mended -> cut(left, session.backoff()))
+              .thenCompose(mended -> cut(left, request.routing(), session.backoff()))
               .thenApply(targets -> new Resumption(targets, request.passing(session.passable())));
         });
   }
@@ -165,6 +182,10 @@ public final class CoprocessorCalls {
       Interruption interruption,
       CoprocessorSession session) {
     if (interruption instanceof Interruption.RegionFailed failed) {
+      if (target.replicaRead() && isOfReplica(target.region(), failed.error())) {
+        replicas.peerFailed(target.peer().getId());
+        return afterLostReplica(target, request, failed.error().getMessage(), session);
+      }
       return calls.afterRegionError(target.region(), failed.error(), session.backoff());
     }
     if (interruption instanceof Interruption.Locked locked) {
@@ -175,12 +196,41 @@ public final class CoprocessorCalls {
     if (broken.failure().outcomeUnknown()
         || broken.failure().isUnreached()
         || broken.failure().status() == RpcStatus.RESOURCE_EXHAUSTED) {
+      if (target.replicaRead()) {
+        replicas.storeFailed(target.peer().getStoreId());
+        return afterLostReplica(target, request, broken.failure().getMessage(), session);
+      }
       return calls.afterLostStore(
           target.region(), String.valueOf(broken.failure().getMessage()), session.backoff());
     }
     return CompletableFuture.failedFuture(
         new InvalidRequestException(
             ErrorCode.REQUEST_REFUSED, broken.failure().getMessage(), broken.failure()));
+  }
+
+  /**
+   * Whether another replica would do better. One that is busy is waited for: too many plans must
+   * not spill over to where transactions run.
+   */
+  private static boolean isOfReplica(Region region, Error error) {
+    if (error.hasEpochNotMatch()) {
+      return error.getEpochNotMatch().getCurrentRegionsList().stream()
+          .anyMatch(
+              there -> there.getId() == region.id() && region.isNewerThan(there.getRegionEpoch()));
+    }
+    return !error.hasServerIsBusy();
+  }
+
+  private CompletableFuture<Void> afterLostReplica(
+      RegionRanges target, CoprocessorRequest request, String reason, CoprocessorSession session) {
+    calls.forget(target.region());
+    calls.forgetStore(target.peer().getStoreId());
+    boolean fallsBack = request.routing().replica() != ReplicaRouting.Replica.LEARNER;
+    return session
+        .backoff()
+        .pause(
+            fallsBack ? BackoffKind.REGION_MOVED : BackoffKind.NOT_READY,
+            "the replica of " + target.region() + " at " + target.storeAddress() + ": " + reason);
   }
 
   /**
@@ -192,60 +242,6 @@ public final class CoprocessorCalls {
   public record Resumption(List<RegionRanges> targets, CoprocessorRequest request) {
     public Resumption {
       targets = List.copyOf(targets);
-    }
-  }
-
-  /** Cuts ranges at region bounds, one region after the other. */
-  private static final class RangeCutter {
-    private final RegionCalls calls;
-    private final Backoff backoff;
-    private final List<RegionRanges> cut = new ArrayList<>();
-
-    RangeCutter(RegionCalls calls, Backoff backoff) {
-      this.calls = calls;
-      this.backoff = backoff;
-    }
-
-    CompletableFuture<List<RegionRanges>> cut(List<KeyRange> ranges) {
-      List<KeyRange> left = ranges.stream().filter(range -> !range.isEmpty()).toList();
-      if (left.isEmpty()) {
-        return CompletableFuture.completedFuture(cut);
-      }
-      Bytes start = plain(left.get(0).start());
-      return calls
-          .locate(KeySpace.TRANSACTIONAL.regionKey(start), backoff)
-          .thenCompose(
-              region ->
-                  calls
-                      .storeAddress(region.leader().getStoreId(), backoff)
-                      .thenCompose(address -> take(region, address, left)));
-    }
-
-    private CompletableFuture<List<RegionRanges>> take(
-        Region region, Optional<String> address, List<KeyRange> ranges) {
-      if (address.isEmpty()) {
-        return calls
-            .afterLostStore(region, "unknown store " + region.leader().getStoreId(), backoff)
-            .thenCompose(refreshed -> cut(ranges));
-      }
-      KeyRange whole =
-          KeyRange.of(
-              KeySpace.TRANSACTIONAL.keyAt(region.startKey()).unsafeArray(),
-              KeySpace.TRANSACTIONAL.keyAt(region.endKey()).unsafeArray());
-      List<KeyRange> inside = new ArrayList<>();
-      List<KeyRange> beyond = new ArrayList<>();
-      for (KeyRange range : ranges) {
-        range.intersection(whole).ifPresent(inside::add);
-        if (!whole.end().isEmpty()) {
-          range.intersection(new KeyRange(whole.end(), Bytes.EMPTY)).ifPresent(beyond::add);
-        }
-      }
-      cut.add(new RegionRanges(region, address.get(), inside));
-      return cut(beyond);
-    }
-
-    private static Bytes plain(Bytes bytes) {
-      return Bytes.wrap(bytes.toByteArray());
     }
   }
 }

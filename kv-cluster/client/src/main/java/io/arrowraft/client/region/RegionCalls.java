@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -388,6 +389,16 @@ public final class RegionCalls {
   /** For a stream to a region: whom to call. */
   public CompletableFuture<Optional<String>> storeAddress(long storeId, Backoff backoff) {
     return sender.address(storeId, backoff);
+  }
+
+  /** The labels of a store whose {@linkplain #storeAddress address} is known; else none. */
+  public Map<String, String> storeLabels(long storeId) {
+    return sender.stores().labels(storeId);
+  }
+
+  /** Looks a store up again when it is asked for next: it may have come back elsewhere. */
+  public void forgetStore(long storeId) {
+    sender.stores().invalidate(storeId);
   }
 
   /** Remembers the regions that a split has made. */

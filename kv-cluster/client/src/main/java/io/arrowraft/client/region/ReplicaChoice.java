@@ -1,7 +1,9 @@
 package io.arrowraft.client.region;
 
 import io.arrowraft.client.options.ReadPreference;
+import io.arrowraft.pd.client.ColumnarLabel;
 import io.arrowraft.proto.metapb.Peer;
+import io.arrowraft.proto.metapb.PeerRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +38,8 @@ final class ReplicaChoice {
 
   private Peer follower(Region region) {
     List<Peer> followers = new ArrayList<>(region.peers());
-    followers.removeIf(peer -> peer.getId() == region.leader().getId());
+    followers.removeIf(
+        peer -> peer.getId() == region.leader().getId() || peer.getRole() == PeerRole.Learner);
     return followers.isEmpty()
         ? region.leader()
         : followers.get(Math.floorMod(turn++, followers.size()));
@@ -54,7 +57,9 @@ final class ReplicaChoice {
     List<Peer> best = new ArrayList<>();
     int most = -1;
     for (Peer peer : region.peers()) {
-      int shared = shared(stores.labels(peer.getStoreId()));
+      Map<String, String> labels = stores.labels(peer.getStoreId());
+      // A store for analytics is farther than any other.
+      int shared = ColumnarLabel.isIn(labels) ? -1 : shared(labels);
       if (shared > most) {
         best.clear();
         most = shared;

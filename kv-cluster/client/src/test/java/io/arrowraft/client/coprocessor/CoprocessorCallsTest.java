@@ -102,7 +102,12 @@ class CoprocessorCallsTest {
     RegionRanges target = world.await(calls.regionsOf(List.of(range("a", "z")))).get(0);
     LockInfo lock = cluster.lockOfALivingTransaction("k", world.await(client.timestamp()));
     CoprocessorRequest asked =
-        new CoprocessorRequest(7, Bytes.ofUtf8("plan"), world.await(client.timestamp()), Set.of());
+        new CoprocessorRequest(
+            7,
+            Bytes.ofUtf8("plan"),
+            world.await(client.timestamp()),
+            Set.of(),
+            ReplicaRouting.LEADER);
     CoprocessorCalls.Resumption resumption =
         world.await(
             calls.recover(
@@ -149,7 +154,7 @@ class CoprocessorCallsTest {
 
   private CoprocessorRequest request() {
     return new CoprocessorRequest(
-        7, Bytes.ofUtf8("plan"), world.await(client.timestamp()), Set.of());
+        7, Bytes.ofUtf8("plan"), world.await(client.timestamp()), Set.of(), ReplicaRouting.LEADER);
   }
 
   private static KeyRange range(String start, String end) {

@@ -1,7 +1,11 @@
 package io.arrowraft.server.coprocessor;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Counters of what the coprocessor of one store has done since its start. Counted once per plan,
@@ -61,6 +65,9 @@ public final class CoprocessorCounters {
   private final Counter bytesReturned;
   private final Counter aggregationPlans;
   private final Counter selectionPlans;
+  private final MeterRegistry meters;
+  private final Timer leaderFreshness;
+  private final Timer replicaFreshness;
   private Values values = Values.NONE;
 
   public CoprocessorCounters(MeterRegistry meters) {
@@ -71,6 +78,26 @@ public final class CoprocessorCounters {
     this.bytesReturned = counter(meters, "bytes_returned");
     this.aggregationPlans = counter(meters, "aggregation_plans");
     this.selectionPlans = counter(meters, "selection_plans");
+    this.meters = meters;
+    this.leaderFreshness = freshness(meters, "leader");
+    this.replicaFreshness = freshness(meters, "replica");
+  }
+
+  private static Timer freshness(MeterRegistry meters, String read) {
+    return Timer.builder("arrowraft_coprocessor_freshness_seconds")
+        .description("From a plan's arrival until all that was committed before is visible to it")
+        .tag("read", read)
+        .register(meters);
+  }
+
+  void caughtUp(boolean replicaRead, long nanos) {
+    (replicaRead ? replicaFreshness : leaderFreshness).record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  void watchOpenPlans(AtomicInteger open) {
+    Gauge.builder("arrowraft_coprocessor_open_plans", open, AtomicInteger::get)
+        .description("Plans that run or wait")
+        .register(meters);
   }
 
   private static Counter counter(MeterRegistry meters, String noun) {

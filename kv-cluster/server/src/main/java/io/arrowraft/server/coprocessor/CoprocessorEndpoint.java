@@ -17,7 +17,7 @@ import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
-import io.arrowraft.server.flow.MemoryLedger;
+import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.flow.MeteredCall;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrors;
@@ -66,7 +66,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
       TimeSource time,
       MemoryLocks memoryLocks,
       CoprocessorCounters counters,
-      MemoryLedger memory) {}
+      FlowController flow) {}
 
   /**
    * A request to execute.
@@ -102,12 +102,14 @@ public final class CoprocessorEndpoint implements AutoCloseable {
   }
 
   /** A request that has been understood. */
-  private record Job(PlanRequest plan, PlanRanges ranges, ReadView view, PlanMemory memory) {}
+  private record Job(
+      PlanRequest plan, PlanRanges ranges, ReadView view, PlanMemory memory, long arrivedNanos) {}
 
   private final Wiring wiring;
   private final CoprocessorConfig config;
   private final BufferAllocator allocator;
   private final ScanBuffers buffers;
+  private final PlanScheduler scheduler;
   private final AtomicInteger open = new AtomicInteger();
 
   public CoprocessorEndpoint(Wiring wiring, CoprocessorConfig config) {
@@ -115,6 +117,10 @@ public final class CoprocessorEndpoint implements AutoCloseable {
     this.config = config;
     this.allocator = new RootAllocator();
     this.buffers = new ScanBuffers(config.scanBytesPerFill(), 2 * config.threads());
+    this.scheduler =
+        new PlanScheduler(
+            wiring.workers(), config.threads(), wiring.time(), wiring.flow()::finishedWrites);
+    wiring.counters().watchOpenPlans(open);
   }
 
   /**
@@ -164,15 +170,30 @@ public final class CoprocessorEndpoint implements AutoCloseable {
   private CompletionStage<RegionSnapshot> snapshot(Work work, Job job) {
     try {
       return work.region().replicaRead()
-          ? wiring.regions().snapshot(work.region(), question(job))
-          : wiring.regions().snapshot(work.region());
+          ? caughtUp(work, job)
+          : timed(work, job, wiring.regions().snapshot(work.region()));
     } catch (RuntimeException failure) {
       return CompletableFuture.failedFuture(failure); // so that the place is given back
     }
   }
 
-  private static byte[] question(Job job) {
-    return ReplicaReads.questionOfRanges(job.ranges().ranges(), job.view());
+  private CompletionStage<RegionSnapshot> caughtUp(Work work, Job job) {
+    byte[] question = ReplicaReads.questionOfRanges(job.ranges().ranges(), job.view());
+    // Timed apart from the bound, so that the histogram shows the waits that were too long as well.
+    CompletionStage<RegionSnapshot> snapshot =
+        timed(work, job, wiring.regions().snapshot(work.region(), question));
+    return FreshnessBound.within(
+        work.request().getFreshnessBoundMs(), work.region().regionId(), wiring.timers(), snapshot);
+  }
+
+  private CompletionStage<RegionSnapshot> timed(
+      Work work, Job job, CompletionStage<RegionSnapshot> snapshot) {
+    snapshot.thenRun(
+        () ->
+            wiring
+                .counters()
+                .caughtUp(work.region().replicaRead(), wiring.time().nanos() - job.arrivedNanos()));
+    return snapshot;
   }
 
   private void execute(
@@ -186,7 +207,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
     PlanExecution[] self = new PlanExecution[1];
     PlanExecution.Callbacks surroundings =
         new PlanExecution.Callbacks(
-            wiring.workers(),
+            scheduler,
             work.region().priority(),
             failure ->
                 work.refusal()
@@ -201,6 +222,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
             surroundings,
             sink,
             snapshot,
+            wiring.time().nanos() - job.arrivedNanos(),
             PlanShape.of(job.plan().plan()),
             () -> cursor(work, job, snapshot, self[0]));
     self[0] = execution;
@@ -301,7 +323,8 @@ public final class CoprocessorEndpoint implements AutoCloseable {
           PlanCodec.decode(request.getData().toByteArray()),
           ranges,
           view,
-          new PlanMemory(wiring.memory().open()));
+          new PlanMemory(wiring.flow().memory().open()),
+          wiring.time().nanos());
     } catch (PlanException refused) {
       throw new CoprocessorRefusal(refused.code() + ": " + refused.getMessage());
     }

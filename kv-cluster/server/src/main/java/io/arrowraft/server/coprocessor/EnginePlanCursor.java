@@ -27,6 +27,9 @@ import org.apache.arrow.memory.OutOfMemoryException;
  * depend on each other is one segment.
  */
 final class EnginePlanCursor implements PlanCursor {
+  /** Some thousand rows: about 2 ms where they are read one by one. */
+  private static final int FILLS_PER_PIECE = 4;
+
   private final PlanRequest plan;
   private final PlanRanges ranges;
   private final MvccRowSource source;
@@ -74,10 +77,7 @@ final class EnginePlanCursor implements PlanCursor {
       if (executor == null) {
         executor = CoprocessorExecutor.open(plan, source, allocator, limits, memory);
       }
-      Optional<EncodedBatch> batch = executor.next();
-      while (batch.isEmpty() && descending && executor.outcome() instanceof Outcome.HandedOn) {
-        batch = executor.next(); // what has been answered does not grow from the first key on
-      }
+      Optional<EncodedBatch> batch = executor.next(FILLS_PER_PIECE);
       return batch.isPresent() ? piece(batch.get()) : ended(executor.outcome());
     } catch (MemoryLimitExceeded exceeded) {
       throw new CoprocessorRefusal("MEMORY_LIMIT_EXCEEDED: " + exceeded.getMessage());
@@ -104,6 +104,10 @@ final class EnginePlanCursor implements PlanCursor {
   }
 
   private Piece ended(Outcome outcome) {
+    // What a descending scan has handed on does not grow from the first key on.
+    if (outcome instanceof Outcome.Running || (descending && outcome instanceof Outcome.HandedOn)) {
+      return new Piece.Yielded();
+    }
     if (outcome instanceof Outcome.Finished) {
       return new Piece.End(ranges.coveredWhole());
     }

@@ -22,6 +22,9 @@ interface PlanCursor extends AutoCloseable {
       }
     }
 
+    /** Some work is done and there is nothing to say yet: others may have a turn. */
+    record Yielded() implements Piece {}
+
     /** The batches so far answer {@code covered} in full; there is more. */
     record Settled(KeyRange covered) implements Piece {}
 

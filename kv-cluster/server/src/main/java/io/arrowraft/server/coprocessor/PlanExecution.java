@@ -1,12 +1,13 @@
 package io.arrowraft.server.coprocessor;
 
 import io.arrowraft.proto.coprocessor.KeyRange;
+import io.arrowraft.proto.coprocessor.PlanDetails;
 import io.arrowraft.proto.coprocessor.Response;
 import io.arrowraft.proto.kvrpcpb.ExecDetailsV2;
 import io.arrowraft.proto.kvrpcpb.ScanDetailV2;
+import io.arrowraft.proto.kvrpcpb.TimeDetailV2;
 import io.arrowraft.runtime.HoldingTask;
 import io.arrowraft.runtime.Priority;
-import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.server.region.QueryKind;
 import io.arrowraft.server.region.RegionErrors;
@@ -20,9 +21,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Drives one plan: executes on a worker while the receiver can take more, lets go of the worker
- * while it cannot, and ends exactly once, by whatever comes first of the plan's end, a failure and
- * the caller's cancellation.
+ * Drives one plan: executes on a worker, in the slices that {@link PlanScheduler} gives it, while
+ * the receiver can take more, lets go of the worker while it cannot, and ends exactly once, by
+ * whatever comes first of the plan's end, a failure and the caller's cancellation.
  *
  * <p>{@link #signal} and {@link #cancel} may be called from any thread; everything else happens in
  * one worker at a time.
@@ -33,7 +34,7 @@ final class PlanExecution {
 
   /** What an execution needs from outside. */
   record Callbacks(
-      WorkerPool workers,
+      PlanScheduler scheduler,
       Priority priority,
       Function<Throwable, Response> refusal,
       CoprocessorCounters counters,
@@ -44,6 +45,8 @@ final class PlanExecution {
   private final RegionSnapshot snapshot;
   private final Supplier<PlanCursor> open;
   private final PlanShape shape;
+  private final long freshnessNanos;
+  private final PlanScheduler.Ticket ticket;
   // Signals not yet seen; whoever raises it from zero owns the execution until it is zero again.
   private final AtomicInteger signals = new AtomicInteger();
   private final AtomicReference<RpcException> cancellation = new AtomicReference<>();
@@ -54,12 +57,14 @@ final class PlanExecution {
   private long bytes;
 
   /**
+   * @param freshnessNanos how long {@code snapshot} was waited for
    * @param open starts the plan on {@code snapshot}; called on a worker
    */
   PlanExecution(
       Callbacks outside,
       ResponseSink sink,
       RegionSnapshot snapshot,
+      long freshnessNanos,
       PlanShape shape,
       Supplier<PlanCursor> open) {
     this.outside = outside;
@@ -67,6 +72,8 @@ final class PlanExecution {
     this.snapshot = snapshot;
     this.shape = shape;
     this.open = open;
+    this.freshnessNanos = freshnessNanos;
+    this.ticket = outside.scheduler().ticket(outside.priority(), this::signal);
   }
 
   /** Starts, or goes on after the receiver could take no more. */
@@ -89,9 +96,11 @@ final class PlanExecution {
 
   private void runOnWorker() {
     try {
-      outside.workers().execute(new HoldingTask(this::run, this::end), outside.priority());
+      ticket.submit(new HoldingTask(this::run, this::end));
     } catch (RejectedExecutionException full) {
-      refuse(RegionErrors.serverIsBusy("too many plans are waiting"));
+      if (!ended) {
+        refuse(RegionErrors.serverIsBusy("too many plans are waiting"));
+      }
       drainSignals();
     }
   }
@@ -121,22 +130,30 @@ final class PlanExecution {
   /** Executes for a while; {@code true} if there is more to do at once. */
   private boolean turn() {
     try {
-      for (int i = 0; i < BATCHES_PER_TURN; i++) {
+      if (!isCancelled() && !ticket.beginSlice()) {
+        return false;
+      }
+      long batchesMax = batches + BATCHES_PER_TURN;
+      do {
         if (isCancelled()) {
           end();
           sink.fail(cancellation.get());
           return false;
         }
         if (!sink.isReady()) {
+          // Its reader may be waiting for another plan, which needs the permit.
+          ticket.release();
           return false;
         }
         if (cursor == null) {
           cursor = open.get();
         }
-        if (!deliver(cursor.next())) {
+        PlanCursor.Piece piece = cursor.next();
+        ticket.charge();
+        if (!deliver(piece)) {
           return false;
         }
-      }
+      } while (batches < batchesMax && !ticket.isSliceOver());
       return true;
     } catch (ReadCancelledException gaveUp) {
       // Thrown because of the cancellation, so the next turn finds it.
@@ -149,6 +166,9 @@ final class PlanExecution {
 
   /** Sends a piece; {@code false} if it was the last. */
   private boolean deliver(PlanCursor.Piece piece) {
+    if (piece instanceof PlanCursor.Piece.Yielded) {
+      return true;
+    }
     if (piece instanceof PlanCursor.Piece.Batch batch) {
       rows += batch.rows();
       batches++;
@@ -160,7 +180,7 @@ final class PlanExecution {
       sink.send(Response.newBuilder().setRange(settled.covered()).build());
       return true;
     }
-    ExecDetailsV2 details = details(cursor.cost());
+    Response details = details(cursor.cost());
     end();
     if (piece instanceof PlanCursor.Piece.Locked locked) {
       locked.covered().ifPresent(covered -> sink.send(settling(covered, details)));
@@ -172,8 +192,8 @@ final class PlanExecution {
     return false;
   }
 
-  private static Response settling(KeyRange covered, ExecDetailsV2 details) {
-    return Response.newBuilder().setRange(covered).setExecDetailsV2(details).build();
+  private static Response settling(KeyRange covered, Response details) {
+    return details.toBuilder().setRange(covered).build();
   }
 
   private void refuse(RuntimeException failure) {
@@ -213,16 +233,24 @@ final class PlanExecution {
                   shape.aggregates() ? 1 : 0,
                   shape.selects() ? 1 : 0));
       outside.onEnd().run();
+      ticket.release();
     }
   }
 
-  private static ExecDetailsV2 details(PlanCursor.Cost cost) {
-    return ExecDetailsV2.newBuilder()
-        .setScanDetailV2(
-            ScanDetailV2.newBuilder()
-                .setProcessedVersions(cost.rowsScanned())
-                .setTotalVersions(cost.versionsScanned())
-                .setProcessedVersionsSize(cost.bytesScanned()))
-        .build();
+  private Response details(PlanCursor.Cost cost) {
+    ExecDetailsV2.Builder execution =
+        ExecDetailsV2.newBuilder()
+            .setTimeDetailV2(TimeDetailV2.newBuilder().setProcessWallTimeNs(ticket.costNanos()))
+            .setScanDetailV2(
+                ScanDetailV2.newBuilder()
+                    .setProcessedVersions(cost.rowsScanned())
+                    .setTotalVersions(cost.versionsScanned())
+                    .setProcessedVersionsSize(cost.bytesScanned()));
+    PlanDetails.Builder plan =
+        PlanDetails.newBuilder()
+            .setRowsFromChunks(cost.rowsFromChunks())
+            .setFreshnessNs(freshnessNanos)
+            .setConfVer(snapshot.region().getRegionEpoch().getConfVer());
+    return Response.newBuilder().setExecDetailsV2(execution).setPlanDetails(plan).build();
   }
 }

@@ -107,6 +107,11 @@ public final class FlowController {
     return slowness;
   }
 
+  /** Writes that have been carried out since the start. */
+  public long finishedWrites() {
+    return finishedWrites.sum();
+  }
+
   public FlowLimits limits() {
     return limits;
   }

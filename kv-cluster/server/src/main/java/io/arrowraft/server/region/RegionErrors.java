@@ -1,6 +1,7 @@
 package io.arrowraft.server.region;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.proto.errorpb.DataIsNotReady;
 import io.arrowraft.proto.errorpb.DiskFull;
 import io.arrowraft.proto.errorpb.EpochNotMatch;
 import io.arrowraft.proto.errorpb.Error;
@@ -156,6 +157,16 @@ public final class RegionErrors {
         Error.newBuilder()
             .setReadIndexNotReady(
                 ReadIndexNotReady.newBuilder().setRegionId(regionId).setReason(reason)));
+  }
+
+  public static RegionErrorException dataIsNotReady(long regionId, Duration bound) {
+    return of(
+        "region "
+            + regionId
+            + " has not caught up with its leader within the freshness bound of "
+            + bound.toMillis()
+            + " ms",
+        Error.newBuilder().setDataIsNotReady(DataIsNotReady.newBuilder().setRegionId(regionId)));
   }
 
   public static RegionErrorException maxTimestampNotSynced(long regionId) {

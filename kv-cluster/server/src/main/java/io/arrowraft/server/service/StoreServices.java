@@ -140,7 +140,7 @@ public final class StoreServices implements AutoCloseable {
         environment.loops().newPool("coprocessor", config.threads(), config.requestsMax());
     return new CoprocessorEndpoint(
         new CoprocessorEndpoint.Wiring(
-            regions, workers, timers, environment.time(), memoryLocks, counters, flow.memory()),
+            regions, workers, timers, environment.time(), memoryLocks, counters, flow),
         config);
   }
 

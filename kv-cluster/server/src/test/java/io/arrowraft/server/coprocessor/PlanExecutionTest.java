@@ -7,6 +7,7 @@ import io.arrowraft.proto.coprocessor.KeyRange;
 import io.arrowraft.proto.coprocessor.Response;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.Priority;
+import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
@@ -21,6 +22,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +35,24 @@ class PlanExecutionTest {
   private int ends;
   private int closes;
   private int made;
+  private long nanos;
+  private long writes;
+  private final PlanScheduler scheduler =
+      new PlanScheduler(
+          pool,
+          2,
+          new TimeSource() {
+            @Override
+            public long nanos() {
+              return nanos;
+            }
+
+            @Override
+            public long wallMillis() {
+              return 0;
+            }
+          },
+          () -> writes);
 
   @AfterEach
   void nothingIsLeftOpen() {
@@ -115,13 +136,99 @@ class PlanExecutionTest {
     assertThat(sink.sent).hasSize(1);
   }
 
+  @Test
+  void aShortPlanOvertakesLongAggregations() {
+    List<Aggregation> heavy = aggregations(2);
+    pool.run(20);
+    Aggregation light = new Aggregation(12);
+    pool.run(3);
+    assertThat(light.receiver.completed).isTrue();
+    assertThat(heavy).extracting(plan -> plan.millis).containsExactly(50, 50);
+    pool.runAll();
+    assertThat(heavy).allMatch(plan -> plan.receiver.completed);
+  }
+
+  @Test
+  void heavyPlansWaitForAPermitWhichAStalledOneGivesUp() {
+    List<Aggregation> heavy = aggregations(4);
+    pool.run(42);
+    assertThat(heavy).extracting(plan -> plan.millis).containsExactly(75, 75, 25, 25);
+    heavy.get(0).receiver.room = 0;
+    heavy.get(1).receiver.room = 0;
+    heavy.get(2).execution.cancel(new RpcException(RpcStatus.CANCELLED, "gone"));
+    pool.runAll();
+    assertThat(heavy).extracting(plan -> plan.millis).containsExactly(75, 75, 25, 1_000);
+    heavy.forEach(plan -> plan.execution.cancel(new RpcException(RpcStatus.CANCELLED, "gone")));
+    pool.runAll();
+    assertThat(ends).isEqualTo(4);
+  }
+
+  @Test
+  void whileTheStoreServesWritesHeavyPlansGetHalfOfTheWorkers() {
+    aggregations(2);
+    pool.run(20);
+    assertThat(pool.lowTasks).hasSize(2);
+    writes++;
+    pool.run(10);
+    assertThat(pool.lowTasks).hasSize(1);
+    pool.run(40);
+    assertThat(pool.lowTasks).hasSize(2);
+    pool.runAll();
+  }
+
+  @Test
+  void heavyPlansBeyondTheQueueAreRefusedAsBusy() {
+    List<Aggregation> heavy = aggregations(2 + 2 * PlanScheduler.WAITING_PER_WORKER + 3);
+    pool.runAll();
+    assertThat(heavy)
+        .filteredOn(plan -> plan.receiver.sent.get(0).getRegionError().hasServerIsBusy())
+        .hasSize(3);
+  }
+
+  private List<Aggregation> aggregations(int count) {
+    return Stream.generate(() -> new Aggregation(1_000)).limit(count).toList();
+  }
+
+  /** A started plan that yields every millisecond and says nothing until its end. */
+  private final class Aggregation implements PlanCursor {
+    private final RecordingSink receiver = new RecordingSink();
+    private final PlanExecution execution = execution(receiver, () -> this);
+    private final int millisNeeded;
+    private int millis;
+
+    Aggregation(int millisNeeded) {
+      this.millisNeeded = millisNeeded;
+      execution.signal();
+    }
+
+    @Override
+    public Piece next() {
+      nanos += 1_000_000;
+      return ++millis < millisNeeded
+          ? new Piece.Yielded()
+          : new Piece.End(KeyRange.getDefaultInstance());
+    }
+
+    @Override
+    public Cost cost() {
+      return Cost.NONE;
+    }
+
+    @Override
+    public void close() {}
+  }
+
   private PlanExecution execution(int batches) {
+    return execution(sink, () -> new CountedCursor(batches));
+  }
+
+  private PlanExecution execution(ResponseSink receiver, Supplier<PlanCursor> cursor) {
     RegionContext request =
         RegionContext.of(TikvFixture.context(), new Deadline(Long.MAX_VALUE / 4));
     RegionSnapshot snapshot = regions.snapshot(request).toCompletableFuture().join();
     return new PlanExecution(
         new PlanExecution.Callbacks(
-            pool,
+            scheduler,
             request.priority(),
             failure ->
                 failure instanceof RegionErrorException refused
@@ -129,10 +236,11 @@ class PlanExecutionTest {
                     : Response.newBuilder().setOtherError(failure.getMessage()).build(),
             counters,
             () -> ends++),
-        sink,
+        receiver,
         snapshot,
+        0,
         new PlanShape(true, false),
-        () -> new CountedCursor(batches));
+        cursor);
   }
 
   private final class CountedCursor implements PlanCursor {
@@ -196,6 +304,7 @@ class PlanExecutionTest {
   /** Runs tasks when the test says so. */
   private static final class QueuedPool implements WorkerPool {
     private final Deque<Runnable> tasks = new ArrayDeque<>();
+    private final Deque<Runnable> lowTasks = new ArrayDeque<>();
     private boolean full;
 
     @Override
@@ -208,15 +317,21 @@ class PlanExecutionTest {
       if (full) {
         throw new RejectedExecutionException("full");
       }
-      tasks.add(task);
+      (priority == Priority.LOW ? lowTasks : tasks).add(task);
     }
 
     void runOne() {
-      tasks.remove().run();
+      (tasks.isEmpty() ? lowTasks : tasks).remove().run();
+    }
+
+    void run(int turns) {
+      for (int i = 0; i < turns; i++) {
+        runOne();
+      }
     }
 
     void runAll() {
-      while (!tasks.isEmpty()) {
+      while (!tasks.isEmpty() || !lowTasks.isEmpty()) {
         runOne();
       }
     }

@@ -1,0 +1,121 @@
+package io.arrowraft.client.coprocessor;
+
+import io.arrowraft.client.region.KeySpace;
+import io.arrowraft.client.region.Region;
+import io.arrowraft.client.region.RegionCalls;
+import io.arrowraft.client.retry.Backoff;
+import io.arrowraft.client.retry.BackoffKind;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.proto.metapb.Peer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One cutting of ranges at region bounds, which finds a replica for each part. On the client's
+ * loop.
+ */
+final class RangeCutter {
+  /** Unknown regions that are asked for one by one, before all of a range are asked for at once. */
+  private static final int SINGLE_LOOKUPS = 4;
+
+  private final RegionCalls calls;
+  private final ReplicaSelector replicas;
+  private final ReplicaRouting routing;
+  private final Backoff backoff;
+  private final ArrayDeque<KeyRange> left = new ArrayDeque<>();
+  private final List<RegionRanges> parts = new ArrayList<>();
+  private int lookups;
+
+  RangeCutter(
+      RegionCalls calls, ReplicaSelector replicas, ReplicaRouting routing, Backoff backoff) {
+    this.calls = calls;
+    this.replicas = replicas;
+    this.routing = routing;
+    this.backoff = backoff;
+  }
+
+  CompletableFuture<List<RegionRanges>> cut(List<KeyRange> ranges) {
+    ranges.stream().filter(range -> !range.isEmpty()).forEach(left::add);
+    return cutRest();
+  }
+
+  /**
+   * A loop as long as all is known, since there may be more regions than the stack has room for.
+   */
+  private CompletableFuture<List<RegionRanges>> cutRest() {
+    while (!left.isEmpty()) {
+      CompletableFuture<Void> step = locate(left.element()).thenCompose(this::route);
+      if (!step.isDone() || step.isCompletedExceptionally()) {
+        return step.thenCompose(done -> cutRest());
+      }
+    }
+    return CompletableFuture.completedFuture(parts);
+  }
+
+  private CompletableFuture<Region> locate(KeyRange range) {
+    Bytes start = regionKey(range.start());
+    if (calls.known(start).isEmpty() && ++lookups > SINGLE_LOOKUPS) {
+      return calls
+          .learnRegions(start, regionKey(range.end()), backoff)
+          .thenCompose(learned -> calls.locate(start, backoff));
+    }
+    return calls.locate(start, backoff);
+  }
+
+  /** Takes the region's part, or waits for a better route. */
+  private CompletableFuture<Void> route(Region region) {
+    return replicas
+        .select(region, routing.replica(), backoff)
+        .thenCompose(
+            peer -> {
+              if (peer.isPresent()) {
+                return route(region, peer.get());
+              }
+              calls.forget(region);
+              return backoff.pause(
+                  BackoffKind.NOT_READY,
+                  region
+                      + " has no columnar learner: give it one with `ctl columnar set`, or let other replicas be read");
+            });
+  }
+
+  private CompletableFuture<Void> route(Region region, Peer peer) {
+    return calls
+        .storeAddress(peer.getStoreId(), backoff)
+        .thenCompose(
+            address -> {
+              if (address.isEmpty()) {
+                replicas.storeFailed(peer.getStoreId());
+                calls.forget(region);
+                return backoff.pause(
+                    BackoffKind.STORE_UNREACHABLE, "unknown store " + peer.getStoreId());
+              }
+              boolean replicaRead =
+                  peer.getId() != region.leader().getId()
+                      || routing.replica() == ReplicaRouting.Replica.LEARNER;
+              parts.add(
+                  new RegionRanges(region, peer, replicaRead, address.get(), takeInside(region)));
+              return CompletableFuture.completedFuture(null);
+            });
+  }
+
+  private List<KeyRange> takeInside(Region region) {
+    Bytes end = KeySpace.TRANSACTIONAL.keyAt(region.endKey());
+    List<KeyRange> inside = new ArrayList<>();
+    while (!left.isEmpty() && (end.isEmpty() || left.element().start().compareTo(end) < 0)) {
+      KeyRange range = left.remove();
+      range.intersection(new KeyRange(Bytes.EMPTY, end)).ifPresent(inside::add);
+      if (!end.isEmpty()) {
+        range.intersection(new KeyRange(end, Bytes.EMPTY)).ifPresent(left::addFirst);
+      }
+    }
+    return inside;
+  }
+
+  static Bytes regionKey(Bytes plain) {
+    return KeySpace.TRANSACTIONAL.regionKey(plain);
+  }
+}

@@ -1,0 +1,105 @@
+package io.arrowraft.client.coprocessor;
+
+import io.arrowraft.client.coprocessor.ReplicaRouting.Replica;
+import io.arrowraft.client.region.Region;
+import io.arrowraft.client.region.RegionCalls;
+import io.arrowraft.client.retry.Backoff;
+import io.arrowraft.pd.client.ColumnarLabel;
+import io.arrowraft.proto.metapb.Peer;
+import io.arrowraft.proto.metapb.PeerRole;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Selector of the replica that executes a region's plans. Among equals all clients choose the same
+ * one (rendezvous hashing), so that one replica builds column chunks and not each. One that has
+ * failed is passed over for a while. Owned by the client's loop.
+ */
+final class ReplicaSelector {
+  private static final Duration PASSED_OVER = Duration.ofSeconds(5);
+
+  private final RegionCalls calls;
+
+  // When they failed, by id; entries leave when their time is over.
+  private final Map<Long, Long> failedStores = new TreeMap<>();
+  private final Map<Long, Long> failedPeers = new TreeMap<>();
+
+  ReplicaSelector(RegionCalls calls) {
+    this.calls = calls;
+  }
+
+  /** Empty only if nothing but a columnar learner will do and the region has none. */
+  CompletableFuture<Optional<Peer>> select(Region region, Replica wanted, Backoff backoff) {
+    return switch (wanted) {
+      case LEADER -> CompletableFuture.completedFuture(Optional.of(region.leader()));
+      case FOLLOWER -> CompletableFuture.completedFuture(bestOrLeader(region, followers(region)));
+      case AUTO -> learners(region, backoff).thenApply(learners -> bestOrLeader(region, learners));
+      case LEARNER -> learners(region, backoff).thenApply(learners -> best(region, learners));
+    };
+  }
+
+  /** The store did not answer. */
+  void storeFailed(long storeId) {
+    note(failedStores, storeId);
+  }
+
+  /** The replica has no data yet, or is behind. */
+  void peerFailed(long peerId) {
+    note(failedPeers, peerId);
+  }
+
+  private static List<Peer> followers(Region region) {
+    return region.peers().stream()
+        .filter(
+            peer -> peer.getRole() != PeerRole.Learner && peer.getId() != region.leader().getId())
+        .toList();
+  }
+
+  /** Without those on other stores, which are voters to be. */
+  private CompletableFuture<List<Peer>> learners(Region region, Backoff backoff) {
+    List<Peer> learners =
+        region.peers().stream().filter(peer -> peer.getRole() == PeerRole.Learner).toList();
+    return CompletableFuture.allOf(
+            learners.stream()
+                .map(peer -> calls.storeAddress(peer.getStoreId(), backoff))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            known ->
+                learners.stream()
+                    .filter(peer -> ColumnarLabel.isIn(calls.storeLabels(peer.getStoreId())))
+                    .toList());
+  }
+
+  private Optional<Peer> bestOrLeader(Region region, List<Peer> peers) {
+    return best(region, peers).filter(this::isWell).or(() -> Optional.of(region.leader()));
+  }
+
+  private Optional<Peer> best(Region region, List<Peer> peers) {
+    return peers.stream()
+        .max(Comparator.comparing(this::isWell).thenComparingLong(peer -> weight(region, peer)));
+  }
+
+  private static long weight(Region region, Peer peer) {
+    return new SplittableRandom((region.id() << Integer.SIZE) ^ peer.getStoreId()).nextLong();
+  }
+
+  private boolean isWell(Peer peer) {
+    return isOver(failedStores.get(peer.getStoreId())) && isOver(failedPeers.get(peer.getId()));
+  }
+
+  private void note(Map<Long, Long> failed, long id) {
+    failed.values().removeIf(this::isOver);
+    failed.put(id, calls.environment().time().nanos());
+  }
+
+  private boolean isOver(Long failedNanos) {
+    return failedNanos == null
+        || calls.environment().time().nanos() - failedNanos > PASSED_OVER.toNanos();
+  }
+}
