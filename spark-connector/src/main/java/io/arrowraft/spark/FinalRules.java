@@ -1,5 +1,6 @@
 package io.arrowraft.spark;
 
+import io.arrowraft.spark.analyze.AnalyzeStrategy;
 import io.arrowraft.spark.optimizer.JoinKeysRule;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +8,7 @@ import org.apache.spark.sql.ExperimentalMethods;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.execution.SparkStrategy;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
@@ -25,8 +27,18 @@ final class FinalRules {
     synchronized (methods) {
       if (LateSessionRule.isLate(classic)) {
         add(methods, new LateSessionRule());
+        addAnalyze(methods);
       }
       add(methods, new JoinKeysRule());
+    }
+  }
+
+  private static void addAnalyze(ExperimentalMethods methods) {
+    List<SparkStrategy> strategies =
+        new ArrayList<>(CollectionConverters.asJava(methods.extraStrategies()));
+    if (strategies.stream().noneMatch(AnalyzeStrategy.class::isInstance)) {
+      strategies.add(new AnalyzeStrategy());
+      methods.extraStrategies_$eq(CollectionConverters.asScala(strategies).toList());
     }
   }
 

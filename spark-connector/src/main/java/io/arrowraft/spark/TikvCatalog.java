@@ -5,7 +5,6 @@ import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.ddl.Alteration;
-import io.arrowraft.spark.ddl.IndexProcedure;
 import io.arrowraft.spark.ddl.NewTables;
 import io.arrowraft.spark.ddl.TableProperties;
 import io.arrowraft.spark.error.TikvException;
@@ -362,7 +361,7 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
 
   @Override
   public UnboundProcedure loadProcedure(Identifier identifier) {
-    return IndexProcedure.named(identifier, this::named);
+    return new SystemProcedures(this::named).named(identifier);
   }
 
   private TikvTable named(String text) {
@@ -380,6 +379,6 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
 
   @Override
   public Identifier[] listProcedures(String[] namespace) {
-    return IndexProcedure.in(namespace);
+    return new SystemProcedures(this::named).list(namespace);
   }
 }

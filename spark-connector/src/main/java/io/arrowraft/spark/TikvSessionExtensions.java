@@ -1,5 +1,6 @@
 package io.arrowraft.spark;
 
+import io.arrowraft.spark.analyze.AnalyzeStrategy;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.SparkSessionExtensions;
 import org.apache.spark.sql.SparkSessionExtensionsProvider;
@@ -21,6 +22,7 @@ public final class TikvSessionExtensions
     extensions.injectPlanNormalizationRule(new NewRule());
     // Hints are resolved before a transaction loads its tables again.
     extensions.injectHintResolutionRule(session -> new PastRelationsRule());
+    extensions.injectPlannerStrategy(session -> new AnalyzeStrategy());
     return BoxedUnit.UNIT;
   }
 

@@ -2,6 +2,7 @@ package io.arrowraft.spark;
 
 import io.arrowraft.client.table.change.SchemaChange;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.spark.analyze.AnalyzableTable;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.ddl.ColumnDefaults;
@@ -55,6 +56,7 @@ final class TikvTable
         SupportsRowLevelOperations,
         SupportsMetadataColumns,
         TruncatableTable,
+        AnalyzableTable,
         IndexedTable {
   /** What Spark may do with a table; it refuses the rest before it touches one. */
   private static final Set<TableCapability> CAPABILITIES =
@@ -124,6 +126,15 @@ final class TikvTable
   @Override
   public TikvTable read() {
     return writing == null ? this : new TikvTable(cluster, schema, catalogOptions, timeTravel);
+  }
+
+  @Override
+  public AnalyzableTable asOf(long timestamp) {
+    return new TikvTable(
+        cluster,
+        cluster.schemaAt(schema.tableName(), timestamp),
+        catalogOptions,
+        OptionalLong.of(timestamp));
   }
 
   @Override

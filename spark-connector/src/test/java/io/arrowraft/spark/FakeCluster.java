@@ -14,6 +14,7 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.cluster.ClusterCatalog;
 import io.arrowraft.spark.cluster.ClusterHistory;
+import io.arrowraft.spark.cluster.ClusterStatistics;
 import io.arrowraft.spark.cluster.RowTransaction;
 import io.arrowraft.spark.cluster.StoredPairs;
 import io.arrowraft.spark.cluster.TikvCluster;
@@ -395,6 +396,11 @@ public final class FakeCluster implements TikvCluster {
   @Override
   public BatchSource batches(TikvReadOptions options) {
     return new Source(address);
+  }
+
+  @Override
+  public ClusterStatistics statistics() {
+    return new ReportedStatistics();
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.client.table.TableHandle;
 import io.arrowraft.client.table.change.SchemaJob;
 import io.arrowraft.coprocessor.plan.PlanCodec;
+import io.arrowraft.coprocessor.read.IndexLookupReader;
 import io.arrowraft.coprocessor.read.ReadLimits;
 import io.arrowraft.coprocessor.read.ReadRequest;
 import io.arrowraft.coprocessor.read.RegionShare;
@@ -150,7 +151,7 @@ public final class ConnectedCluster implements TikvCluster {
   public List<RegionShare> regions(List<KeyRange> ranges, ReplicaRouting routing) {
     SharedClients.Connection connection = SharedClients.instance().to(location);
     return ClusterFailures.translated(
-        () -> new RangeSizes(connection.client(), connection.readers(), routing).of(ranges));
+        () -> new RangeSizes(connection.client()).of(ranges, routing));
   }
 
   @Override
@@ -183,6 +184,11 @@ public final class ConnectedCluster implements TikvCluster {
   }
 
   @Override
+  public ClusterStatistics statistics() {
+    return SharedClients.instance().to(location).statistics();
+  }
+
+  @Override
   public ClusterHistory history() {
     return new StoredHistory(location);
   }
@@ -206,7 +212,13 @@ public final class ConnectedCluster implements TikvCluster {
 
     @Override
     public TableReader open(ReadTask task) {
-      return new ClusterFailures.Reader(ClusterFailures.translated(() -> reader(task)));
+      TableReader scan = new ClusterFailures.Reader(ClusterFailures.translated(() -> reader(task)));
+      return task.lookupPlan().length == 0
+          ? scan
+          : new IndexLookupReader(
+              TableKeys.tableIdOf(task.ranges().get(0)).orElseThrow(),
+              scan,
+              rows -> open(ReadTask.of(task.lookupPlan(), rows, task.timestamp())));
     }
 
     private TableReader reader(ReadTask task) {

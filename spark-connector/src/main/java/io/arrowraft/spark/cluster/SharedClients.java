@@ -36,7 +36,11 @@ final class SharedClients {
   private static final SharedClients INSTANCE = new SharedClients();
 
   /** A client, and what reads through it. */
-  record Connection(ArrowraftClient client, TableReaders readers, BufferAllocator allocator) {
+  record Connection(
+      ArrowraftClient client,
+      TableReaders readers,
+      ClusterStatistics statistics,
+      BufferAllocator allocator) {
     private void close() {
       client.close();
       if (allocator.getAllocatedMemory() == 0) {
@@ -102,14 +106,14 @@ final class SharedClients {
     ClientOptions options = location.client();
     ArrowraftClient client = ClusterFailures.translated(() -> ArrowraftClient.connect(options));
     BufferAllocator allocator = new RootAllocator();
-    return new Connection(
-        client,
+    TableReaders readers =
         new TableReaders(
             client.coprocessor(),
             SystemTime.INSTANCE,
             Waiting.asleepUnless(SharedClients::isTaskKilled),
-            allocator),
-        allocator);
+            allocator);
+    return new Connection(
+        client, readers, new StoredStatistics(client, readers, SystemTime.INSTANCE), allocator);
   }
 
   /** Spark interrupts the threads of a cancelled job only where the job has asked for that. */

@@ -120,6 +120,9 @@ public interface TikvCluster {
   /** Its keys and values, whether they belong to a table or not. */
   StoredPairs pairs(KeySpace space);
 
+  /** How many rows there are, and with which values. */
+  ClusterStatistics statistics();
+
   /** What has changed here. */
   ClusterHistory history();
 

@@ -1,14 +1,12 @@
 package io.arrowraft.spark.ddl;
 
 import io.arrowraft.client.table.change.SchemaChange;
-import io.arrowraft.spark.error.TikvException;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
-import org.apache.spark.sql.connector.catalog.Identifier;
 import org.apache.spark.sql.connector.catalog.index.TableIndex;
 import org.apache.spark.sql.connector.catalog.procedures.BoundProcedure;
 import org.apache.spark.sql.connector.catalog.procedures.ProcedureParameter;
@@ -32,36 +30,12 @@ import org.apache.spark.unsafe.types.UTF8String;
  */
 public record IndexProcedure(String name, Function<String, IndexedTable> tables)
     implements UnboundProcedure, BoundProcedure {
-  private static final String NAMESPACE = "system";
   private static final String CREATE = "create_index";
   private static final String DROP = "drop_index";
   private static final List<String> NAMES = List.of(CREATE, DROP, "indexes");
 
-  /** The procedures of a namespace; without one, all. */
-  public static Identifier[] in(String[] namespace) {
-    boolean here = namespace.length == 0 || String.join(".", namespace).equalsIgnoreCase(NAMESPACE);
-    return NAMES.stream()
-        .filter(name -> here)
-        .map(name -> Identifier.of(new String[] {NAMESPACE}, name))
-        .toArray(Identifier[]::new);
-  }
-
-  public static UnboundProcedure named(Identifier asked, Function<String, IndexedTable> tables) {
-    return Arrays.stream(in(asked.namespace()))
-        .map(Identifier::name)
-        .filter(asked.name()::equalsIgnoreCase)
-        .findFirst()
-        .map(name -> new IndexProcedure(name, tables))
-        .orElseThrow(
-            () ->
-                TikvException.of(
-                    TikvException.Code.INVALID_REQUEST,
-                    "there is no procedure "
-                        + asked
-                        + "; namespace "
-                        + NAMESPACE
-                        + " has "
-                        + NAMES));
+  public static List<UnboundProcedure> all(Function<String, IndexedTable> tables) {
+    return NAMES.stream().<UnboundProcedure>map(name -> new IndexProcedure(name, tables)).toList();
   }
 
   @Override

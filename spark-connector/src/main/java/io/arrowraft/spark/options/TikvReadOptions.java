@@ -33,6 +33,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param prefetchBatches batches that a task lets a store send ahead
  * @param timeout how long a read waits for a batch, all retries included
  * @param routing which replicas are read
+ * @param index whether the table or an index is read
  * @param hold how long a query keeps the versions that it reads
  */
 @RecordBuilder
@@ -51,6 +52,7 @@ public record TikvReadOptions(
     int prefetchBatches,
     Duration timeout,
     ReplicaRouting routing,
+    IndexChoice index,
     HoldTimes hold)
     implements TikvReadOptionsBuilder.With {
 
@@ -94,6 +96,7 @@ public record TikvReadOptions(
   public static final String HOLD_SECONDS_MAX = "hold.seconds.max";
   public static final String HOLD_SECONDS_IDLE = "hold.seconds.idle";
   public static final String HOLD_SECONDS_ORPHANED = "hold.seconds.orphaned";
+  public static final String INDEX = "index";
   public static final String UPSERT = "upsert";
   public static final String IMPORT = "import";
   public static final String DISTRIBUTION = "distribution";
@@ -132,6 +135,7 @@ public record TikvReadOptions(
           HOLD_SECONDS_MAX,
           HOLD_SECONDS_IDLE,
           HOLD_SECONDS_ORPHANED,
+          INDEX,
           UPSERT,
           IMPORT,
           DISTRIBUTION,
@@ -176,6 +180,7 @@ public record TikvReadOptions(
         (int) number(options, PREFETCH_BATCHES, 4, 1, 1_024),
         Duration.ofSeconds(number(options, TIMEOUT_SECONDS, 60, 1, 86_400)),
         routing(options),
+        new IndexChoice(options.getOrDefault(INDEX, IndexChoice.AUTO).trim()),
         new HoldTimes(
             Duration.ofSeconds(number(options, HOLD_SECONDS_MAX, 86_400, 0, 30 * 86_400)),
             Duration.ofSeconds(number(options, HOLD_SECONDS_IDLE, 3_600, 0, 30 * 86_400)),

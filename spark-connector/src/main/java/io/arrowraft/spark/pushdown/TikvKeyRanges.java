@@ -1,37 +1,39 @@
 package io.arrowraft.spark.pushdown;
 
 import io.arrowraft.coprocessor.plan.Expression;
-import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.Column;
-import io.arrowraft.table.DataType;
+import io.arrowraft.table.Datums;
+import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.KeyBuilder;
 import io.arrowraft.table.PrimaryKey;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
-import java.time.LocalDate;
-import java.util.Comparator;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.TreeMap;
 
 /**
- * Narrows a scan to the keys that filters on the primary key leave. The filters are evaluated all
- * the same, so a range may be wider than its filter but never narrower.
+ * Key ranges from filters on the first columns of the primary key or of an index: for as long as
+ * columns have single values, the next one narrows further. The filters are evaluated all the same,
+ * so a range may be wider than its filter but never narrower.
  */
 public final class TikvKeyRanges {
-  /** More points than this are cheaper to scan for. */
-  private static final int POINTS_MAX = 1_000;
+  /** More ranges than this are cheaper to scan for. */
+  private static final int RANGES_MAX = 1_000;
 
   private final TableSchema schema;
   private final List<Expression> conditions;
 
-  private TikvKeyRanges(TableSchema schema, List<Expression> conditions) {
+  /** Whether keys end with a bare number instead of datums. */
+  private final boolean integerHandle;
+
+  private TikvKeyRanges(TableSchema schema, List<Expression> conditions, boolean integerHandle) {
     this.schema = schema;
     this.conditions = conditions;
+    this.integerHandle = integerHandle;
   }
 
   /**
@@ -41,175 +43,93 @@ public final class TikvKeyRanges {
    * @param conditions over the table's columns
    */
   public static List<KeyRange> of(TableSchema schema, List<Expression> conditions) {
-    return new TikvKeyRanges(schema, conditions).ranges();
+    return rows(schema, conditions).ranges();
   }
 
-  private List<KeyRange> ranges() {
-    KeyRange rows = TableKeys.tableRange(schema.tableId());
-    for (Column column : schema.primaryKeyColumns()) {
-      List<KeyRange> left = within(rows, column);
-      if (left.isEmpty() || !hasOneValue(rows, column)) {
-        return left;
-      }
-      rows = left.get(0);
+  /** As {@link #of}, with what is known of the ranges. */
+  public static KeySelection rows(TableSchema schema, List<Expression> conditions) {
+    List<Column> key = schema.primaryKeyColumns();
+    return new TikvKeyRanges(
+            schema, conditions, schema.primaryKey() instanceof PrimaryKey.IntegerHandle)
+        .select(TableKeys.tableRange(schema.tableId()), key, !key.isEmpty());
+  }
+
+  /** The same for the entries of those rows in an index. */
+  public static KeySelection entries(
+      TableSchema schema, IndexSchema index, List<Expression> conditions) {
+    List<Column> key = new ArrayList<>();
+    index.columnIds().forEach(id -> key.add(schema.columnById(id).orElseThrow()));
+    if (!index.unique()) {
+      key.addAll(schema.primaryKeyColumns());
     }
-    return List.of(rows);
-  }
-
-  /** A comparison of one column with a constant that is not NULL. */
-  private record Bound(ScalarFunction function, Object value) {}
-
-  private Optional<Bound> boundOn(Column column, Expression condition) {
-    if (condition instanceof Expression.Call call
-        && call.arguments().size() == 2
-        && isColumn(column, call.arguments().get(0))
-        && call.arguments().get(1) instanceof Expression.Literal literal
-        && !literal.isNull()) {
-      return switch (call.function()) {
-        case EQUAL, NULL_SAFE_EQUAL, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL, IN ->
-            Optional.of(
-                new Bound(
-                    call.function() == ScalarFunction.IN
-                            || call.function() == ScalarFunction.NULL_SAFE_EQUAL
-                        ? ScalarFunction.EQUAL
-                        : call.function(),
-                    literal.value().orElseThrow()));
-        default -> Optional.empty();
-      };
-    }
-    return Optional.empty();
-  }
-
-  private boolean isColumn(Column column, Expression expression) {
-    return expression instanceof Expression.ColumnReference reference
-        && reference.index() == schema.indexOf(column.id());
-  }
-
-  /** Whether some condition leaves the column one value, so that the next one narrows further. */
-  private boolean hasOneValue(KeyRange rows, Column column) {
-    return conditions.stream()
-        .flatMap(condition -> boundOn(column, condition).stream())
-        .filter(bound -> bound.function() == ScalarFunction.EQUAL)
-        .anyMatch(bound -> placeOf(rows, column, bound.value()).isPresent());
-  }
-
-  /** What the conditions on the column leave of rows that are equal in all columns before it. */
-  private List<KeyRange> within(KeyRange rows, Column column) {
-    KeyRange range = rows;
-    for (Expression condition : conditions) {
-      Optional<Bound> bound = boundOn(column, condition);
-      Optional<KeyRange> place = bound.flatMap(given -> placeOf(rows, column, given.value()));
-      if (place.isEmpty()) {
-        continue;
-      }
-      KeyRange at = place.get();
-      KeyRange allowed =
-          switch (bound.get().function()) {
-            case LESS -> new KeyRange(rows.start(), at.start());
-            case LESS_OR_EQUAL -> new KeyRange(rows.start(), at.end());
-            case GREATER -> new KeyRange(at.end(), rows.end());
-            case GREATER_OR_EQUAL -> new KeyRange(at.start(), rows.end());
-            default -> at;
-          };
-      Optional<KeyRange> both = range.intersection(allowed);
-      if (both.isEmpty()) {
-        return List.of();
-      }
-      range = both.get();
-    }
-    Optional<List<KeyRange>> points = pointsOn(rows, column);
-    if (points.isEmpty()) {
-      return List.of(range);
-    }
-    KeyRange bounds = range;
-    return points.get().stream().flatMap(point -> point.intersection(bounds).stream()).toList();
-  }
-
-  /** Where the values are that some IN list leaves, ascending; the shortest list if several do. */
-  private Optional<List<KeyRange>> pointsOn(KeyRange rows, Column column) {
-    return conditions.stream()
-        .flatMap(condition -> listOn(column, condition).stream())
-        .flatMap(literals -> placesOf(rows, column, literals).stream())
-        .min(Comparator.comparingInt(List::size));
-  }
-
-  private Optional<List<Expression>> listOn(Column column, Expression condition) {
-    return condition instanceof Expression.Call call
-            && call.function() == ScalarFunction.IN
-            && isColumn(column, call.arguments().get(0))
-            && call.arguments().size() <= POINTS_MAX + 1
-        ? Optional.of(call.arguments().subList(1, call.arguments().size()))
-        : Optional.empty();
-  }
-
-  private Optional<List<KeyRange>> placesOf(
-      KeyRange rows, Column column, List<Expression> literals) {
-    TreeMap<Bytes, KeyRange> places = new TreeMap<>();
-    for (Expression literal : literals) {
-      Optional<Object> value = ((Expression.Literal) literal).value();
-      if (value.isPresent()) {
-        Optional<KeyRange> place = placeOf(rows, column, value.get());
-        if (place.isEmpty()) {
-          return Optional.empty();
-        }
-        if (!place.get().isEmpty()) {
-          places.put(place.get().start(), place.get());
-        }
-      }
-    }
-    return Optional.of(List.copyOf(places.values()));
+    return new TikvKeyRanges(schema, conditions, false)
+        .select(TableKeys.indexRange(schema.tableId(), index.id()), key, index.unique());
   }
 
   /**
-   * Where the keys with a value lie.
-   *
-   * @param rows those that are equal in all columns of the key before this one
-   * @return an empty range between the neighbours of a number that no key can hold; nothing if the
-   *     place is not known
+   * @param unique whether values of all the columns, none of them NULL, name one key at most
    */
-  private Optional<KeyRange> placeOf(KeyRange rows, Column column, Object physical) {
-    return column.isUnsigned()
-        ? Optional.of(placeOfUnsigned(rows, column, physical))
-        : canonical(column.type(), physical).map(value -> placeOfKey(rows, column, value));
-  }
-
-  private KeyRange placeOfUnsigned(KeyRange rows, Column column, Object physical) {
-    BigDecimal number =
-        physical instanceof BigDecimal decimal ? decimal : BigDecimal.valueOf((Long) physical);
-    BigDecimal whole = number.setScale(0, RoundingMode.FLOOR);
-    if (whole.signum() < 0) {
-      return new KeyRange(rows.start(), rows.start());
+  private KeySelection select(KeyRange all, List<Column> columns, boolean unique) {
+    List<KeyRange> ranges = List.of(all);
+    List<Expression> expressed = new ArrayList<>();
+    List<Expression> remaining = new ArrayList<>(conditions);
+    boolean points = true;
+    boolean nulls = false;
+    for (int i = 0; i < columns.size() && points; i++) {
+      Column column = columns.get(i);
+      ValueRanges values = ValueRanges.of(schema, column, conditions);
+      if ((long) ranges.size() * values.ranges().size() > RANGES_MAX) {
+        values = values.span();
+      } else {
+        remaining.stream()
+            .filter(each -> ValueRanges.express(schema, column, each))
+            .forEach(expressed::add);
+        remaining.removeAll(expressed);
+      }
+      ranges = narrowed(ranges, column, values);
+      points = values.ranges().stream().allMatch(ValueRanges::isPoint);
+      nulls |= values.hasNull();
     }
-    if (whole.toBigInteger().bitLength() > Long.SIZE) {
-      return new KeyRange(rows.end(), rows.end());
-    }
-    KeyRange place = placeOfKey(rows, column, whole);
-    return whole.compareTo(number) == 0 ? place : new KeyRange(place.end(), place.end());
-  }
-
-  private KeyRange placeOfKey(KeyRange rows, Column column, Object canonical) {
-    if (schema.primaryKey() instanceof PrimaryKey.IntegerHandle) {
-      long handle = (Long) canonical;
-      return TableKeys.handleRange(schema.tableId(), handle, handle);
-    }
-    KeyBuilder key = new KeyBuilder().raw(rows.start().toByteArray());
-    TableKeys.appendDatum(key, column.declared(), canonical);
-    return KeyRange.prefix(key.toByteArray());
+    return new KeySelection(
+        ranges, expressed, remaining, ranges.isEmpty() || (unique && points && !nulls));
   }
 
   /**
-   * The value as keys are made from it; empty where a literal can be compared with but not stored,
-   * or where equal values might have different keys.
+   * @param prefixes each of the keys that are equal in all columns before this one
    */
-  private static Optional<Object> canonical(DataType type, Object physical) {
-    return switch (type.kind()) {
-      case TINYINT, SMALLINT, INTEGER, BIGINT, STRING -> Optional.of(physical);
-      case BINARY -> Optional.of(((Bytes) physical).toByteArray());
-      case DATE -> {
-        LocalDate date = LocalDate.ofEpochDay((Long) physical);
-        yield date.getYear() >= 1 && date.getYear() <= 9999 ? Optional.of(date) : Optional.empty();
+  private List<KeyRange> narrowed(List<KeyRange> prefixes, Column column, ValueRanges values) {
+    List<KeyRange> ranges = new ArrayList<>();
+    for (KeyRange prefix : prefixes) {
+      for (KeyRange range : values.ranges()) {
+        ranges.add(
+            new KeyRange(keyAt(prefix, column, range.start()), keyAt(prefix, column, range.end())));
       }
-      default -> Optional.empty();
-    };
+    }
+    ranges.removeIf(KeyRange::isEmpty);
+    return ranges;
+  }
+
+  private Bytes keyAt(KeyRange prefix, Column column, Bytes bound) {
+    if (bound.equals(ValueRanges.VALUES.end())) {
+      return prefix.end();
+    }
+    if (bound.equals(ValueRanges.VALUES.start()) && !column.nullable()) {
+      return prefix.start();
+    }
+    ByteBuffer datum = ByteBuffer.wrap(bound.unsafeArray());
+    int length = Datums.skipDatum(datum, 0, bound.length());
+    KeyRange place;
+    if (integerHandle) {
+      long handle = Datums.intDatum(datum, 0, length);
+      place = TableKeys.handleRange(schema.tableId(), handle, handle);
+    } else {
+      place =
+          KeyRange.prefix(
+              new KeyBuilder()
+                  .raw(prefix.start().unsafeArray())
+                  .raw(Arrays.copyOf(bound.unsafeArray(), length))
+                  .toByteArray());
+    }
+    return length == bound.length() ? place.start() : place.end();
   }
 }

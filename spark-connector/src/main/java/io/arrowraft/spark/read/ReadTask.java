@@ -11,8 +11,13 @@ import java.util.List;
  * @param plan the encoded plan request
  * @param ranges start and end of each key range in turn
  * @param timestamp read timestamp
+ * @param ofIndex whether the ranges are of index entries
+ * @param lookupPlan if the plan yields handles from an index, the encoded request for their rows;
+ *     else empty
  */
-public record ReadTask(byte[] plan, List<byte[]> ranges, long timestamp) implements Serializable {
+public record ReadTask(
+    byte[] plan, List<byte[]> ranges, long timestamp, boolean ofIndex, byte[] lookupPlan)
+    implements Serializable {
 
   public static ReadTask of(byte[] plan, List<KeyRange> ranges, long timestamp) {
     List<byte[]> bounds = new ArrayList<>();
@@ -20,7 +25,11 @@ public record ReadTask(byte[] plan, List<byte[]> ranges, long timestamp) impleme
       bounds.add(range.start().toByteArray());
       bounds.add(range.end().toByteArray());
     }
-    return new ReadTask(plan, bounds, timestamp);
+    return new ReadTask(plan, bounds, timestamp, false, new byte[0]);
+  }
+
+  public ReadTask throughIndex(byte[] lookup) {
+    return new ReadTask(plan, ranges, timestamp, true, lookup);
   }
 
   public List<KeyRange> keyRanges() {

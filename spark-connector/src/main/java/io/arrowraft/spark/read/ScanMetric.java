@@ -1,6 +1,8 @@
 package io.arrowraft.spark.read;
 
+import io.arrowraft.coprocessor.read.IndexLookupReader;
 import io.arrowraft.coprocessor.read.ReadStatistics;
+import io.arrowraft.coprocessor.read.TableReader;
 import java.util.OptionalLong;
 
 /** Metric of a finished scan, in Spark's UI and in {@code metrics} of its node. */
@@ -8,6 +10,8 @@ public enum ScanMetric {
   ROWS_SCANNED("rowsScanned", "rows scanned by stores"),
   ROWS_FROM_CHUNKS("rowsFromChunks", "rows scanned in column chunks"),
   ROWS_SENT("rowsSent", "rows sent by stores"),
+  INDEX_ENTRIES("indexEntries", "index entries among the rows scanned"),
+  ROWS_LOOKED_UP("rowsLookedUp", "rows looked up from an index"),
   BYTES_SENT("bytesSent", "bytes sent by stores"),
   BATCHES("batches", "batches sent by stores"),
   REGIONS("regions", "regions read"),
@@ -37,10 +41,16 @@ public enum ScanMetric {
     return description;
   }
 
-  OptionalLong valueOf(ReadStatistics statistics) {
+  OptionalLong valueOf(ReadTask task, TableReader reader) {
+    ReadStatistics statistics = reader.statistics();
+    long lookedUp =
+        reader instanceof IndexLookupReader lookup ? lookup.rowStatistics().rowsScanned() : 0;
     return switch (this) {
       case ROWS_SCANNED -> OptionalLong.of(statistics.rowsScanned());
       case ROWS_SENT -> OptionalLong.of(statistics.rowsReturned());
+      case INDEX_ENTRIES ->
+          OptionalLong.of(task.ofIndex() ? statistics.rowsScanned() - lookedUp : 0);
+      case ROWS_LOOKED_UP -> OptionalLong.of(lookedUp);
       case BYTES_SENT -> OptionalLong.of(statistics.bytesReturned());
       case BATCHES -> OptionalLong.of(statistics.batches());
       case REGIONS -> OptionalLong.of(statistics.regions());

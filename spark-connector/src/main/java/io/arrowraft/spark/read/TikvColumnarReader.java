@@ -1,7 +1,6 @@
 package io.arrowraft.spark.read;
 
 import io.arrowraft.coprocessor.read.ReadBatch;
-import io.arrowraft.coprocessor.read.ReadStatistics;
 import io.arrowraft.coprocessor.read.TableReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +18,7 @@ import org.apache.spark.util.TaskCompletionListener;
 
 /** Hands a task's batches to Spark as they came from the stores, with no row step. */
 public final class TikvColumnarReader implements PartitionReader<ColumnarBatch> {
+  private final ReadTask task;
   private final TableReader reader;
   private List<FieldVector> wrapped = List.of();
   private ColumnVector[] columns = new ColumnVector[0];
@@ -26,6 +26,7 @@ public final class TikvColumnarReader implements PartitionReader<ColumnarBatch> 
   private boolean closed;
 
   public TikvColumnarReader(BatchSource source, ReadTask task) {
+    this.task = task;
     this.reader = source.open(task);
     TaskContext context = TaskContext.get();
     if (context != null) {
@@ -97,10 +98,10 @@ public final class TikvColumnarReader implements PartitionReader<ColumnarBatch> 
 
   @Override
   public CustomTaskMetric[] currentMetricsValues() {
-    ReadStatistics statistics = reader.statistics();
+
     List<CustomTaskMetric> values = new ArrayList<>();
     for (ScanMetric metric : ScanMetric.values()) {
-      metric.valueOf(statistics).ifPresent(value -> values.add(new Value(metric.key(), value)));
+      metric.valueOf(task, reader).ifPresent(value -> values.add(new Value(metric.key(), value)));
     }
     return values.toArray(CustomTaskMetric[]::new);
   }

@@ -19,6 +19,8 @@ final class ScanMetrics {
     return switch (metric) {
       case ROWS_SCANNED -> new RowsScanned();
       case ROWS_SENT -> new RowsSent();
+      case INDEX_ENTRIES -> new IndexEntriesScanned();
+      case ROWS_LOOKED_UP -> new RowsLookedUp();
       case BYTES_SENT -> new BytesSent();
       case BATCHES -> new Batches();
       case REGIONS -> new Regions();
@@ -72,6 +74,18 @@ final class ScanMetrics {
   public static final class RowsSent extends Sum {
     public RowsSent() {
       super(ScanMetric.ROWS_SENT);
+    }
+  }
+
+  public static final class IndexEntriesScanned extends Sum {
+    public IndexEntriesScanned() {
+      super(ScanMetric.INDEX_ENTRIES);
+    }
+  }
+
+  public static final class RowsLookedUp extends Sum {
+    public RowsLookedUp() {
+      super(ScanMetric.ROWS_LOOKED_UP);
     }
   }
 

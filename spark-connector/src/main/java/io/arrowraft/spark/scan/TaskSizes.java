@@ -2,8 +2,8 @@ package io.arrowraft.spark.scan;
 
 import io.arrowraft.coprocessor.read.RegionPlan;
 import io.arrowraft.coprocessor.read.RegionShare;
-import io.arrowraft.spark.cluster.RangeSizes;
 import io.arrowraft.spark.pushdown.SparkTypes;
+import io.arrowraft.spark.statistics.RangeSize;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,7 +60,7 @@ final class TaskSizes {
             .sum();
     double part =
         Math.max(1, read)
-            / (SparkTypes.schema(spec.schema()).defaultSize() + RangeSizes.STORED_OVERHEAD_BYTES);
+            / (SparkTypes.schema(spec.schema()).defaultSize() + RangeSize.ROW_OVERHEAD_BYTES);
     boolean sendsLittle =
         spec.aggregates().isPresent() || spec.limit().isPresent() || !spec.joinKeys().isEmpty();
     return sendsLittle ? part / PACKING : part;

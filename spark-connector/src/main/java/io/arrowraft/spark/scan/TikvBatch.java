@@ -1,20 +1,27 @@
 package io.arrowraft.spark.scan;
 
-import io.arrowraft.coprocessor.plan.PlanCodec;
+import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.read.RegionPlan;
 import io.arrowraft.coprocessor.read.RegionShare;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.spark.access.AccessPath;
+import io.arrowraft.spark.access.AccessPlanner;
+import io.arrowraft.spark.access.ScanEstimates;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.options.IndexChoice;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.pushdown.JoinKeys;
+import io.arrowraft.spark.pushdown.TikvSample;
 import io.arrowraft.spark.read.ReadTask;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.connector.expressions.SortOrder;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
@@ -27,6 +34,8 @@ final class TikvBatch implements Batch {
   private final PlanRequest request;
   private final List<KeyRange> ranges;
   private final RunningQueries.Read read;
+  private final ScanEstimates estimates;
+  private final AccessPath path;
   private RegionPlan plan;
 
   TikvBatch(TikvCluster cluster, ScanSpec spec, QueryTimestamp timestamp) {
@@ -34,12 +43,35 @@ final class TikvBatch implements Batch {
     this.spec = spec;
     this.timestamp = timestamp;
     this.request = spec.request();
-    this.ranges = spec.ranges();
+    List<Expression> conditions = spec.withSample(Optional.empty()).conditions();
+    this.estimates = new ScanEstimates(cluster, spec.schema(), conditions);
+    this.path =
+        spec.offset().isPresent()
+            ? AccessPath.TABLE
+            : new AccessPlanner(spec.schema(), conditions, request, estimates)
+                .choose(spec.options().index());
+    this.ranges = path.ranges(spec.ranges());
     this.read = new RunningQueries.Read(cluster, timestamp, spec.options().hold());
   }
 
   ScanSpec spec() {
     return spec;
+  }
+
+  AccessPath path() {
+    return path;
+  }
+
+  /** The order of the rows of each task. */
+  SortOrder[] order() {
+    return path.isTable() ? KeyOrder.of(spec) : new SortOrder[0];
+  }
+
+  TikvStatistics statistics() {
+    return TikvStatistics.of(
+        spec,
+        estimates.filtered(path, spec.sample().map(TikvSample::fraction).orElse(1.0)),
+        plan().regions());
   }
 
   long timestamp() {
@@ -59,37 +91,53 @@ final class TikvBatch implements Batch {
 
   /** About how many rows its ranges hold. */
   long rowsInRanges() {
-    return plan().estimatedKeys();
+    return estimates.rowsRead(path);
   }
 
-  /** Another read of the same cluster at the same timestamp. */
+  /**
+   * Another read of the same cluster at the same timestamp, which keeps the order that Spark was
+   * told.
+   */
   TikvBatch with(ScanSpec other) {
-    return new TikvBatch(cluster, other, timestamp);
+    return new TikvBatch(
+        cluster,
+        order().length == 0
+            ? other
+            : other.withOptions(other.options().withIndex(IndexChoice.NONE)),
+        timestamp);
   }
 
   @Override
   public InputPartition[] planInputPartitions() {
     RunningQueries.of(SparkSession.active().sparkContext()).begins(read);
     List<RegionPlan.Part> parts = plan().parts();
-    byte[] encoded = PlanCodec.encode(request);
+    Function<List<KeyRange>, ReadTask> tasks = path.tasks(request, timestamp());
     if (spec.offset().isPresent() && !parts.isEmpty()) {
-      return new InputPartition[] {partition(encoded, ranges, parts.get(0).preferredHosts())};
+      return new InputPartition[] {partition(tasks.apply(ranges), parts.get(0).preferredHosts())};
     }
     return parts.stream()
-        .map(part -> partition(ownPlan(part).orElse(encoded), part.ranges(), part.preferredHosts()))
+        .map(
+            part ->
+                partition(
+                    ownTask(part).orElseGet(() -> tasks.apply(part.ranges())),
+                    part.preferredHosts()))
         .toArray(InputPartition[]::new);
   }
 
-  /** The plan with only those keys of joins that lie in a task's regions, if that can be told. */
-  private Optional<byte[]> ownPlan(RegionPlan.Part part) {
+  /** The task with only those keys of joins that lie in its regions, if that can be told. */
+  private Optional<ReadTask> ownTask(RegionPlan.Part part) {
+    if (!path.isTable()) {
+      return Optional.empty();
+    }
     List<JoinKeys> own = spec.joinKeys().stream().map(keys -> keys.within(part.ranges())).toList();
     return own.equals(spec.joinKeys())
         ? Optional.empty()
-        : Optional.of(PlanCodec.encode(spec.withJoinKeys(own).request()));
+        : Optional.of(
+            path.tasks(spec.withJoinKeys(own).request(), timestamp()).apply(part.ranges()));
   }
 
-  private InputPartition partition(byte[] encoded, List<KeyRange> own, List<String> hosts) {
-    return new TikvInputPartition(ReadTask.of(encoded, own, timestamp()), hosts, read);
+  private InputPartition partition(ReadTask task, List<String> hosts) {
+    return new TikvInputPartition(task, hosts, read);
   }
 
   @Override

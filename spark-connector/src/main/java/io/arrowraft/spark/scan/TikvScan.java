@@ -116,18 +116,19 @@ public final class TikvScan
 
   @Override
   public SortOrder[] outputOrdering() {
-    return KeyOrder.of(batch.spec());
+    return batch.order();
   }
 
   @Override
   public Statistics estimateStatistics() {
-    return TikvStatistics.of(batch.spec(), batch.plan());
+    return batch.statistics();
   }
 
   @Override
   public String description() {
     return batch.spec().describe()
         + planned.describe()
+        + batch.path().explanation()
         + ", read timestamp="
         + Timestamps.describe(batch.timestamp())
         + ", regions="

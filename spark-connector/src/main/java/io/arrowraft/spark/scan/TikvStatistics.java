@@ -1,64 +1,128 @@
 package io.arrowraft.spark.scan;
 
-import io.arrowraft.coprocessor.read.RegionPlan;
-import io.arrowraft.spark.cluster.RangeSizes;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.spark.access.FilteredRows;
+import io.arrowraft.spark.pushdown.ValueRanges;
+import io.arrowraft.spark.statistics.ColumnDistribution;
+import io.arrowraft.spark.statistics.RangeSize;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.TableSchema;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.spark.sql.connector.expressions.FieldReference;
+import org.apache.spark.sql.connector.expressions.NamedReference;
 import org.apache.spark.sql.connector.read.Statistics;
+import org.apache.spark.sql.connector.read.colstats.ColumnStatistics;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
-import org.apache.spark.sql.types.StructType;
 
 /**
- * Estimate of how much a scan is going to read, from what the cluster says of its ranges. Spark
- * decides by it which side of a join to broadcast.
+ * Estimate of what a scan yields. Spark decides by it which side of a join to broadcast, and with
+ * {@code spark.sql.cbo.enabled} in which order to join.
  *
  * @param sizeInBytes of the wanted columns as Spark holds them
- * @param numRows of the ranges; filters are not counted on
+ * @param numRows after all that is pushed down
+ * @param columnStats of the wanted columns that were analysed
  */
-record TikvStatistics(OptionalLong sizeInBytes, OptionalLong numRows) implements Statistics {
-  /** Of a text if all that is known is the size of the table. */
-  private static final long TEXT_BYTES = 20;
-
+record TikvStatistics(
+    OptionalLong sizeInBytes,
+    OptionalLong numRows,
+    Map<NamedReference, ColumnStatistics> columnStats)
+    implements Statistics {
   private static final long SPARK_OVERHEAD_BYTES = 8;
 
-  static TikvStatistics of(ScanSpec spec, RegionPlan plan) {
-    if (plan.parts().isEmpty()) {
-      return new TikvStatistics(OptionalLong.of(1), OptionalLong.of(0));
+  /**
+   * What becomes of the rows that pass the filters.
+   *
+   * @param regions that answer
+   */
+  static TikvStatistics of(ScanSpec spec, FilteredRows filtered, int regions) {
+    RangeSize size = filtered.size();
+    if (size.bytes() <= 0) {
+      return new TikvStatistics(OptionalLong.empty(), OptionalLong.empty(), Map.of());
     }
-    long stored = plan.estimatedBytes();
-    if (stored <= 0) {
-      return new TikvStatistics(OptionalLong.empty(), OptionalLong.empty());
+    long rows = rowsSent(spec, filtered, regions);
+    long textBytes = textBytes(spec.schema(), filtered);
+    long rowBytes = SPARK_OVERHEAD_BYTES;
+    Map<NamedReference, ColumnStatistics> columns = new LinkedHashMap<>();
+    for (StructField field : spec.readSchema().fields()) {
+      Optional<ColumnStatistics> known =
+          spec.schema()
+              .column(field.name())
+              .filter(column -> spec.aggregates().isEmpty())
+              .flatMap(column -> of(column, spec, filtered));
+      // Spark's estimates of filters and joins fail on statistics of this type.
+      if (known.isPresent() && !field.dataType().equals(DataTypes.TimestampNTZType)) {
+        columns.put(FieldReference.column(field.name()), known.get());
+      }
+      boolean isText =
+          field.dataType().equals(DataTypes.StringType)
+              || field.dataType().equals(DataTypes.BinaryType);
+      rowBytes +=
+          isText
+              ? SPARK_OVERHEAD_BYTES
+                  + known.map(each -> each.avgLen().getAsLong()).orElse(textBytes)
+              : field.dataType().defaultSize();
     }
-    List<DataType> types = spec.schema().columns().stream().map(Column::type).toList();
-    long texts = types.stream().filter(TikvStatistics::isText).count();
-    long fixed =
-        RangeSizes.STORED_OVERHEAD_BYTES
-            + types.stream().mapToLong(TikvStatistics::fixedBytes).sum();
-    long rows =
-        plan.estimatedKeys() > 0 ? plan.estimatedKeys() : stored / (fixed + texts * TEXT_BYTES);
-    // What fixed columns do not explain is texts, which may be of any length.
-    long textBytes = rows == 0 || texts == 0 ? 0 : Math.max(0, stored / rows - fixed) / texts;
-    long read = rowsRead(spec, plan, rows);
     return new TikvStatistics(
-        OptionalLong.of(Math.max(1, read * readRowBytes(spec.readSchema(), textBytes))),
-        OptionalLong.of(read));
+        OptionalLong.of(Math.max(1, rows * rowBytes)), OptionalLong.of(rows), columns);
   }
 
-  /** Regions send one row each for an aggregate without groups, and a limit's rows at most. */
-  private static long rowsRead(ScanSpec spec, RegionPlan plan, long rows) {
-    if (spec.aggregates().isPresent()) {
-      return spec.aggregates().get().groupBy().isEmpty() ? plan.regions() : rows;
+  private static Optional<ColumnStatistics> of(
+      Column column, ScanSpec spec, FilteredRows filtered) {
+    return filtered
+        .statistics()
+        .of(column)
+        .map(
+            found ->
+                TikvColumnStatistics.of(
+                    found,
+                    ValueRanges.of(spec.schema(), column, spec.filters().conditions()),
+                    filtered));
+  }
+
+  /** Each region sends its groups, or a limit's rows at most. */
+  private static long rowsSent(ScanSpec spec, FilteredRows filtered, int regions) {
+    long rows = filtered.size().rows();
+    if (spec.aggregates().isEmpty()) {
+      return spec.limit().isPresent()
+          ? Math.min(rows, (long) spec.limit().getAsInt() * regions)
+          : rows;
     }
-    return spec.limit().isPresent()
-        ? Math.min(rows, (long) spec.limit().getAsInt() * plan.regions())
-        : rows;
+    List<Column> columns = spec.schema().columns();
+    double groups = regions;
+    for (Expression key : spec.aggregates().get().groupBy()) {
+      Optional<ColumnStatistics> known =
+          key instanceof Expression.ColumnReference column && column.index() < columns.size()
+              ? of(columns.get(column.index()), spec, filtered)
+              : Optional.empty();
+      long values = known.map(each -> Math.max(1, each.distinctCount().getAsLong())).orElse(rows);
+      groups = Math.min((double) rows, groups * values);
+    }
+    return (long) groups;
   }
 
-  private static boolean isText(DataType type) {
-    return fixedBytes(type) == 0;
+  /** Length of a text that was not analysed: such texts share what other columns do not explain. */
+  private static long textBytes(TableSchema schema, FilteredRows filtered) {
+    long left =
+        filtered.size().bytes() / Math.max(1, filtered.size().rows())
+            - RangeSize.ROW_OVERHEAD_BYTES;
+    int texts = 0;
+    for (Column column : schema.columns()) {
+      Optional<ColumnDistribution> known = filtered.statistics().of(column);
+      if (!column.type().isVariableLength()) {
+        left -= fixedBytes(column.type());
+      } else if (known.isPresent()) {
+        left -= Math.round(known.get().averageBytes() * (1 - known.get().nullShare()));
+      } else {
+        texts++;
+      }
+    }
+    return Math.max(0, left) / Math.max(1, texts);
   }
 
   private static long fixedBytes(DataType type) {
@@ -70,16 +134,5 @@ record TikvStatistics(OptionalLong sizeInBytes, OptionalLong numRows) implements
       case DECIMAL -> 4 + ((DataType.Decimal) type).precision() / 2;
       case STRING, BINARY, JSON -> 0;
     };
-  }
-
-  private static long readRowBytes(StructType schema, long textBytes) {
-    long bytes = SPARK_OVERHEAD_BYTES;
-    for (StructField field : schema.fields()) {
-      boolean isText =
-          field.dataType().equals(DataTypes.StringType)
-              || field.dataType().equals(DataTypes.BinaryType);
-      bytes += isText ? SPARK_OVERHEAD_BYTES + textBytes : field.dataType().defaultSize();
-    }
-    return bytes;
   }
 }

@@ -2,12 +2,11 @@ package io.arrowraft.spark.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.coprocessor.read.RegionPlan;
-import io.arrowraft.coprocessor.read.RegionShare;
-import io.arrowraft.keys.KeyRange;
+import io.arrowraft.spark.access.FilteredRows;
 import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.statistics.RangeSize;
+import io.arrowraft.spark.statistics.TableStatistics;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
@@ -25,10 +24,10 @@ class TikvStatisticsTest {
       ScanSpec.of(PAGES, TikvReadOptions.defaults(), PlanningSession.current());
 
   private static TikvStatistics statistics(ScanSpec spec, int regions, long bytes, long keys) {
-    KeyRange range = TableKeys.tableRange(PAGES.tableId());
-    RegionShare region = new RegionShare(1, List.of(range), "a:1", bytes / regions, keys / regions);
     return TikvStatistics.of(
-        spec, RegionPlan.of(java.util.Collections.nCopies(regions, region), 1));
+        spec,
+        new FilteredRows(new RangeSize(keys, bytes, false), TableStatistics.NONE, keys),
+        regions);
   }
 
   @Test

@@ -1,0 +1,188 @@
+package io.arrowraft.e2e.spark;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.region.KeySpace;
+import io.arrowraft.client.table.LoadOptions;
+import io.arrowraft.client.table.TableDefinition;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.TableKeys;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/** A table with a column of each type, indexes on all of them, many regions, and random queries. */
+final class RandomIndexedTable {
+  private static final int ROWS = 300;
+
+  /**
+   * @param stored values that rows have
+   * @param asked literals that queries have, with {@code |} between them
+   */
+  private record Domain(String name, DataType type, List<?> stored, String asked) {}
+
+  private static final List<Domain> DOMAINS =
+      List.of(
+          new Domain("bo", DataType.BOOLEAN, List.of(true, false), "true|false"),
+          new Domain("ti", DataType.TINYINT, List.of(-128, -1, 0, 127), "-128Y|-1Y|1Y|127Y"),
+          new Domain(
+              "bi",
+              DataType.BIGINT,
+              List.of(Long.MIN_VALUE, -1, 255, 256, Long.MAX_VALUE),
+              "-9223372036854775808|-1|255|256|9223372036854775807"),
+          new Domain(
+              "un",
+              DataType.BIGINT_UNSIGNED,
+              List.of(0, 255, new BigDecimal("18446744073709551615")),
+              "-1|0|255|18446744073709551615|18446744073709551616"),
+          new Domain(
+              "fl",
+              DataType.FLOAT,
+              List.of(-0f, 0f, 0.1f, Float.NaN),
+              "0F|-0.0F|0.1F|float('NaN')"),
+          new Domain(
+              "db",
+              DataType.DOUBLE,
+              List.of(Double.NEGATIVE_INFINITY, -0d, 0d, 1.5, Double.NaN),
+              "0D|-0.0D|1.5D|double('NaN')|double('-Inf')"),
+          new Domain(
+              "de",
+              DataType.decimal(38, 2),
+              List.of(new BigDecimal("-1e35"), new BigDecimal("-0.01"), 0, new BigDecimal("2.55")),
+              "-0.01|0|2.55|-7"),
+          new Domain(
+              "st",
+              DataType.STRING,
+              List.of("", "a", "a ", "abcdefgh", "abcdefghi", "é", "😀"),
+              "''|'a'|'abcdefgh'|'é'|'😀'"),
+          new Domain(
+              "bn",
+              DataType.BINARY,
+              List.of(new byte[0], new byte[1], new byte[] {-1}, new byte[] {-1, 0}),
+              "X''|X'00'|X'FF'"),
+          new Domain(
+              "da",
+              DataType.DATE,
+              List.of(LocalDate.of(1, 1, 1), LocalDate.EPOCH, LocalDate.of(9999, 12, 31)),
+              "DATE'0000-06-01'|DATE'1970-01-01'|DATE'9999-12-31'|DATE'+10000-01-01'"),
+          new Domain(
+              "ts",
+              DataType.TIMESTAMP,
+              List.of(
+                  Instant.EPOCH.minusNanos(1_000), Instant.EPOCH, Instant.EPOCH.plusNanos(255_000)),
+              "timestamp_micros(-1)|timestamp_micros(0)|timestamp_micros(255)"),
+          new Domain(
+              "nt",
+              DataType.TIMESTAMP_NTZ,
+              List.of(LocalDate.of(1500, 1, 1).atStartOfDay(), LocalDate.EPOCH.atStartOfDay()),
+              "TIMESTAMP_NTZ'1500-01-01'|TIMESTAMP_NTZ'1970-01-01'"));
+
+  /**
+   * @param sql with {@code %s} for the table
+   */
+  record Query(String index, String sql) {}
+
+  private final SplittableRandom random;
+  private final boolean keyed;
+
+  RandomIndexedTable(ArrowraftClient client, String name, long seed, String... primaryKey) {
+    random = new SplittableRandom(seed);
+    keyed = primaryKey.length > 0;
+    var definition =
+        TableDefinition.named(name)
+            .required("id", DataType.INTEGER)
+            .required("k", DataType.STRING)
+            .column("u", DataType.INTEGER);
+    DOMAINS.forEach(domain -> definition.column(domain.name(), domain.type()));
+    for (int i = 0; i < DOMAINS.size(); i++) {
+      definition.index("plain" + i, domain(i).name(), domain(i + 1).name());
+      definition.uniqueIndex("unique" + i, domain(i).name(), domain(i + 1).name(), "u");
+    }
+    if (keyed) {
+      definition.primaryKey(primaryKey);
+    }
+    TableHandle table =
+        client.tables().handle(client.await(client.tables().createTable(definition.build())));
+    client.await(
+        table.load(
+            IntStream.range(0, ROWS).mapToObj(i -> table.row(values(i))).iterator(),
+            LoadOptions.defaults(),
+            loaded -> {}));
+    long id = table.schema().tableId();
+    Set<Bytes> splits = new TreeSet<>();
+    for (KeyRange range :
+        List.of(
+            TableKeys.tableRange(id), TableKeys.indexRange(id, 5), TableKeys.indexRange(id, 16))) {
+      var pairs =
+          client
+              .await(client.await(client.snapshot()).scan(range.start(), range.end(), ROWS))
+              .pairs();
+      splits.add(pick(pairs).key());
+      splits.add(pick(pairs).key());
+    }
+    client.await(client.split(KeySpace.TRANSACTIONAL, List.copyOf(splits)));
+  }
+
+  private static Domain domain(int number) {
+    return DOMAINS.get(number % DOMAINS.size());
+  }
+
+  private Object[] values(int row) {
+    List<Object> values = new ArrayList<>(List.of(row - 20, "key " + "x".repeat(row % 7)));
+    values.add(row % 5 == 0 ? null : row);
+    DOMAINS.forEach(domain -> values.add(random.nextInt(5) == 0 ? null : pick(domain.stored())));
+    return values.toArray();
+  }
+
+  /** Queries take the types in turn. */
+  Query query(int number) {
+    Domain first = domain(number);
+    Domain second = domain(number + 1);
+    String where =
+        condition(first)
+            + pick(
+                List.of(
+                    "",
+                    " AND " + condition(second),
+                    " AND " + condition(pick(DOMAINS)),
+                    " AND id > 255",
+                    " OR " + condition(first),
+                    " AND " + condition(second) + " OR " + condition(first)));
+    String columns = first.name() + ", " + second.name() + (keyed ? ", id" : "");
+    String sql =
+        switch (random.nextInt(6)) {
+          case 0 -> "SELECT * FROM %s WHERE " + where;
+          case 1 -> "SELECT count(*), count(" + second.name() + "), sum(u) FROM %s WHERE " + where;
+          case 2 ->
+              "SELECT k, " + columns + " FROM %s WHERE " + where + " ORDER BY id DESC LIMIT 5";
+          default -> "SELECT " + columns + (keyed ? "" : ", _row_id") + " FROM %s WHERE " + where;
+        };
+    return new Query(pick(List.of("plain", "unique")) + number % DOMAINS.size(), sql);
+  }
+
+  private String condition(Domain domain) {
+    List<String> literals = List.of(domain.asked().split("[|]", -1));
+    if (domain.type().equals(DataType.STRING) && random.nextInt(3) == 0) {
+      return "startswith(" + domain.name() + ", " + pick(literals) + ")";
+    }
+    return domain.name()
+        + switch (random.nextInt(8)) {
+          case 0 -> " IS NULL";
+          case 1 -> " IN (" + pick(literals) + ", " + pick(literals) + ")";
+          default ->
+              pick(List.of(" = ", " <=> ", " < ", " <= ", " > ", " >= ", " <> ")) + pick(literals);
+        };
+  }
+
+  private <T> T pick(List<T> some) {
+    return some.get(random.nextInt(some.size()));
+  }
+}

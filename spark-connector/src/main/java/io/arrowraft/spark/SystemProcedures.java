@@ -1,0 +1,52 @@
+package io.arrowraft.spark;
+
+import io.arrowraft.spark.analyze.StatisticsProcedure;
+import io.arrowraft.spark.ddl.IndexProcedure;
+import io.arrowraft.spark.error.TikvException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.spark.sql.connector.catalog.Identifier;
+import org.apache.spark.sql.connector.catalog.procedures.UnboundProcedure;
+
+/** The procedures of a catalog, which lie in its namespace {@code system}. */
+final class SystemProcedures {
+  private static final String NAMESPACE = "system";
+
+  private final List<UnboundProcedure> all = new ArrayList<>();
+
+  /**
+   * @param tables finds a table by its name
+   */
+  SystemProcedures(Function<String, TikvTable> tables) {
+    all.addAll(IndexProcedure.all(tables::apply));
+    all.addAll(StatisticsProcedure.all(tables::apply));
+  }
+
+  /** Those of a namespace; without one, all. */
+  Identifier[] list(String[] namespace) {
+    return in(namespace)
+        .map(each -> Identifier.of(new String[] {NAMESPACE}, each.name()))
+        .toArray(Identifier[]::new);
+  }
+
+  UnboundProcedure named(Identifier asked) {
+    return in(asked.namespace())
+        .filter(each -> each.name().equalsIgnoreCase(asked.name()))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                TikvException.of(
+                    TikvException.Code.INVALID_REQUEST,
+                    "there is no procedure %s; namespace %s has %s"
+                        .formatted(
+                            asked, NAMESPACE, all.stream().map(UnboundProcedure::name).toList())));
+  }
+
+  private Stream<UnboundProcedure> in(String[] namespace) {
+    return namespace.length == 0 || String.join(".", namespace).equalsIgnoreCase(NAMESPACE)
+        ? all.stream()
+        : Stream.empty();
+  }
+}

@@ -1,0 +1,142 @@
+package io.arrowraft.spark.access;
+
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.read.RegionShare;
+import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.pushdown.KeySelection;
+import io.arrowraft.spark.pushdown.TikvKeyRanges;
+import io.arrowraft.spark.statistics.RangeSize;
+import io.arrowraft.spark.statistics.Selectivity;
+import io.arrowraft.spark.statistics.TableStatistics;
+import io.arrowraft.table.IndexEntries;
+import io.arrowraft.table.IndexSchema;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableSchema;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.LongPredicate;
+
+/** Estimates of what one scan reads and leaves. The cluster is asked late, and once for each. */
+public final class ScanEstimates {
+  /** So many rows are few whatever their length, and whatever the size of their table. */
+  private static final int POINTS_MAX = 16;
+
+  /** Entries that a store counts in a few milliseconds. */
+  private static final long COUNTED_MAX = 4_096;
+
+  /** A histogram that has not seen this share of the rows does not choose an index. */
+  private static final double UNSEEN_MAX = 0.2;
+
+  private final TikvCluster cluster;
+  private final TableSchema schema;
+  private final KeySelection keys;
+  private RangeSize scanned;
+
+  /**
+   * @param conditions over the table's columns
+   */
+  public ScanEstimates(TikvCluster cluster, TableSchema schema, List<Expression> conditions) {
+    this.cluster = cluster;
+    this.schema = schema;
+    this.keys = TikvKeyRanges.rows(schema, conditions);
+  }
+
+  static boolean isFewPoints(KeySelection selection) {
+    return selection.points() && selection.ranges().size() <= POINTS_MAX;
+  }
+
+  KeySelection keys() {
+    return keys;
+  }
+
+  /** The rows or index entries that stores look at. */
+  public long rowsRead(AccessPath path) {
+    return path.index().map(IndexAccess::entries).orElseGet(() -> scanned().rows());
+  }
+
+  /**
+   * The rows that pass the scan's conditions.
+   *
+   * @param sampled the fraction of them that is wanted
+   */
+  public FilteredRows filtered(AccessPath path, double sampled) {
+    KeySelection read = path.index().map(IndexAccess::keys).orElse(keys);
+    if (isFewPoints(read)) {
+      return new FilteredRows(
+          RangeSize.NOTHING.withRows(read.ranges().size()), TableStatistics.NONE, 0);
+    }
+    RangeSize size = scanned();
+    double rows = rowsRead(path) * sampled;
+    // Spark takes an estimate of nothing for certain, and multiplies by it.
+    long passing =
+        Math.max(Math.min(1, size.rows()), Math.round(rows * selectivity().of(read.remaining())));
+    return new FilteredRows(size.bytes() == 0 ? size : size.withRows(passing), kept(), tableRows());
+  }
+
+  /** What a scan of the table reads. */
+  synchronized RangeSize scanned() {
+    if (scanned == null) {
+      scanned =
+          isFewPoints(keys) ? RangeSize.NOTHING.withRows(keys.ranges().size()) : sizeOfRanges();
+    }
+    return scanned;
+  }
+
+  private RangeSize sizeOfRanges() {
+    List<RegionShare> regions = cluster.regions(keys.ranges());
+    if (keys.points()) {
+      return RangeSize.reported(regions).withRows(keys.ranges().size());
+    }
+    RangeSize size = cluster.statistics().size(regions);
+    return isWholeTable() ? kept().scaledTo(size) : size;
+  }
+
+  private boolean isWholeTable() {
+    return keys.ranges().equals(List.of(TableKeys.tableRange(schema.tableId())));
+  }
+
+  private TableStatistics kept() {
+    return cluster.statistics().kept(schema.tableId());
+  }
+
+  private long tableRows() {
+    return isWholeTable() ? scanned().rows() : Math.max(scanned().rows(), kept().rows());
+  }
+
+  Selectivity selectivity() {
+    return new Selectivity(schema, kept(), tableRows());
+  }
+
+  /** How many entries of an index there are, if that is known without asking a store. */
+  OptionalLong knownEntries(IndexSchema index, KeySelection entries) {
+    if (entries.points()) {
+      return OptionalLong.of(entries.ranges().size());
+    }
+    boolean recent =
+        kept()
+            .of(IndexEntries.columnOf(schema, index, 0))
+            .filter(first -> first.unseenAmong(tableRows()) <= UNSEEN_MAX)
+            .isPresent();
+    return recent && entries.expressed().stream().allMatch(selectivity()::isKnown)
+        ? OptionalLong.of(
+            Math.max(1, Math.round(tableRows() * selectivity().of(entries.expressed()))))
+        : OptionalLong.empty();
+  }
+
+  /**
+   * How many entries of an index the stores find (MySQL's index dive).
+   *
+   * @param matters whether the index might be chosen with so many, so that more are worth counting
+   */
+  long countedEntries(KeySelection entries, LongPredicate matters) {
+    RangeSize first = cluster.statistics().count(entries.ranges(), COUNTED_MAX);
+    if (first.counted()) {
+      return first.rows();
+    }
+    return Math.max(
+        COUNTED_MAX,
+        matters.test(COUNTED_MAX)
+            ? cluster.statistics().size(cluster.regions(entries.ranges())).rows()
+            : 0);
+  }
+}

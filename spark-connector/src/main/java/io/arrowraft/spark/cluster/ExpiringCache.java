@@ -1,0 +1,38 @@
+package io.arrowraft.spark.cluster;
+
+import io.arrowraft.runtime.TimeSource;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Cache of a bounded number of values, each for a bounded time. Safe for use by any thread. */
+final class ExpiringCache<K, V> {
+  private record Entry<V>(V value, long putAtNanos) {}
+
+  private final TimeSource time;
+  private final Duration life;
+  private final int entriesMax;
+
+  /** Least recently used first. */
+  private final Map<K, Entry<V>> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+  ExpiringCache(TimeSource time, Duration life, int entriesMax) {
+    this.time = time;
+    this.life = life;
+    this.entriesMax = entriesMax;
+  }
+
+  synchronized Optional<V> get(K key) {
+    return Optional.ofNullable(entries.get(key))
+        .filter(entry -> time.nanos() - entry.putAtNanos() < life.toNanos())
+        .map(Entry::value);
+  }
+
+  synchronized void put(K key, V value) {
+    entries.put(key, new Entry<>(value, time.nanos()));
+    if (entries.size() > entriesMax) {
+      entries.remove(entries.keySet().iterator().next());
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.arrowraft.spark;
+
+import io.arrowraft.coprocessor.read.RegionShare;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.spark.cluster.ClusterStatistics;
+import io.arrowraft.spark.statistics.RangeSize;
+import io.arrowraft.spark.statistics.TableStatistics;
+import io.arrowraft.table.TableSchema;
+import java.util.List;
+
+/** Statistics of a cluster that neither counts nor keeps any. */
+final class ReportedStatistics implements ClusterStatistics {
+  @Override
+  public RangeSize size(List<RegionShare> regions) {
+    return RangeSize.reported(regions);
+  }
+
+  @Override
+  public RangeSize count(List<KeyRange> ranges, long most) {
+    throw new UnsupportedOperationException("count");
+  }
+
+  @Override
+  public TableStatistics kept(long tableId) {
+    return TableStatistics.NONE;
+  }
+
+  @Override
+  public TableStatistics reload(long tableId) {
+    return TableStatistics.NONE;
+  }
+
+  @Override
+  public void keep(TableSchema table, TableStatistics found) {
+    throw new UnsupportedOperationException("keep");
+  }
+}
