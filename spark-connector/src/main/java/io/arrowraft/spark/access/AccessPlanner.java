@@ -138,12 +138,10 @@ public final class AccessPlanner {
 
   private IndexAccess estimated(IndexAccess access, double costToBeat) {
     return access.withEntries(
-        estimates
-            .knownEntries(access.index(), access.keys())
-            .orElseGet(
-                () ->
-                    estimates.countedEntries(
-                        access.keys(), entries -> cost(access.withEntries(entries)) < costToBeat)));
+        estimates.entries(
+            access.index(),
+            access.keys(),
+            entries -> cost(access.withEntries(entries)) < costToBeat));
   }
 
   private double tableCost() {

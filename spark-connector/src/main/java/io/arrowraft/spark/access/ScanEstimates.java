@@ -5,15 +5,16 @@ import io.arrowraft.coprocessor.read.RegionShare;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.pushdown.KeySelection;
 import io.arrowraft.spark.pushdown.TikvKeyRanges;
+import io.arrowraft.spark.pushdown.ValueRanges;
 import io.arrowraft.spark.statistics.RangeSize;
 import io.arrowraft.spark.statistics.Selectivity;
 import io.arrowraft.spark.statistics.TableStatistics;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.IndexEntries;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 
 /** Estimates of what one scan reads and leaves. The cluster is asked late, and once for each. */
@@ -107,36 +108,41 @@ public final class ScanEstimates {
     return new Selectivity(schema, kept(), tableRows());
   }
 
-  /** How many entries of an index there are, if that is known without asking a store. */
-  OptionalLong knownEntries(IndexSchema index, KeySelection entries) {
-    if (entries.points()) {
-      return OptionalLong.of(entries.ranges().size());
-    }
-    boolean recent =
-        kept()
-            .of(IndexEntries.columnOf(schema, index, 0))
-            .filter(first -> first.unseenAmong(tableRows()) <= UNSEEN_MAX)
-            .isPresent();
-    return recent && entries.expressed().stream().allMatch(selectivity()::isKnown)
-        ? OptionalLong.of(
-            Math.max(1, Math.round(tableRows() * selectivity().of(entries.expressed()))))
-        : OptionalLong.empty();
-  }
-
   /**
-   * How many entries of an index the stores find (MySQL's index dive).
+   * How many entries of an index there are. Few are counted by the stores (MySQL's index dive),
+   * whatever the histogram says: updates may have made a rare value frequent, and looking up all of
+   * its rows would be slow.
    *
    * @param matters whether the index might be chosen with so many, so that more are worth counting
    */
-  long countedEntries(KeySelection entries, LongPredicate matters) {
+  long entries(IndexSchema index, KeySelection entries, LongPredicate matters) {
+    if (entries.points()) {
+      return entries.ranges().size();
+    }
+    long expected = byHistogram(IndexEntries.columnOf(schema, index, 0), entries.expressed());
+    if (expected >= COUNTED_MAX) {
+      return expected;
+    }
     RangeSize first = cluster.statistics().count(entries.ranges(), COUNTED_MAX);
     if (first.counted()) {
       return first.rows();
     }
-    return Math.max(
-        COUNTED_MAX,
-        matters.test(COUNTED_MAX)
-            ? cluster.statistics().size(cluster.regions(entries.ranges())).rows()
-            : 0);
+    return matters.test(COUNTED_MAX)
+        ? Math.max(COUNTED_MAX, cluster.statistics().size(cluster.regions(entries.ranges())).rows())
+        : COUNTED_MAX;
+  }
+
+  /**
+   * Rows that meet conditions on one column; 0 if they speak of others, or no histogram is recent.
+   */
+  private long byHistogram(Column column, List<Expression> conditions) {
+    if (!conditions.stream().allMatch(each -> ValueRanges.express(schema, column, each))) {
+      return 0;
+    }
+    return kept()
+        .of(column)
+        .filter(known -> known.unseenAmong(tableRows()) <= UNSEEN_MAX)
+        .map(known -> Math.round(tableRows() * selectivity().of(conditions)))
+        .orElse(0L);
   }
 }

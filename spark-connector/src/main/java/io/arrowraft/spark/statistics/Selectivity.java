@@ -58,7 +58,7 @@ public record Selectivity(TableSchema schema, TableStatistics statistics, long r
   }
 
   /** Whether histograms speak of all parts of a condition. */
-  public boolean isKnown(Expression condition) {
+  private boolean isKnown(Expression condition) {
     if (condition instanceof Expression.Call call
         && List.of(ScalarFunction.AND, ScalarFunction.OR, ScalarFunction.NOT)
             .contains(call.function())) {

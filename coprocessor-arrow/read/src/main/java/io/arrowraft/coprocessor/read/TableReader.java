@@ -3,8 +3,8 @@ package io.arrowraft.coprocessor.read;
 import java.util.Optional;
 
 /**
- * Pulls the result of a plan, batch after batch, in key order of the ranges it was opened with.
- * Belongs to one thread.
+ * Pulls the result of a plan, batch after batch, in key order of the ranges it was opened with (but
+ * for {@link IndexLookupReader}). Belongs to one thread.
  */
 public interface TableReader extends AutoCloseable {
 

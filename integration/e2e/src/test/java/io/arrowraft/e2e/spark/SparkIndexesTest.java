@@ -84,6 +84,19 @@ class SparkIndexesTest extends SparkCases {
     assertRead(
         "SELECT count(shop) FROM c.costs.orders WHERE buyer = 8", "0", "index look-up", 0, 0);
 
+    // Entries are not in the order of the primary key, so Spark must sort them.
+    assertThat(
+            sql("SELECT id FROM c.costs.orders WHERE buyer IN (3, 5) SORT BY id")
+                .collectAsList()
+                .stream()
+                .map(row -> row.getLong(0)))
+        .hasSize(20)
+        .isSorted();
+    assertRows(
+        "SELECT /*+ MERGE(a) */ count(*) FROM c.costs.orders a JOIN range(20000) USING (id)"
+            + " WHERE buyer BETWEEN 1 AND 200",
+        "1000");
+
     SparkSession session = spark().newSession();
     session.conf().set("spark.sql.catalog.c.pd.addresses", pdAddress);
     session.conf().set("spark.sql.autoBroadcastJoinThreshold", "8k");

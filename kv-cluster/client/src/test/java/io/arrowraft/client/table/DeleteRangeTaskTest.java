@@ -98,6 +98,23 @@ class DeleteRangeTaskTest {
   }
 
   @Test
+  void statisticsGoWithTheRows() {
+    long id = spread(fixture).schema().tableId();
+    Bytes key = MetaKeys.statistics(id);
+    fixture.world.await(
+        fixture.client.retrying(
+            transaction -> {
+              transaction.put(key, Bytes.ofUtf8("any"));
+              return CompletableFuture.completedFuture(true);
+            }));
+    fixture.world.await(fixture.tables.dropTable(PEOPLE));
+    assertThat(fixture.world.await(fixture.snapshot().get(key))).isPresent();
+
+    fixture.assertEmpty(keysOf(id));
+    assertThat(fixture.world.await(fixture.snapshot().get(key))).isEmpty();
+  }
+
+  @Test
   void regionsThatNoKeyFallsIntoAreNoObstacle() {
     TableHandle people = spread(fixture);
     // As raw data may be split: just below where the region of a row begins.
