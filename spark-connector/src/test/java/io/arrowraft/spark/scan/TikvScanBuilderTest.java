@@ -71,7 +71,7 @@ class TikvScanBuilderTest {
 
   /** The plan as a store reads it, which refuses what is not sound. */
   private static PlanRequest planOf(TikvScanBuilder builder) {
-    TikvBatch batch = (TikvBatch) builder.build().toBatch();
+    TikvBatch batch = ((RuntimeFilteredBatch) builder.build().toBatch()).unfiltered();
     // Spark's log and EXPLAIN show what is pushed.
     assertThat(Arrays.toString(builder.pushedPredicates())).isNotBlank();
     assertThat(batch.spec().describe()).isNotBlank();
