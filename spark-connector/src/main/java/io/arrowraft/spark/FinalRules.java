@@ -1,6 +1,7 @@
 package io.arrowraft.spark;
 
 import io.arrowraft.spark.analyze.AnalyzeStrategy;
+import io.arrowraft.spark.optimizer.HeaderAnswerRule;
 import io.arrowraft.spark.optimizer.JoinKeysRule;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ final class FinalRules {
         add(methods, new LateSessionRule());
         addAnalyze(methods);
       }
+      add(methods, new HeaderAnswerRule());
       add(methods, new JoinKeysRule());
     }
   }

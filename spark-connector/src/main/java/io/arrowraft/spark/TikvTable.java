@@ -12,7 +12,7 @@ import io.arrowraft.spark.ddl.TableProperties;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.options.TikvWriteOptions;
-import io.arrowraft.spark.pushdown.RowIdColumn;
+import io.arrowraft.spark.pushdown.HiddenColumn;
 import io.arrowraft.spark.pushdown.SparkTypes;
 import io.arrowraft.spark.scan.StampedOptions;
 import io.arrowraft.spark.scan.TikvScanBuilder;
@@ -219,7 +219,7 @@ final class TikvTable
 
   @Override
   public MetadataColumn[] metadataColumns() {
-    return RowIdColumn.of(schema).stream().toArray(MetadataColumn[]::new);
+    return HiddenColumn.of(schema).toArray(MetadataColumn[]::new);
   }
 
   @Override

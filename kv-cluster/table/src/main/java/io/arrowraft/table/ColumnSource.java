@@ -24,6 +24,14 @@ public sealed interface ColumnSource {
    */
   record IndexHandle(int position) implements ColumnSource {}
 
+  /** What a store knows about a row, a BIGINT. */
+  enum Metadata implements ColumnSource {
+    /** When the version that is read was committed. */
+    COMMIT_TS,
+    /** The region that holds the row when it is read. */
+    REGION_ID
+  }
+
   /** Whether index entries have it, and rows do not. */
   default boolean isOfIndex() {
     return this instanceof IndexPart || this instanceof IndexHandle;

@@ -50,7 +50,7 @@ final class KeyLineage {
     if (key instanceof Cast cast && widens(cast)) {
       return of(cast.child(), plan);
     }
-    int index = Trees.list(plan.output()).stream().map(key::semanticEquals).toList().indexOf(true);
+    int index = Trees.indexOf(key, Trees.list(plan.output()));
     return index >= 0 && Trees.list(plan.expressions()).stream().allMatch(Expression::deterministic)
         ? ofOutput(index, plan)
         : List.of();
@@ -96,7 +96,7 @@ final class KeyLineage {
     }
     List<Origin> origins = new ArrayList<>(of(key, isLeft ? join.left() : join.right()));
     for (EquiJoin equal : EquiJoin.of(join)) {
-      int index = equal.probeKeys().stream().map(key::semanticEquals).toList().indexOf(true);
+      int index = Trees.indexOf(key, equal.probeKeys());
       if (index >= 0) {
         origins.addAll(of(equal.buildKeys().get(index), equal.build()));
       }

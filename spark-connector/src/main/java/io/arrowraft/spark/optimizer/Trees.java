@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.trees.TreeNode;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
@@ -30,6 +31,11 @@ final class Trees {
         .filter(kind::isInstance)
         .map(kind::cast)
         .toList();
+  }
+
+  /** Where a list has an expression of the same meaning; -1 if nowhere. */
+  static int indexOf(Expression wanted, List<? extends Expression> all) {
+    return all.stream().map(wanted::semanticEquals).toList().indexOf(true);
   }
 
   /** A function as {@code transform} wants it. */

@@ -24,6 +24,8 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param pushSample whether stores draw samples
  * @param pushJoinKeys whether stores filter one side of a join by the keys of the other
  * @param joinKeysRowsMin a scan of fewer rows is not worth such a filter
+ * @param headersRowsMin of a table of so many rows, planning asks chunk headers for counts, minima
+ *     and maxima
  * @param floatingSum whether stores may sum floating-point numbers, whose last bits then depend on
  *     how regions lie
  * @param columnar whether stores may answer from column chunks, and build them
@@ -45,6 +47,7 @@ public record TikvReadOptions(
     boolean pushSample,
     boolean pushJoinKeys,
     long joinKeysRowsMin,
+    long headersRowsMin,
     boolean floatingSum,
     boolean columnar,
     int batchRows,
@@ -85,6 +88,7 @@ public record TikvReadOptions(
   public static final String PUSH_SAMPLE = "pushdown.sample";
   public static final String PUSH_JOIN_KEYS = "pushdown.join-keys";
   public static final String JOIN_KEYS_ROWS_MIN = "pushdown.join-keys.rows.min";
+  public static final String HEADERS_ROWS_MIN = "columnar.headers.rows.min";
   public static final String FLOATING_SUM = "pushdown.floating-sum";
   public static final String COLUMNAR = "columnar";
   public static final String BATCH_ROWS = "batch.rows";
@@ -124,6 +128,7 @@ public record TikvReadOptions(
           PUSH_SAMPLE,
           PUSH_JOIN_KEYS,
           JOIN_KEYS_ROWS_MIN,
+          HEADERS_ROWS_MIN,
           FLOATING_SUM,
           COLUMNAR,
           BATCH_ROWS,
@@ -167,6 +172,7 @@ public record TikvReadOptions(
         flag(options, PUSH_SAMPLE, true),
         flag(options, PUSH_JOIN_KEYS, true),
         number(options, JOIN_KEYS_ROWS_MIN, 10_000, 0, Long.MAX_VALUE),
+        number(options, HEADERS_ROWS_MIN, 65_536, 0, Long.MAX_VALUE),
         flag(options, FLOATING_SUM, false),
         flag(options, COLUMNAR, true),
         (int)

@@ -3,24 +3,18 @@ package io.arrowraft.spark.pushdown;
 import io.arrowraft.table.TableSchema;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.spark.sql.connector.catalog.MetadataColumn;
-import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 
 /** The metadata column with the hidden id of a row, which a table without a primary key has. */
-public record RowIdColumn(String name) implements MetadataColumn {
+public record RowIdColumn(String name) {
   /** {@code _row_id}, with more underscores before it if a column has that name. */
   public static Optional<RowIdColumn> of(TableSchema table) {
     if (!table.primaryKeyColumns().isEmpty()) {
       return Optional.empty();
     }
-    String name = "_row_id";
-    while (table.column(name).isPresent()) {
-      name = "_" + name;
-    }
-    return Optional.of(new RowIdColumn(name));
+    return Optional.of(new RowIdColumn(HiddenColumn.freeName(table, "_row_id")));
   }
 
   /** The columns that tell a table's rows apart: its primary key, or else this one. */
@@ -38,16 +32,6 @@ public record RowIdColumn(String name) implements MetadataColumn {
   }
 
   public StructField field() {
-    return DataTypes.createStructField(name, dataType(), false);
-  }
-
-  @Override
-  public DataType dataType() {
-    return DataTypes.LongType;
-  }
-
-  @Override
-  public boolean isNullable() {
-    return false;
+    return DataTypes.createStructField(name, DataTypes.LongType, false);
   }
 }

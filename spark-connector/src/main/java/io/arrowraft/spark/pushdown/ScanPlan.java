@@ -7,11 +7,8 @@ import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.coprocessor.plan.SortKey;
 import io.arrowraft.coprocessor.plan.TableScan;
-import io.arrowraft.table.ColumnSource;
-import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeSet;
 
@@ -20,8 +17,6 @@ import java.util.TreeSet;
  * filters, then either the partial aggregation or the wanted columns and the limit.
  */
 public final class ScanPlan {
-  /** Id of the hidden row id among the columns, as in TiDB. */
-  private static final long ROW_ID_COLUMN = -1;
 
   private final TableSchema schema;
   private final List<Integer> scanned;
@@ -96,10 +91,9 @@ public final class ScanPlan {
   }
 
   private ScanColumn column(int position) {
-    return position == RowIdColumn.position(schema)
-        ? new ScanColumn(
-            ROW_ID_COLUMN, DataType.BIGINT, new ColumnSource.Handle(), Optional.empty())
-        : ScanColumn.of(schema, schema.columns().get(position));
+    return HiddenColumn.at(schema, position)
+        .map(hidden -> hidden.scanColumn(schema))
+        .orElseGet(() -> ScanColumn.of(schema, schema.columns().get(position)));
   }
 
   private Plan filtered(List<Expression> conditions) {

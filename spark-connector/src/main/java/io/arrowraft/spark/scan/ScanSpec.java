@@ -7,10 +7,11 @@ import io.arrowraft.coprocessor.plan.PlanException;
 import io.arrowraft.coprocessor.plan.PlanPrinter;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.pushdown.HiddenColumn;
 import io.arrowraft.spark.pushdown.JoinKeys;
-import io.arrowraft.spark.pushdown.RowIdColumn;
 import io.arrowraft.spark.pushdown.ScanPlan;
 import io.arrowraft.spark.pushdown.SparkTypes;
 import io.arrowraft.spark.pushdown.TikvAggregates;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
  * @param offset present if one task reads all in key order, and yields exactly the rows from this
  *     one to before the limit
  * @param joinKeys none until the query runs
+ * @param onlyIfCheap whether stores refuse it unless they have column chunks
  */
 @RecordBuilder
 record ScanSpec(
@@ -53,6 +55,7 @@ record ScanSpec(
     OptionalInt offset,
     Optional<TikvSample> sample,
     List<JoinKeys> joinKeys,
+    boolean onlyIfCheap,
     TikvReadOptions options,
     PlanningSession session)
     implements ScanSpecBuilder.With {
@@ -75,6 +78,7 @@ record ScanSpec(
         OptionalInt.empty(),
         Optional.empty(),
         List.of(),
+        false,
         options,
         session);
   }
@@ -124,7 +128,7 @@ record ScanSpec(
    */
   ScanSpec withEveryColumnProjected() {
     List<Integer> all = new ArrayList<>(of(schema, options, session).outputs());
-    RowIdColumn.of(schema).ifPresent(hidden -> all.add(RowIdColumn.position(schema)));
+    HiddenColumn.of(schema).forEach(hidden -> all.add(hidden.position()));
     Collections.reverse(all);
     return withOutputs(all);
   }
@@ -151,9 +155,9 @@ record ScanSpec(
     for (int position : outputs) {
       result =
           result.add(
-              position == RowIdColumn.position(schema)
-                  ? rowId().field()
-                  : SparkTypes.field(schema.columns().get(position)));
+              HiddenColumn.at(schema, position)
+                  .map(HiddenColumn::field)
+                  .orElseGet(() -> SparkTypes.field(schema.columns().get(position))));
     }
     return result;
   }
@@ -167,6 +171,7 @@ record ScanSpec(
     return PlanRequest.of(plan)
         .withBatchRowsMax(options.batchRows())
         .withSessionTimeZone(session.timeZone())
+        .withOnlyIfCheap(onlyIfCheap)
         .withAnsi(session.ansi())
         .withFloatingSumAllowed(options.floatingSum())
         .withRowsOnly(!options.columnar());
@@ -184,8 +189,12 @@ record ScanSpec(
     return ranges;
   }
 
-  private RowIdColumn rowId() {
-    return RowIdColumn.of(schema).orElseThrow();
+  private String hiddenName(ScanColumn column) {
+    return HiddenColumn.of(schema).stream()
+        .filter(hidden -> hidden.source().equals(column.source()))
+        .findFirst()
+        .orElseThrow()
+        .name();
   }
 
   /** The columns that stores read, for whatever purpose. */
@@ -196,7 +205,7 @@ record ScanSpec(
                 schema
                     .columnById(column.columnId())
                     .map(Column::name)
-                    .orElseGet(() -> rowId().name()))
+                    .orElseGet(() -> hiddenName(column)))
         .toList();
   }
 

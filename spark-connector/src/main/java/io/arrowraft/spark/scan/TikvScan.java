@@ -9,8 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.expressions.FieldReference;
 import org.apache.spark.sql.connector.expressions.NamedReference;
 import org.apache.spark.sql.connector.expressions.SortOrder;
@@ -38,6 +40,7 @@ public final class TikvScan
   private final RuntimeFilteredBatch planned;
   private final TikvExpressions expressions;
   private final boolean rowLevel;
+  private final HeaderAnswer answer;
 
   /**
    * From {@link #filter} to the {@link #toBatch} that Spark calls next. The scan itself stays as it
@@ -62,6 +65,12 @@ public final class TikvScan
     this.running = planned;
     this.expressions = expressions;
     this.rowLevel = rowLevel;
+    this.answer = new HeaderAnswer(batch);
+  }
+
+  /** Its rows, if the headers of column chunks have them: see {@link HeaderAnswer}. */
+  public Optional<List<InternalRow>> rowsFromHeaders() {
+    return answer.rows();
   }
 
   /** This scan as a side of joins. */

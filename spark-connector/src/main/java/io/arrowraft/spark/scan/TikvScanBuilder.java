@@ -3,7 +3,7 @@ package io.arrowraft.spark.scan;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.TikvReadOptions;
-import io.arrowraft.spark.pushdown.RowIdColumn;
+import io.arrowraft.spark.pushdown.HiddenColumn;
 import io.arrowraft.spark.pushdown.TikvAggregates;
 import io.arrowraft.spark.pushdown.TikvExpressions;
 import io.arrowraft.spark.pushdown.TikvFilters;
@@ -189,9 +189,10 @@ public final class TikvScanBuilder
               .map(column -> schema.indexOf(column.id()))
               .or(
                   () ->
-                      RowIdColumn.of(schema)
+                      HiddenColumn.of(schema).stream()
                           .filter(hidden -> hidden.name().equals(name))
-                          .map(hidden -> RowIdColumn.position(schema)))
+                          .map(HiddenColumn::position)
+                          .findFirst())
               .orElseThrow(
                   () ->
                       new IllegalArgumentException(

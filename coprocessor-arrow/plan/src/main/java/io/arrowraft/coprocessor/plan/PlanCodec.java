@@ -6,6 +6,7 @@ import io.arrowraft.coprocessor.plan.proto.Aggregate;
 import io.arrowraft.coprocessor.plan.proto.ColumnSource;
 import io.arrowraft.coprocessor.plan.proto.EncodedPlan;
 import io.arrowraft.coprocessor.plan.proto.Node;
+import io.arrowraft.table.ColumnSource.Metadata;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +36,8 @@ public final class PlanCodec {
             .setSessionTimeZone(request.sessionTimeZone())
             .setAnsi(request.ansi())
             .setFloatingSumAllowed(request.floatingSumAllowed())
-            .setRowsOnly(request.rowsOnly());
+            .setRowsOnly(request.rowsOnly())
+            .setOnlyIfCheap(request.onlyIfCheap());
     plan.addNodes(encodeScan(request.plan().scan()));
     request.plan().steps().forEach(step -> plan.addNodes(encodeStep(step)));
     byte[] bytes = plan.build().toByteArray();
@@ -102,6 +104,12 @@ public final class PlanCodec {
       target.setSource(ColumnSource.SOURCE_INDEX_HANDLE).setHandlePart(handle.position());
     } else if (column.source() instanceof io.arrowraft.table.ColumnSource.Handle) {
       target.setSource(ColumnSource.SOURCE_HANDLE);
+    } else if (column.source() instanceof Metadata metadata) {
+      target.setSource(
+          switch (metadata) {
+            case COMMIT_TS -> ColumnSource.SOURCE_COMMIT_TS;
+            case REGION_ID -> ColumnSource.SOURCE_REGION_ID;
+          });
     } else {
       target.setSource(ColumnSource.SOURCE_VALUE);
     }
@@ -146,7 +154,8 @@ public final class PlanCodec {
             plan.getSessionTimeZone(),
             plan.getAnsi(),
             plan.getFloatingSumAllowed(),
-            plan.getRowsOnly()));
+            plan.getRowsOnly(),
+            plan.getOnlyIfCheap()));
   }
 
   private static Plan decodeSteps(List<Node> nodes) {
@@ -209,6 +218,8 @@ public final class PlanCodec {
               new io.arrowraft.table.ColumnSource.IndexPart(column.getHandlePart());
           case SOURCE_INDEX_HANDLE ->
               new io.arrowraft.table.ColumnSource.IndexHandle(column.getHandlePart());
+          case SOURCE_COMMIT_TS -> Metadata.COMMIT_TS;
+          case SOURCE_REGION_ID -> Metadata.REGION_ID;
           case SOURCE_UNSPECIFIED, UNRECOGNIZED ->
               throw new PlanException(
                   Code.UNSUPPORTED_OPERATION,

@@ -14,6 +14,8 @@ import java.util.Objects;
  * @param floatingSumAllowed whether SUM of FLOAT and DOUBLE may run, whose last bits depend on the
  *     order of rows
  * @param rowsOnly whether column chunks are neither read nor built for it
+ * @param onlyIfCheap whether it is refused once a region has read more than {@link #CHEAP_ROWS_MAX}
+ *     rows that no column chunk holds
  */
 @RecordBuilder
 public record PlanRequest(
@@ -23,7 +25,8 @@ public record PlanRequest(
     String sessionTimeZone,
     boolean ansi,
     boolean floatingSumAllowed,
-    boolean rowsOnly)
+    boolean rowsOnly,
+    boolean onlyIfCheap)
     implements PlanRequestBuilder.With {
 
   /** The request type number of plans in a coprocessor request. */
@@ -32,6 +35,9 @@ public record PlanRequest(
   public static final int BATCH_ROWS_DEFAULT = 4096;
   public static final int BATCH_ROWS_LIMIT = 65_536;
   public static final long MEMORY_LIMIT_BYTES_DEFAULT = 128L << 20;
+
+  /** A few milliseconds of the row path. */
+  public static final int CHEAP_ROWS_MAX = 8_192;
 
   public PlanRequest {
     Objects.requireNonNull(plan, "plan");
@@ -50,6 +56,6 @@ public record PlanRequest(
   /** A request with default batch size and memory, UTC, ANSI on, no floating-point sums. */
   public static PlanRequest of(Plan plan) {
     return new PlanRequest(
-        plan, BATCH_ROWS_DEFAULT, MEMORY_LIMIT_BYTES_DEFAULT, "UTC", true, false, false);
+        plan, BATCH_ROWS_DEFAULT, MEMORY_LIMIT_BYTES_DEFAULT, "UTC", true, false, false, false);
   }
 }

@@ -48,6 +48,7 @@ public final class PlanValidator {
     for (ScanColumn column : scan.columns()) {
       ColumnSource source = column.source();
       if (source.isOfIndex() != scan.indexId().isPresent()
+          || (source instanceof ColumnSource.Metadata && column.type().kind() != Kind.BIGINT)
           || (source instanceof ColumnSource.IndexHandle && column.type().kind() != Kind.BINARY)) {
         throw new PlanException(
             Code.INVALID,

@@ -96,9 +96,10 @@ class SparkJoinKeysTest extends SparkOverCluster {
         "(SELECT max(l_orderkey) l_orderkey, l_quantity FROM lineitem GROUP BY 2) JOIN " + FEW + ON
       })
   void sideWhoseOtherRowsCountIsNot(String from) {
-    assertThat(spark().sql("SELECT * FROM " + from).queryExecution().executedPlan().toString())
-        .doesNotContain("join filters=[l_")
-        .doesNotContain("dynamicpruning");
+    BatchScanExec lines = scanOf(spark().sql("SELECT * FROM " + from), "tpch.lineitem");
+
+assertThat(lines.scan().description()).doesNotContain("join filters");
+assertThat(lines.runtimeFilters().size()).isZero();
   }
 
   @Test

@@ -78,7 +78,7 @@ final class BackwardRows extends RowCursor {
   private void keepCandidate() {
     ByteBuffer kept = cursor.valueBuffer();
     cursor.exchangeValue(spareValue);
-    spareValue = kept;
+    spareValue = kept; commitTs = cursor.timestamp();
     candidate.parse(kept.array(), view.end());
   }
 

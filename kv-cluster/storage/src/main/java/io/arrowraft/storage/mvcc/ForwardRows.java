@@ -33,7 +33,8 @@ final class ForwardRows extends RowCursor {
   private WriteView find() {
     int steps = 0;
     while (inRow()) {
-      if (Timestamps.isAfter(cursor.timestamp(), readTs)) {
+      commitTs = cursor.timestamp();
+if (Timestamps.isAfter(commitTs, readTs)) {
         if (steps++ < MvccReader.STEPS_BEFORE_SEEK) {
           cursor.next();
         } else {

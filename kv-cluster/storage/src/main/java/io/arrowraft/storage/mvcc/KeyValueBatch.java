@@ -17,7 +17,8 @@ public final class KeyValueBatch {
   private ByteBuffer values = ByteBuffer.allocateDirect(INITIAL_BYTES);
   private int[] keyOffsets = new int[INITIAL_ROWS + 1];
   private int[] valueOffsets = new int[INITIAL_ROWS + 1];
-  private int rows;
+  private long[] commitTimestamps = new long[INITIAL_ROWS + 1];
+private int rows;
 
   /**
    * An empty batch.
@@ -56,7 +57,12 @@ public final class KeyValueBatch {
     return valueOffsets;
   }
 
-  /** A copy of one key. */
+  /** When each row was committed; 0 for one that was read through its lock. */
+public long[] commitTimestamps() {
+return commitTimestamps;
+}
+
+/** A copy of one key. */
   public Bytes key(int row) {
     return copy(keys, keyOffsets, row);
   }
@@ -87,7 +93,7 @@ public final class KeyValueBatch {
     rows = count;
   }
 
-  /** Starts a row by decoding its key; {@link #endRow()} makes it count. */
+  /** Starts a row by decoding its key; {@link #endRow} makes it count. */
   void startRow(byte[] encodedKey, int encodedLength) {
     keys.position(keyOffsets[rows]);
     values.position(valueOffsets[rows]);
@@ -112,11 +118,10 @@ public final class KeyValueBatch {
     return values;
   }
 
-  void endRow() {
-    rows++;
+  void endRow(long commitTs) { commitTimestamps[rows++] = commitTs;
     if (rows == keyOffsets.length) {
       keyOffsets = Arrays.copyOf(keyOffsets, 2 * rows);
-      valueOffsets = Arrays.copyOf(valueOffsets, 2 * rows);
+      valueOffsets = Arrays.copyOf(valueOffsets, 2 * rows); commitTimestamps = Arrays.copyOf(commitTimestamps, 2 * rows);
     }
     keyOffsets[rows] = keys.position();
     valueOffsets[rows] = values.position();

@@ -245,10 +245,9 @@ public final class MvccScanner implements AutoCloseable {
         appendLongValue(batch, rows.row(), rows.rowLength(), visible.startTs());
       }
     }
-    endRow(batch, before);
-  }
+    endRow(batch, before, rows.commitTs); }
 
-  /** Whether a visible row is one of those to take; to be asked once for each. */
+/** Whether a visible row is one of those to take; to be asked once for each. */
   private boolean isSampled() {
     if (unsampled > 0) {
       unsampled--;
@@ -271,7 +270,7 @@ public final class MvccScanner implements AutoCloseable {
           appendLongValue(batch, key, key.length, lock.startTs());
         }
       }
-      endRow(batch, before);
+      endRow(batch, before, 0);
     }
     if (order == SAME_KEY) {
       rows.skipRow();
@@ -279,8 +278,7 @@ public final class MvccScanner implements AutoCloseable {
     locks.advance();
   }
 
-  private void endRow(KeyValueBatch batch, long bytesBefore) {
-    batch.endRow();
+  private void endRow(KeyValueBatch batch, long bytesBefore, long commitTs) { batch.endRow(commitTs);
     counters.processedKeys++;
     counters.valueBytes += batch.byteSize() - bytesBefore;
   }

@@ -9,6 +9,9 @@ abstract sealed class RowCursor implements AutoCloseable permits ForwardRows, Ba
   private byte[] row = new byte[256];
   private int rowLength;
 
+/** Of the version that {@link #takeRow} found last. */
+long commitTs;
+
   RowCursor(RecordCursor cursor, long readTs) {
     this.cursor = cursor;
     this.readTs = readTs;

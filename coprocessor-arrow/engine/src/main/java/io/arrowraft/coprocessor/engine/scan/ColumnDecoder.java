@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.scan;
 
+import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LiteralVectors;
@@ -54,7 +55,11 @@ final class ColumnDecoder {
   /** Decodes the column of the rows {@code alive[0..count)} into the first rows of a vector. */
   void decode(RawRows rows, int[] alive, int count, Vector target) {
     target.reset(count);
-    if (!readsValue()) {
+    if (source instanceof ColumnSource.Metadata metadata) {
+decodeMetadata(metadata, rows.batch(), alive, count, (LongVector) target);
+return;
+}
+if (!readsValue()) {
       keys.decode(rows.batch(), alive, count, target);
       return;
     }
@@ -70,7 +75,19 @@ final class ColumnDecoder {
     }
   }
 
-  private void decodeValues(ByteBuffer buffer, int count, Vector target) {
+  private static void decodeMetadata(ColumnSource.Metadata metadata, KeyValueBatch batch, int[] alive, int count, LongVector target) {
+for (int i = 0; i < count; i++) {
+target.values[i] = switch (metadata) {
+case COMMIT_TS -> batch.commitTimestamp(alive[i]);
+case REGION_ID -> batch.regionId();
+};
+if (target.values[i] == 0) {
+target.markNull(i);
+}
+}
+}
+
+private void decodeValues(ByteBuffer buffer, int count, Vector target) {
     switch (type.kind()) {
       case BOOLEAN, TINYINT, SMALLINT, INTEGER, BIGINT ->
           decodeIntegers(buffer, count, ((LongVector) target).values);
