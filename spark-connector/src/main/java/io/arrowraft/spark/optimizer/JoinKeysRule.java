@@ -85,6 +85,7 @@ public final class JoinKeysRule extends OptionalRule {
       LogicalPlan build = join.build();
       return settings.dynamicPartitionPruningEnabled()
           && target.scan().joinSide().takesBroadcastKeys()
+          && target.scan().joinSide().isWorthFiltering()
           && target.attribute().dataType().equals(join.buildKeys().get(key).dataType())
           && !build.isStreaming()
           && build.deterministic()

@@ -32,6 +32,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param batchRows most rows of a batch
  * @param partitionBytes small neighbouring regions share a task up to so many bytes of the columns
  *     that are read
+ * @param partitionByKey whether each listed value of the key's first column gets a task
  * @param prefetchBatches batches that a task lets a store send ahead
  * @param timeout how long a read waits for a batch, all retries included
  * @param routing which replicas are read
@@ -52,6 +53,7 @@ public record TikvReadOptions(
     boolean columnar,
     int batchRows,
     long partitionBytes,
+    boolean partitionByKey,
     int prefetchBatches,
     Duration timeout,
     ReplicaRouting routing,
@@ -93,6 +95,7 @@ public record TikvReadOptions(
   public static final String COLUMNAR = "columnar";
   public static final String BATCH_ROWS = "batch.rows";
   public static final String PARTITION_BYTES = "partition.bytes";
+  public static final String PARTITION_BY_KEY = "partition.by-key";
   public static final String PREFETCH_BATCHES = "prefetch.batches";
   public static final String TIMEOUT_SECONDS = "timeout.seconds";
   public static final String REPLICA_READ = "replica.read";
@@ -133,6 +136,7 @@ public record TikvReadOptions(
           COLUMNAR,
           BATCH_ROWS,
           PARTITION_BYTES,
+          PARTITION_BY_KEY,
           PREFETCH_BATCHES,
           TIMEOUT_SECONDS,
           REPLICA_READ,
@@ -183,6 +187,7 @@ public record TikvReadOptions(
                 1,
                 PlanRequest.BATCH_ROWS_LIMIT),
         number(options, PARTITION_BYTES, 64L << 20, 1, Long.MAX_VALUE),
+        flag(options, PARTITION_BY_KEY, false),
         (int) number(options, PREFETCH_BATCHES, 4, 1, 1_024),
         Duration.ofSeconds(number(options, TIMEOUT_SECONDS, 60, 1, 86_400)),
         routing(options),

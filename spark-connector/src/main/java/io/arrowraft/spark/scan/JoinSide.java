@@ -25,7 +25,10 @@ public final class JoinSide {
   }
 
   private boolean isAllowed() {
-    return spec.options().pushFilters() && spec.options().pushJoinKeys() && !spec.countsRows();
+    return spec.options().pushFilters()
+        && spec.options().pushJoinKeys()
+        && !spec.countsRows()
+        && !spec.hasFixedTasks();
   }
 
   /** About how many rows stores look at. */
@@ -42,9 +45,15 @@ public final class JoinSide {
     return isAllowed() && rows() >= spec.options().joinKeysRowsMin();
   }
 
-  /** Spark names the columns that it filters, and those of an aggregation are not the table's. */
+  /**
+   * Spark names the columns that it filters, and those of an aggregation are not the table's. It
+   * asks this of every scan, so the sizes of regions have to do; 0 is unknown.
+   */
   public boolean takesBroadcastKeys() {
-    return spec.aggregates().isEmpty() && isWorthFiltering();
+    long atMost = batch.unfiltered().plan().estimatedKeys();
+    return isAllowed()
+        && spec.aggregates().isEmpty()
+        && (atMost == 0 || atMost >= spec.options().joinKeysRowsMin());
   }
 
   /**

@@ -106,6 +106,13 @@ record ScanSpec(
                         && call.function() == ScalarFunction.IS_NOT_NULL));
   }
 
+  /**
+   * Whether Spark relies on which rows each task has, so that it must read the table as planned.
+   */
+  boolean hasFixedTasks() {
+    return offset.isPresent() || KeyGroups.of(this).isPresent();
+  }
+
   /** Whether it yields rows by their number, so that one more filter would bring other rows. */
   boolean countsRows() {
     return limit.isPresent() || offset.isPresent();

@@ -46,7 +46,7 @@ final class TikvBatch implements Batch {
     List<Expression> conditions = spec.withSample(Optional.empty()).conditions();
     this.estimates = new ScanEstimates(cluster, spec.schema(), conditions);
     this.path =
-        spec.offset().isPresent()
+        spec.hasFixedTasks()
             ? AccessPath.TABLE
             : new AccessPlanner(spec.schema(), conditions, request, estimates)
                 .choose(spec.options().index());
@@ -112,6 +112,10 @@ final class TikvBatch implements Batch {
     RunningQueries.of(SparkSession.active().sparkContext()).begins(read);
     List<RegionPlan.Part> parts = plan().parts();
     Function<List<KeyRange>, ReadTask> tasks = path.tasks(request, timestamp());
+    Optional<KeyGroups> groups = KeyGroups.of(spec);
+    if (groups.isPresent()) {
+      return groups.get().tasks(own -> partition(tasks.apply(own), List.of()));
+    }
     if (spec.offset().isPresent() && !parts.isEmpty()) {
       return new InputPartition[] {partition(tasks.apply(ranges), parts.get(0).preferredHosts())};
     }
@@ -136,7 +140,7 @@ final class TikvBatch implements Batch {
             path.tasks(spec.withJoinKeys(own).request(), timestamp()).apply(part.ranges()));
   }
 
-  private InputPartition partition(ReadTask task, List<String> hosts) {
+  private TikvInputPartition partition(ReadTask task, List<String> hosts) {
     return new TikvInputPartition(task, hosts, read);
   }
 
@@ -163,6 +167,7 @@ final class TikvBatch implements Batch {
         && request.equals(that.request)
         && ranges.equals(that.ranges)
         && spec.offset().equals(that.spec.offset())
+        && spec.hasFixedTasks() == that.spec.hasFixedTasks()
         && timestamp.isSameAs(that.timestamp);
   }
 

@@ -4,10 +4,12 @@ import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.read.ReadTask;
 import java.util.List;
 import java.util.Optional;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.connector.read.HasPartitionKey;
 import org.apache.spark.sql.connector.read.InputPartition;
 
 /** Input partition of one task: what it reads, and where it would best run. */
-public final class TikvInputPartition implements InputPartition {
+public sealed class TikvInputPartition implements InputPartition {
   private static final long serialVersionUID = 1L;
 
   private final ReadTask task;
@@ -34,5 +36,26 @@ public final class TikvInputPartition implements InputPartition {
   public String[] preferredLocations() {
     Optional.ofNullable(read).ifPresent(RunningQueries.Read::isHandedOut);
     return hosts.toArray(String[]::new);
+  }
+
+  /** The same, of which Spark knows that it has all rows of one key and no others. */
+  InputPartition withKey(InternalRow key) {
+    return new Keyed(this, key);
+  }
+
+  private static final class Keyed extends TikvInputPartition implements HasPartitionKey {
+    private static final long serialVersionUID = 1L;
+
+    private final InternalRow key;
+
+    Keyed(TikvInputPartition plain, InternalRow key) {
+      super(plain.task, plain.hosts, plain.read);
+      this.key = key;
+    }
+
+    @Override
+    public InternalRow partitionKey() {
+      return key;
+    }
   }
 }

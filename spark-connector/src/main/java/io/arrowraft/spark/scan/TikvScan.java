@@ -22,8 +22,11 @@ import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.Statistics;
 import org.apache.spark.sql.connector.read.SupportsReportOrdering;
+import org.apache.spark.sql.connector.read.SupportsReportPartitioning;
 import org.apache.spark.sql.connector.read.SupportsReportStatistics;
 import org.apache.spark.sql.connector.read.SupportsRuntimeV2Filtering;
+import org.apache.spark.sql.connector.read.partitioning.Partitioning;
+import org.apache.spark.sql.connector.read.partitioning.UnknownPartitioning;
 import org.apache.spark.sql.types.StructType;
 
 /**
@@ -34,6 +37,7 @@ public final class TikvScan
     implements TimestampedScan,
         SupportsReportStatistics,
         SupportsReportOrdering,
+        SupportsReportPartitioning,
         SupportsRuntimeV2Filtering {
   private final QueryTimestamp timestamp;
   private final TikvBatch batch;
@@ -121,6 +125,13 @@ public final class TikvScan
     RuntimeFilteredBatch filtered = planned.and(predicates, expressions);
     justFiltered.put(Thread.currentThread(), filtered);
     running = filtered;
+  }
+
+  @Override
+  public Partitioning outputPartitioning() {
+    return KeyGroups.of(batch.spec())
+        .map(KeyGroups::partitioning)
+        .orElseGet(() -> new UnknownPartitioning(batch.plan().parts().size()));
   }
 
   @Override

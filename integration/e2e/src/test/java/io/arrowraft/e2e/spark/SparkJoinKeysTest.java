@@ -98,8 +98,8 @@ class SparkJoinKeysTest extends SparkOverCluster {
   void sideWhoseOtherRowsCountIsNot(String from) {
     BatchScanExec lines = scanOf(spark().sql("SELECT * FROM " + from), "tpch.lineitem");
 
-assertThat(lines.scan().description()).doesNotContain("join filters");
-assertThat(lines.runtimeFilters().size()).isZero();
+    assertThat(lines.scan().description()).doesNotContain("join filters");
+    assertThat(lines.runtimeFilters().size()).isZero();
   }
 
   @Test

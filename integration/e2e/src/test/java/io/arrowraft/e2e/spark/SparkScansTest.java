@@ -2,10 +2,19 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.table.TableDefinition;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.e2e.Bounded;
+import io.arrowraft.table.DataType;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +62,71 @@ class SparkScansTest extends SparkOverCluster {
         .isEqualTo(all.subList(2000, all.size()));
     assertThat(rows(KEYS + "LIMIT 5 OFFSET 2000")).hasSize(5);
     assertThat(plan(ordered + "DESC LIMIT 5 OFFSET 1")).doesNotContain("pushed offset");
+  }
+
+  @Test
+  void listedKeysAreJoinedWithoutAShuffle() {
+    String pairs =
+        "SELECT /*+ MERGE(a) */ a.l_tax, b.l_partkey FROM lineitem a JOIN lineitem b USING (l_orderkey) WHERE l_orderkey IN (1, 3, 8, 5987)";
+    List<Row> expected = rows(pairs);
+    assertThat(plan(pairs)).contains("Exchange");
+
+    linesWith(Map.of("partition.by-key", "true"));
+    assertThat(plan(pairs)).doesNotContain("Exchange");
+    assertThat(rows(pairs)).isNotEmpty().containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  @Test
+  void rowsTellTheirRegionAndWhenTheyWereCommitted() {
+    assertThat(read("tpch.lineitem", Map.of()).select("_region_id").distinct().count())
+        .isEqualTo(4);
+
+    long committed =
+        read("tpch.lineitem", Map.of())
+            .where("l_orderkey = 2")
+            .select("_commit_ts")
+            .head()
+            .getLong(0);
+    for (long at : new long[] {committed - 1, committed}) {
+      linesWith(Map.of("timestamp", Long.toString(at)));
+      assertThat(rows(KEYS + "WHERE l_orderkey = 2")).hasSize(at == committed ? 1 : 0);
+    }
+  }
+
+  @Test
+  void chunksAnswerWithoutAJobOnceTheyAreThere() {
+    ArrowraftClient client = cluster().client();
+    TableDefinition definition =
+        TableDefinition.named("scans.numbers")
+            .required("id", DataType.BIGINT)
+            .column("nothing", DataType.DATE)
+            .primaryKey("id")
+            .build();
+    List<Object[]> numbers =
+        LongStream.range(0, 10_000).mapToObj(id -> new Object[] {id, null}).toList();
+    new TestTable(definition, numbers, List.<Object[]>of(new Object[] {9_990L})).load(client);
+    read("scans.numbers", Map.of("columnar.headers.rows.min", "0"))
+        .createOrReplaceTempView("numbers");
+    String totals =
+        "SELECT count(*), min(id), max(id) + 1, max(nothing), count(nothing) FROM numbers";
+    String tenth = "SELECT id FROM numbers TABLESAMPLE (10 PERCENT) REPEATABLE (1)";
+
+    assertThat(plan(totals)).contains("BatchScan");
+    Bounded.awaitNo(
+        "an answer from headers",
+        Duration.ofSeconds(30),
+        () -> {
+          assertThat(rows(totals))
+              .containsExactly(RowFactory.create(10_000L, 0L, 10_000L, null, 0L));
+          return Optional.of(plan(totals)).filter(text -> !text.startsWith("LocalTableScan"));
+        });
+
+    TableHandle table = client.await(client.tables().open("scans.numbers"));
+    client.await(table.autoCommit().upsert(table.row(-5L, null)));
+    assertThat(rows(totals)).containsExactly(RowFactory.create(10_001L, -5L, 10_000L, null, 0L));
+    List<Row> fromChunks = rows(tenth);
+    read("scans.numbers", Map.of("columnar", "false")).createOrReplaceTempView("numbers");
+    assertThat(rows(tenth)).isEqualTo(fromChunks);
   }
 
   @Test

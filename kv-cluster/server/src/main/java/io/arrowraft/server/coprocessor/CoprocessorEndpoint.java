@@ -270,6 +270,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
             new MvccRowSource.Limits(
                 EnginePlanCursor.settlesMidway(plan) ? config.segmentBytesMax() : Long.MAX_VALUE,
                 paging > 0 ? paging : Long.MAX_VALUE));
+    source.serve(job.plan(), snapshot.region().getId());
     ExecutionLimits limits =
         new ExecutionLimits(config.requestMemoryBytesMax(), config.batchBytesMax());
     return new EnginePlanCursor(job.plan(), job.ranges(), source, allocator, limits, job.memory());

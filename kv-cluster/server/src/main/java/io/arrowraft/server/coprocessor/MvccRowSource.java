@@ -3,6 +3,7 @@ package io.arrowraft.server.coprocessor;
 import io.arrowraft.coprocessor.engine.source.FillResult;
 import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
 import io.arrowraft.coprocessor.engine.source.RowSource;
+import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
@@ -31,6 +32,8 @@ final class MvccRowSource implements RowSource, AutoCloseable {
   private final ScanBuffers buffers;
   private final io.arrowraft.storage.mvcc.KeyValueBatch rows;
   private final PlanMemory memory;
+  private long regionId;
+  private long rowsAllowed = Long.MAX_VALUE;
   private long accountedBytes;
   private MvccScanner scanner;
   private ScanStatistics finished = ScanStatistics.NONE;
@@ -84,6 +87,8 @@ final class MvccRowSource implements RowSource, AutoCloseable {
       segmentBytes += rows.byteSize();
       account();
       batch.borrow(rows.keys(), rows.keyOffsets(), rows.values(), rows.valueOffsets(), rows.rows());
+      batch.setOrigin(regionId, rows.commitTimestamps());
+      spend(rows.rows());
       if (result instanceof ScanResult.Exhausted) {
         closeScanner();
         resumeKey = nextRangeKey();
@@ -95,6 +100,21 @@ final class MvccRowSource implements RowSource, AutoCloseable {
       return stopped(result);
     }
     return new FillResult.Filled(true);
+  }
+
+  /** Tells it whom it serves: rows name their region, and a plan may want few of them read. */
+  void serve(PlanRequest plan, long ofRegion) {
+    regionId = ofRegion;
+    rowsAllowed = plan.onlyIfCheap() ? PlanRequest.CHEAP_ROWS_MAX : Long.MAX_VALUE;
+  }
+
+  private void spend(int scanned) {
+    rowsAllowed -= scanned;
+    if (rowsAllowed < 0) {
+      throw new CoprocessorRefusal(
+          "NOT_CHEAP: region %d has more than %d rows outside of column chunks; ask without only_if_cheap"
+              .formatted(regionId, PlanRequest.CHEAP_ROWS_MAX));
+    }
   }
 
   /** The buffers grow with the longest rows, which nobody knows before. */

@@ -78,7 +78,8 @@ final class BackwardRows extends RowCursor {
   private void keepCandidate() {
     ByteBuffer kept = cursor.valueBuffer();
     cursor.exchangeValue(spareValue);
-    spareValue = kept; commitTs = cursor.timestamp();
+    spareValue = kept;
+    commitTs = cursor.timestamp();
     candidate.parse(kept.array(), view.end());
   }
 

@@ -34,7 +34,7 @@ final class ForwardRows extends RowCursor {
     int steps = 0;
     while (inRow()) {
       commitTs = cursor.timestamp();
-if (Timestamps.isAfter(commitTs, readTs)) {
+      if (Timestamps.isAfter(commitTs, readTs)) {
         if (steps++ < MvccReader.STEPS_BEFORE_SEEK) {
           cursor.next();
         } else {

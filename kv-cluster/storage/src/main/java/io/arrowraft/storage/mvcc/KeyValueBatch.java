@@ -18,7 +18,7 @@ public final class KeyValueBatch {
   private int[] keyOffsets = new int[INITIAL_ROWS + 1];
   private int[] valueOffsets = new int[INITIAL_ROWS + 1];
   private long[] commitTimestamps = new long[INITIAL_ROWS + 1];
-private int rows;
+  private int rows;
 
   /**
    * An empty batch.
@@ -58,11 +58,11 @@ private int rows;
   }
 
   /** When each row was committed; 0 for one that was read through its lock. */
-public long[] commitTimestamps() {
-return commitTimestamps;
-}
+  public long[] commitTimestamps() {
+    return commitTimestamps;
+  }
 
-/** A copy of one key. */
+  /** A copy of one key. */
   public Bytes key(int row) {
     return copy(keys, keyOffsets, row);
   }
@@ -118,10 +118,12 @@ return commitTimestamps;
     return values;
   }
 
-  void endRow(long commitTs) { commitTimestamps[rows++] = commitTs;
+  void endRow(long commitTs) {
+    commitTimestamps[rows++] = commitTs;
     if (rows == keyOffsets.length) {
       keyOffsets = Arrays.copyOf(keyOffsets, 2 * rows);
-      valueOffsets = Arrays.copyOf(valueOffsets, 2 * rows); commitTimestamps = Arrays.copyOf(commitTimestamps, 2 * rows);
+      valueOffsets = Arrays.copyOf(valueOffsets, 2 * rows);
+      commitTimestamps = Arrays.copyOf(commitTimestamps, 2 * rows);
     }
     keyOffsets[rows] = keys.position();
     valueOffsets[rows] = values.position();

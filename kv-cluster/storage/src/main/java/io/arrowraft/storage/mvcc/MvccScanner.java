@@ -245,9 +245,10 @@ public final class MvccScanner implements AutoCloseable {
         appendLongValue(batch, rows.row(), rows.rowLength(), visible.startTs());
       }
     }
-    endRow(batch, before, rows.commitTs); }
+    endRow(batch, before, rows.commitTs);
+  }
 
-/** Whether a visible row is one of those to take; to be asked once for each. */
+  /** Whether a visible row is one of those to take; to be asked once for each. */
   private boolean isSampled() {
     if (unsampled > 0) {
       unsampled--;
@@ -278,7 +279,8 @@ public final class MvccScanner implements AutoCloseable {
     locks.advance();
   }
 
-  private void endRow(KeyValueBatch batch, long bytesBefore, long commitTs) { batch.endRow(commitTs);
+  private void endRow(KeyValueBatch batch, long bytesBefore, long commitTs) {
+    batch.endRow(commitTs);
     counters.processedKeys++;
     counters.valueBytes += batch.byteSize() - bytesBefore;
   }

@@ -9,8 +9,8 @@ abstract sealed class RowCursor implements AutoCloseable permits ForwardRows, Ba
   private byte[] row = new byte[256];
   private int rowLength;
 
-/** Of the version that {@link #takeRow} found last. */
-long commitTs;
+  /** Of the version that {@link #takeRow} found last. */
+  long commitTs;
 
   RowCursor(RecordCursor cursor, long readTs) {
     this.cursor = cursor;

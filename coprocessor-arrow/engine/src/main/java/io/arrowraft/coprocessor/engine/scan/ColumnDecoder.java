@@ -56,10 +56,10 @@ final class ColumnDecoder {
   void decode(RawRows rows, int[] alive, int count, Vector target) {
     target.reset(count);
     if (source instanceof ColumnSource.Metadata metadata) {
-decodeMetadata(metadata, rows.batch(), alive, count, (LongVector) target);
-return;
-}
-if (!readsValue()) {
+      decodeMetadata(metadata, rows.batch(), alive, count, (LongVector) target);
+      return;
+    }
+    if (!readsValue()) {
       keys.decode(rows.batch(), alive, count, target);
       return;
     }
@@ -75,19 +75,25 @@ if (!readsValue()) {
     }
   }
 
-  private static void decodeMetadata(ColumnSource.Metadata metadata, KeyValueBatch batch, int[] alive, int count, LongVector target) {
-for (int i = 0; i < count; i++) {
-target.values[i] = switch (metadata) {
-case COMMIT_TS -> batch.commitTimestamp(alive[i]);
-case REGION_ID -> batch.regionId();
-};
-if (target.values[i] == 0) {
-target.markNull(i);
-}
-}
-}
+  private static void decodeMetadata(
+      ColumnSource.Metadata metadata,
+      KeyValueBatch batch,
+      int[] alive,
+      int count,
+      LongVector target) {
+    for (int i = 0; i < count; i++) {
+      target.values[i] =
+          switch (metadata) {
+            case COMMIT_TS -> batch.commitTimestamp(alive[i]);
+            case REGION_ID -> batch.regionId();
+          };
+      if (target.values[i] == 0) {
+        target.markNull(i);
+      }
+    }
+  }
 
-private void decodeValues(ByteBuffer buffer, int count, Vector target) {
+  private void decodeValues(ByteBuffer buffer, int count, Vector target) {
     switch (type.kind()) {
       case BOOLEAN, TINYINT, SMALLINT, INTEGER, BIGINT ->
           decodeIntegers(buffer, count, ((LongVector) target).values);

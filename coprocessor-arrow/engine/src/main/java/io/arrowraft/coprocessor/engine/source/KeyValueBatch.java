@@ -25,8 +25,8 @@ public final class KeyValueBatch {
   private int[] keyOffsets = ownKeyOffsets;
   private int[] valueOffsets = ownValueOffsets;
   private int rows;
-private long regionId;
-private long[] commitTimestamps = new long[0];
+  private long regionId;
+  private long[] commitTimestamps = new long[0];
 
   private static ByteBuffer allocate(int bytes) {
     return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
@@ -97,22 +97,22 @@ private long[] commitTimestamps = new long[0];
   }
 
   /** Tells where the rows lie and when each was committed; the array is lent like the buffers. */
-public void setOrigin(long region, long[] committed) {
-regionId = region;
-commitTimestamps = committed;
-}
+  public void setOrigin(long region, long[] committed) {
+    regionId = region;
+    commitTimestamps = committed;
+  }
 
-/** 0 if the source does not know. */
-public long regionId() {
-return regionId;
-}
+  /** 0 if the source does not know. */
+  public long regionId() {
+    return regionId;
+  }
 
-/** 0 if the source does not know. */
-public long commitTimestamp(int row) {
-return row < commitTimestamps.length ? commitTimestamps[row] : 0;
-}
+  /** 0 if the source does not know. */
+  public long commitTimestamp(int row) {
+    return row < commitTimestamps.length ? commitTimestamps[row] : 0;
+  }
 
-public int rows() {
+  public int rows() {
     return rows;
   }
 
