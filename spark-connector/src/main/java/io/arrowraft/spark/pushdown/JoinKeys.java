@@ -29,15 +29,17 @@ public final class JoinKeys {
   /** As {@link KeySet} has them; ascending and distinct. */
   private final long[] keys;
 
-  /** All values, or none if they are many. */
-  private final List<Expression> listed;
+  private final List<Expression> conditions;
 
-  private JoinKeys(
+  /**
+ * @param listed all values, or none if they are many
+ */
+private JoinKeys(
       TableSchema table, Expression.ColumnReference column, long[] keys, List<Expression> listed) {
     this.table = table;
     this.column = column;
     this.keys = keys;
-    this.listed = listed;
+    this.conditions = express(listed);
   }
 
   /**
@@ -106,6 +108,10 @@ public final class JoinKeys {
 
   /** The set, which is quick to test; then what narrows the ranges that are read. */
   public List<Expression> conditions() {
+return conditions;
+}
+
+private List<Expression> express(List<Expression> listed) {
     Expression inSet = KeySet.of(keys).test(column);
     if (!listed.isEmpty()) {
       List<Expression> arguments = Stream.concat(Stream.of(column), listed.stream()).toList();

@@ -1,5 +1,6 @@
 package io.arrowraft.e2e.spark;
 
+import org.apache.spark.sql.SparkSession;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -126,7 +127,18 @@ class SparkJoinKeysTest extends SparkOverCluster {
   }
 
   @Test
-  void valueOfASubqueryBecomesARange() {
+void mergeReadsOnlyTheRowsThatItsSourceNames() {
+SparkSession session = ((org.apache.spark.sql.classic.SparkSession) spark()).cloneSession();
+session.conf().set("spark.sql.catalog.merging.pd.addresses", cluster().pdAddress());
+session.conf().set("spark.sql.catalog.merging.pushdown.join-keys.rows.min", "0");
+session.conf().set("spark.sql.catalog.merging", "io.arrowraft.spark.TikvCatalog");
+String merge = "EXPLAIN MERGE INTO merging.tpch.lineitem USING " + FEW + ON + " WHEN MATCHED THEN DELETE";
+
+assertThat(session.sql(merge).head().getString(0)).contains("join filters=[l_orderkey").doesNotContain("dynamicpruning");
+assertThat(session.sql(merge + " WHEN NOT MATCHED BY SOURCE THEN DELETE").head().getString(0)).contains("BatchScan").doesNotContain("join filters=[l_orderkey");
+}
+
+@Test void valueOfASubqueryBecomesARange() {
     BatchScanExec lines =
         linesOf(
             "lineitem WHERE l_orderkey = (SELECT max(o_orderkey) FROM orders WHERE o_custkey = 1)");
