@@ -19,7 +19,6 @@ import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Subquery;
 import org.apache.spark.sql.internal.SQLConf;
-import scala.Option;
 
 /**
  * Rule by which joins send their keys to the stores. Spark does so itself only from a broadcast
@@ -94,14 +93,15 @@ public final class JoinKeysRule extends OptionalRule {
     }
 
     private static Expression pruning(EquiJoin join, int key, KeyLineage.Origin target) {
-      return new DynamicPruningSubquery(
+      boolean onlyInBroadcast = true;
+      return Trees.make(
+          DynamicPruningSubquery.class,
           target.attribute(),
           join.build(),
           Trees.seq(join.buildKeys()),
           Trees.seq(List.<Object>of(key)),
-          /* onlyInBroadcast= */ true,
-          NamedExpression.newExprId(),
-          Option.empty());
+          onlyInBroadcast,
+          NamedExpression.newExprId());
     }
 
     LogicalPlan apply(LogicalPlan plan) {

@@ -1,6 +1,8 @@
 package io.arrowraft.spark.optimizer;
 
 import io.arrowraft.spark.scan.TikvScan;
+import java.lang.reflect.Constructor;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -9,6 +11,7 @@ import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.trees.TreeNode;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
+import scala.Option;
 import scala.PartialFunction;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
@@ -48,6 +51,20 @@ final class Trees {
             && relation.scan() instanceof TikvScan scan
         ? Optional.of(scan)
         : Optional.empty();
+  }
+
+  /**
+   * A node from its first fields. The others are empty options, of which later Sparks have more.
+   */
+  static <T> T make(Class<T> kind, Object... first) {
+    Constructor<?> constructor = kind.getConstructors()[0];
+    Object[] fields = new Object[constructor.getParameterCount()];
+    Arrays.setAll(fields, i -> i < first.length ? first[i] : Option.empty());
+    try {
+      return kind.cast(constructor.newInstance(fields));
+    } catch (ReflectiveOperationException | IllegalArgumentException unknown) {
+      throw new LinkageError("unexpected fields: " + constructor, unknown);
+    }
   }
 
   /** A relation with another scan, whatever other fields this Spark gives it. */

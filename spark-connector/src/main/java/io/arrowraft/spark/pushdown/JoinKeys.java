@@ -32,9 +32,9 @@ public final class JoinKeys {
   private final List<Expression> conditions;
 
   /**
- * @param listed all values, or none if they are many
- */
-private JoinKeys(
+   * @param listed all values, or none if they are many
+   */
+  private JoinKeys(
       TableSchema table, Expression.ColumnReference column, long[] keys, List<Expression> listed) {
     this.table = table;
     this.column = column;
@@ -108,10 +108,10 @@ private JoinKeys(
 
   /** The set, which is quick to test; then what narrows the ranges that are read. */
   public List<Expression> conditions() {
-return conditions;
-}
+    return conditions;
+  }
 
-private List<Expression> express(List<Expression> listed) {
+  private List<Expression> express(List<Expression> listed) {
     Expression inSet = KeySet.of(keys).test(column);
     if (!listed.isEmpty()) {
       List<Expression> arguments = Stream.concat(Stream.of(column), listed.stream()).toList();

@@ -65,12 +65,15 @@ public final class JoinSide {
         table.primaryKeyColumns().indexOf(table.columns().get(position)) == 0
             && rows() <= Math.min(KeySet.KEYS_MAX, target.rows() / MUCH_SMALLER);
     return (isSelective() || choosesKeys)
-        && batch.unfiltered().plan().regions() <= DriverRead.REGIONS_MAX && mayBeFew(); }
+        && batch.unfiltered().plan().regions() <= DriverRead.REGIONS_MAX
+        && mayBeFew();
+  }
 
-/** Estimates are rough, and know nothing of the keys that this scan receives. */
-private boolean mayBeFew() {
-return !batch.filters().isEmpty() || batch.unfiltered().statistics().numRows().orElse(0) <= 2L * KeySet.KEYS_MAX;
-}
+  /** Estimates are rough, and know nothing of the keys that this scan receives. */
+  private boolean mayBeFew() {
+    return !batch.filters().isEmpty()
+        || batch.unfiltered().statistics().numRows().orElse(0) <= 2L * KeySet.KEYS_MAX;
+  }
 
   public KeySource keys(int position) {
     return new KeySource(batch, position);

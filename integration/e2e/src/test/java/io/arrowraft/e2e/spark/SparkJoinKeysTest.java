@@ -1,12 +1,12 @@
 package io.arrowraft.e2e.spark;
 
-import org.apache.spark.sql.SparkSession;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -127,18 +127,24 @@ class SparkJoinKeysTest extends SparkOverCluster {
   }
 
   @Test
-void mergeReadsOnlyTheRowsThatItsSourceNames() {
-SparkSession session = ((org.apache.spark.sql.classic.SparkSession) spark()).cloneSession();
-session.conf().set("spark.sql.catalog.merging.pd.addresses", cluster().pdAddress());
-session.conf().set("spark.sql.catalog.merging.pushdown.join-keys.rows.min", "0");
-session.conf().set("spark.sql.catalog.merging", "io.arrowraft.spark.TikvCatalog");
-String merge = "EXPLAIN MERGE INTO merging.tpch.lineitem USING " + FEW + ON + " WHEN MATCHED THEN DELETE";
+  void mergeReadsOnlyTheRowsThatItsSourceNames() {
+    SparkSession session = ((org.apache.spark.sql.classic.SparkSession) spark()).cloneSession();
+    session.conf().set("spark.sql.catalog.merging.pd.addresses", cluster().pdAddress());
+    session.conf().set("spark.sql.catalog.merging.pushdown.join-keys.rows.min", "0");
+    session.conf().set("spark.sql.catalog.merging", "io.arrowraft.spark.TikvCatalog");
+    String merge =
+        "EXPLAIN MERGE INTO merging.tpch.lineitem USING " + FEW + ON + " WHEN MATCHED THEN DELETE";
 
-assertThat(session.sql(merge).head().getString(0)).contains("join filters=[l_orderkey").doesNotContain("dynamicpruning");
-assertThat(session.sql(merge + " WHEN NOT MATCHED BY SOURCE THEN DELETE").head().getString(0)).contains("BatchScan").doesNotContain("join filters=[l_orderkey");
-}
+    assertThat(session.sql(merge).head().getString(0))
+        .contains("join filters=[l_orderkey")
+        .doesNotContain("dynamicpruning");
+    assertThat(session.sql(merge + " WHEN NOT MATCHED BY SOURCE THEN DELETE").head().getString(0))
+        .contains("BatchScan")
+        .doesNotContain("join filters=[l_orderkey");
+  }
 
-@Test void valueOfASubqueryBecomesARange() {
+  @Test
+  void valueOfASubqueryBecomesARange() {
     BatchScanExec lines =
         linesOf(
             "lineitem WHERE l_orderkey = (SELECT max(o_orderkey) FROM orders WHERE o_custkey = 1)");
