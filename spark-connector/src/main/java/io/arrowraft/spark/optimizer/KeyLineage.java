@@ -29,8 +29,8 @@ import org.apache.spark.sql.types.IntegralType;
  *       it can receive keys.
  * </ul>
  *
- * <p>A key is followed through names, wider integer types, filters, grouping and joins. Limits,
- * windows, samples and whatever is random end the way.
+ * <p>A key is followed through names, wider integer types, filters, grouping and the sides of joins
+ * that are never filled with NULLs. Limits, windows, samples and whatever is random end the way.
  */
 final class KeyLineage {
   private KeyLineage() {}
