@@ -108,6 +108,7 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-pd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-plan</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-engine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-columnar</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-read</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-connector</artifactId><version>${project.version}</version></dependency>

@@ -20,16 +20,16 @@ import java.util.function.Supplier;
  * numbers. Values are {@code Boolean}, {@code Long}, {@code Float}, {@code Double}, {@code
  * BigDecimal}, {@code String} or null.
  */
-final class Oracle {
+public final class Oracle {
   private static final MathContext DIGITS_38 = new MathContext(38, RoundingMode.HALF_UP);
 
   private final boolean ansi;
 
-  Oracle(boolean ansi) {
+  public Oracle(boolean ansi) {
     this.ansi = ansi;
   }
 
-  Object evaluate(Expression expression, List<Object> row) {
+  public Object evaluate(Expression expression, List<Object> row) {
     if (expression instanceof Expression.ColumnReference column) {
       return row.get(column.index());
     }
@@ -259,7 +259,7 @@ final class Oracle {
     return value instanceof BigDecimal decimal ? decimal : BigDecimal.valueOf((Long) value);
   }
 
-  static int compare(Object a, Object b) {
+  public static int compare(Object a, Object b) {
     if (a instanceof Float || a instanceof Double) {
       double x = ((Number) a).doubleValue() + 0.0;
       double y = ((Number) b).doubleValue() + 0.0;

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /** Random rows and random well-typed expressions over them. */
-final class RandomPlans {
-  static final List<DataType> TYPES =
+public final class RandomPlans {
+  public static final List<DataType> TYPES =
       List.of(
           DataType.BIGINT,
           DataType.INTEGER,
@@ -53,17 +53,17 @@ final class RandomPlans {
   private final int nullsOneIn;
   private final boolean huge;
 
-  RandomPlans(long seed) {
+  public RandomPlans(long seed) {
     random = new Random(seed);
     nullsOneIn = random.nextInt(3) == 0 ? 1_000_000 : 2 + random.nextInt(10);
     huge = random.nextInt(4) == 0;
   }
 
-  Random random() {
+  public Random random() {
     return random;
   }
 
-  static TableSchema schema() {
+  public static TableSchema schema() {
     TableSchema.Builder builder = TableSchema.builder(31, TableName.parse("test.rows"));
     builder.required("c0", TYPES.get(0));
     for (int i = 1; i < TYPES.size(); i++) {
@@ -73,7 +73,7 @@ final class RandomPlans {
   }
 
   /** A value in the oracle's form. */
-  Object value(DataType type) {
+  public Object value(DataType type) {
     return switch (type.kind()) {
       case BOOLEAN -> random.nextBoolean();
       case TINYINT -> (long) (byte) random.nextInt();
@@ -109,7 +109,7 @@ final class RandomPlans {
     return values[random.nextInt(values.length)];
   }
 
-  List<Object> row(long handle) {
+  public List<Object> row(long handle) {
     List<Object> row = new ArrayList<>();
     row.add(handle);
     for (int i = 1; i < TYPES.size(); i++) {
@@ -119,7 +119,7 @@ final class RandomPlans {
   }
 
   /** A row of the oracle in the form that the row writer takes. */
-  static Object[] canonical(List<Object> row) {
+  public static Object[] canonical(List<Object> row) {
     Object[] values = new Object[row.size()];
     for (int i = 0; i < values.length; i++) {
       values[i] = canonical(TYPES.get(i), row.get(i));
@@ -139,11 +139,11 @@ final class RandomPlans {
     };
   }
 
-  DataType type() {
+  public DataType type() {
     return TYPES.get(random.nextInt(TYPES.size()));
   }
 
-  Expression expression(DataType type, int depth) {
+  public Expression expression(DataType type, int depth) {
     int choice = random.nextInt(10);
     if (depth == 0 || choice < 2) {
       return leaf(type);
@@ -226,7 +226,7 @@ final class RandomPlans {
     return type;
   }
 
-  Expression condition(int depth) {
+  public Expression condition(int depth) {
     if (depth <= 0) {
       return leaf(DataType.BOOLEAN);
     }

@@ -3,13 +3,13 @@ package io.arrowraft.coprocessor.engine;
 import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
 
 /** An account with a few bytes to spare, which gives what an execution cannot do without. */
-final class ScarceMemory implements MemoryAccount {
+public final class ScarceMemory implements MemoryAccount {
   private final long spareBytes;
   private long bytes;
   private long bytesMost;
   private int refusals;
 
-  ScarceMemory(long spareBytes) {
+  public ScarceMemory(long spareBytes) {
     this.spareBytes = spareBytes;
   }
 
@@ -37,7 +37,7 @@ final class ScarceMemory implements MemoryAccount {
     }
   }
 
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 

@@ -33,17 +33,17 @@ import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
 import org.apache.arrow.vector.ipc.message.MessageSerializer;
 
 /** A table in memory: encodes rows, runs plans over them, and reads results with Arrow's reader. */
-final class TestRows {
+public final class TestRows {
   final TableSchema schema;
-  final List<byte[]> keys = new ArrayList<>();
-  final List<byte[]> values = new ArrayList<>();
+  public final List<byte[]> keys = new ArrayList<>();
+  public final List<byte[]> values = new ArrayList<>();
   private final RowWriter writer = new RowWriter();
 
-  TestRows(TableSchema schema) {
+  public TestRows(TableSchema schema) {
     this.schema = schema;
   }
 
-  void add(Object... row) {
+  public void add(Object... row) {
     Object[] key =
         schema.primaryKeyColumns().stream()
             .map(column -> row[schema.indexOf(column.id())])
@@ -52,7 +52,7 @@ final class TestRows {
     values.add(writer.write(schema, row));
   }
 
-  Plan scan() {
+  public Plan scan() {
     List<ScanColumn> columns = new ArrayList<>();
     for (Column column : schema.columns()) {
       columns.add(ScanColumn.of(schema, column));
@@ -61,7 +61,7 @@ final class TestRows {
   }
 
   /** Yields the rows, at most {@code step} a fill. */
-  RowSource source(int step) {
+  public RowSource source(int step) {
     int[] next = {0};
     return (batch, maxRows) -> {
       int end = Math.min(keys.size(), next[0] + Math.min(step, maxRows));
@@ -72,16 +72,17 @@ final class TestRows {
     };
   }
 
-  List<List<Object>> run(PlanRequest request) {
+  public List<List<Object>> run(PlanRequest request) {
     return run(request, source(700), ExecutionLimits.DEFAULT);
   }
 
-  static List<List<Object>> run(PlanRequest request, RowSource source, ExecutionLimits limits) {
+  public static List<List<Object>> run(
+      PlanRequest request, RowSource source, ExecutionLimits limits) {
     return run(request, source, limits, MemoryAccount.UNSHARED);
   }
 
   /** Runs a plan to its end; fails if the executor leaks memory of its allocator. */
-  static List<List<Object>> run(
+  public static List<List<Object>> run(
       PlanRequest request, RowSource source, ExecutionLimits limits, MemoryAccount memory) {
     List<DataType> types = request.plan().columns();
     List<List<Object>> rows = new ArrayList<>();

@@ -1,0 +1,73 @@
+package io.arrowraft.coprocessor.columnar.chunk;
+
+import io.arrowraft.coprocessor.engine.ExecutionLimits;
+import io.arrowraft.coprocessor.engine.TestRows;
+import io.arrowraft.coprocessor.engine.source.ColumnWindow;
+import io.arrowraft.coprocessor.engine.source.FillResult;
+import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
+import io.arrowraft.coprocessor.engine.source.RowSource;
+import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.ScanColumn;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Chunks of a table in memory, and sources of them. */
+final class TestChunks {
+  private TestChunks() {}
+
+  /** The scan's columns of some rows, each having been through its byte form. */
+  static List<PackedColumn> pack(TestRows table, Plan plan, int from, int to) {
+    List<ScanColumn> columns = plan.scan().columns();
+    List<PackedColumn.Builder> builders = columns.stream().map(PackedColumn::builder).toList();
+    KeyValueBatch batch = new KeyValueBatch();
+    for (int row = from; row < to; row++) {
+      append(table, row, batch);
+      if (batch.rows() == 1000 || row == to - 1) {
+        builders.forEach(builder -> builder.add(batch));
+        batch.clear();
+      }
+    }
+    return IntStream.range(0, columns.size())
+        .mapToObj(
+            c ->
+                PackedColumn.fromBytes(
+                    columns.get(c).type(), builders.get(c).build().toBytes().clone()))
+        .toList();
+  }
+
+  private static void append(TestRows table, int row, KeyValueBatch batch) {
+    batch.append(ByteBuffer.wrap(table.keys.get(row)), ByteBuffer.wrap(table.values.get(row)));
+  }
+
+  /** One fill of stored rows. */
+  static RowSource stored(TestRows table, int... rows) {
+    return (batch, maxRows) -> {
+      for (int row : rows) {
+        append(table, row, batch);
+      }
+      return new FillResult.Filled(false);
+    };
+  }
+
+  static RowSource window(ColumnWindow window) {
+    return (batch, maxRows) -> new FillResult.Columns(window, false);
+  }
+
+  /** Asks each part for one fill. */
+  static RowSource inTurn(List<RowSource> parts) {
+    var rest = parts.iterator();
+    return (batch, maxRows) -> {
+      FillResult result =
+          rest.hasNext() ? rest.next().fill(batch, maxRows) : new FillResult.Filled(true);
+      return result instanceof FillResult.Columns columns
+          ? new FillResult.Columns(columns.window(), !rest.hasNext())
+          : result;
+    };
+  }
+
+  static List<List<Object>> run(PlanRequest request, List<RowSource> parts) {
+    return TestRows.run(request, inTurn(parts), ExecutionLimits.DEFAULT);
+  }
+}
