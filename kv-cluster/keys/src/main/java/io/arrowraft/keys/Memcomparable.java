@@ -82,6 +82,11 @@ public final class Memcomparable {
       throw new IllegalArgumentException(
           "not an encoded key: " + Bytes.copyOf(Arrays.copyOf(encoded, length)));
     }
+    return claimedLength(encoded, length);
+  }
+
+  /** As {@link #decodedLength}, by the last marker alone and unchecked. */
+  public static int claimedLength(byte[] encoded, int length) {
     return length / MARKED * GROUP - (FULL - (encoded[length - 1] & 0xFF));
   }
 

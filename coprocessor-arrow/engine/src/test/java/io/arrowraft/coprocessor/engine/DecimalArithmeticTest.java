@@ -15,6 +15,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -84,5 +85,26 @@ class DecimalArithmeticTest {
     }
     Plan plan = table.scan().then(new PlanStep.Projection(expressions));
     assertThat(table.run(PlanRequest.of(plan).withAnsi(false))).isEqualTo(expected);
+  }
+
+  @Example
+  void aSumOfSmallValuesMayLoseMoreDigitsThanALongHas() {
+    DataType left = DataType.decimal(38, 38);
+    DataType right = DataType.decimal(38, 20);
+    TestRows table =
+        new TestRows(
+            TableSchema.builder(1, TableName.parse("t.tiny"))
+                .column("a", left)
+                .column("b", right)
+                .build());
+    table.add(BigDecimal.valueOf(1, 38), BigDecimal.valueOf(1, 20));
+    Expression sum =
+        Expression.call(
+            ScalarFunction.ADD,
+            DataType.decimal(38, 19),
+            Expression.column(0, left),
+            Expression.column(1, right));
+    assertThat(table.run(PlanRequest.of(table.scan().then(new PlanStep.Projection(List.of(sum))))))
+        .containsExactly(List.of(BigDecimal.valueOf(0, 19)));
   }
 }

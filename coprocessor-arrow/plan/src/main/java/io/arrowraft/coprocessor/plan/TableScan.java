@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.plan;
 
+import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.OptionalLong;
@@ -30,5 +31,10 @@ public record TableScan(
   /** The types of its columns. */
   public List<DataType> types() {
     return columns.stream().map(ScanColumn::type).toList();
+  }
+
+  /** Whether a column is decoded from the keys, which a source may leave empty otherwise. */
+  public boolean readsKeys() {
+    return !columns.stream().allMatch(column -> column.source() instanceof ColumnSource.Value);
   }
 }

@@ -256,6 +256,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
         (plan.scan().descending()
                 ? ScanOptions.backward(job.view())
                 : ScanOptions.forward(job.view()))
+            .withValueOnly(!plan.scan().readsKeys())
             .withFillCache(!work.request().getContext().getNotFillCache())
             .withCancelled(execution::isCancelled);
     long paging = work.request().getPagingSize();

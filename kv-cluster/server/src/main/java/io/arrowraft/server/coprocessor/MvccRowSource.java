@@ -82,9 +82,10 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     }
     while (scanner != null || openNext()) {
       rows.clear();
+      long bytesBefore = scanner.statistics().valueBytes();
       ScanResult result = scanner.fill(rows, (int) Math.min(maxRows, limits.rowsMax() - rowsRead));
       rowsRead += rows.rows();
-      segmentBytes += rows.byteSize();
+      segmentBytes += scanner.statistics().valueBytes() - bytesBefore;
       account();
       batch.borrow(rows.keys(), rows.keyOffsets(), rows.values(), rows.valueOffsets(), rows.rows());
       batch.setOrigin(regionId, rows.commitTimestamps());

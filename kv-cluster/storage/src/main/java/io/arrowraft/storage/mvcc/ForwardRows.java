@@ -20,6 +20,9 @@ final class ForwardRows extends RowCursor {
   WriteView takeRow() {
     markRow();
     WriteView visible = find();
+    if (visible != null) {
+      cursor.next(); // it stands on that version: no need to compare keys
+    }
     leaveRow();
     return visible;
   }
@@ -32,7 +35,7 @@ final class ForwardRows extends RowCursor {
 
   private WriteView find() {
     int steps = 0;
-    while (inRow()) {
+    do {
       commitTs = cursor.timestamp();
       if (Timestamps.isAfter(commitTs, readTs)) {
         if (steps++ < MvccReader.STEPS_BEFORE_SEEK) {
@@ -47,7 +50,7 @@ final class ForwardRows extends RowCursor {
         return view.type() == WriteType.PUT && view.countsAt(readTs) ? view : null;
       }
       cursor.next();
-    }
+    } while (inRow());
     return null;
   }
 

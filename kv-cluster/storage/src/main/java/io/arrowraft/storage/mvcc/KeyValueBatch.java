@@ -91,20 +91,22 @@ public final class KeyValueBatch {
   /** Forgets all rows but the first {@code count}. */
   void truncate(int count) {
     rows = count;
+    keys.position(keyOffsets[rows]);
+    values.position(valueOffsets[rows]);
   }
 
   /** Starts a row by decoding its key; {@link #endRow} makes it count. */
-  void startRow(byte[] encodedKey, int encodedLength) {
-    keys.position(keyOffsets[rows]);
-    values.position(valueOffsets[rows]);
+  void appendKey(byte[] encodedKey, int encodedLength) {
     int size = MvccKeys.decodedLength(encodedKey, encodedLength);
-    keys = room(keys, size);
-    int left = size;
-    for (int group = 0; left > 0; group += 9) {
-      int part = Math.min(8, left);
-      keys.put(encodedKey, group, part);
-      left -= part;
+    // A word for each group; the padding of the last lies where the next key will.
+    keys = room(keys, size + Long.BYTES);
+    int end = keyOffsets[rows] + size;
+    for (int at = keyOffsets[rows], group = 0;
+        at < end;
+        at += Long.BYTES, group += Long.BYTES + 1) {
+      keys.putLong(at, MvccKeys.word(encodedKey, group));
     }
+    keys.position(end);
   }
 
   void appendValue(byte[] source, int offset, int length) {

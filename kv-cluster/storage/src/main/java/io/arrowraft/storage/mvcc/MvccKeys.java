@@ -5,6 +5,9 @@ import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.EngineException;
 import io.arrowraft.storage.engine.WriteBatch;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -17,7 +20,15 @@ public final class MvccKeys {
    */
   public static final int TIMESTAMP_BYTES = 8;
 
+  private static final VarHandle WORD =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
   private MvccKeys() {}
+
+  /** Eight bytes of a key, big-endian. */
+  static long word(byte[] key, int at) {
+    return (long) WORD.get(key, at);
+  }
 
   /**
    * Refuses a limit of plain keys whose versions an engine could not store.
@@ -100,11 +111,7 @@ public final class MvccKeys {
     if (length < TIMESTAMP_BYTES) {
       throw malformed(key, length);
     }
-    long inverted = 0;
-    for (int at = length - TIMESTAMP_BYTES; at < length; at++) {
-      inverted = inverted << 8 | (key[at] & 0xff);
-    }
-    return ~inverted;
+    return ~word(key, length - TIMESTAMP_BYTES);
   }
 
   /** The timestamp at the end of a version's key. */

@@ -2,6 +2,7 @@ package io.arrowraft.storage.mvcc;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.EngineReader;
 import io.arrowraft.storage.engine.IterateOptions;
@@ -83,7 +84,7 @@ public final class MvccScanner implements AutoCloseable {
       return merge(batch, maxRows);
     }
     int rowsBefore = batch.rows();
-    long bytesBefore = batch.byteSize();
+    long bytesBefore = counters.valueBytes;
     int unsampledBefore = unsampled;
     byte[] standing = rows.standing();
     ScanResult result = merge(batch, maxRows);
@@ -95,7 +96,7 @@ public final class MvccScanner implements AutoCloseable {
     }
     searching = false;
     counters.processedKeys -= batch.rows() - rowsBefore;
-    counters.valueBytes -= batch.byteSize() - bytesBefore;
+    counters.valueBytes = bytesBefore;
     batch.truncate(rowsBefore);
     unsampled = unsampledBefore;
     if (standing != null) {
@@ -237,7 +238,7 @@ public final class MvccScanner implements AutoCloseable {
       return;
     }
     long before = batch.byteSize();
-    batch.startRow(rows.row(), rows.rowLength());
+    startRow(batch, rows.row(), rows.rowLength());
     if (!options.keyOnly()) {
       if (visible.hasShortValue()) {
         batch.appendValue(visible.source(), visible.valueAt(), visible.valueLength());
@@ -263,7 +264,7 @@ public final class MvccScanner implements AutoCloseable {
     if (lock.type() == LockType.PUT && isSampled()) {
       long before = batch.byteSize();
       byte[] key = locks.encodedKey();
-      batch.startRow(key, key.length);
+      startRow(batch, key, key.length);
       if (!options.keyOnly()) {
         if (lock.shortValue() != null) {
           batch.appendValue(lock.shortValue().unsafeArray(), 0, lock.shortValue().length());
@@ -277,6 +278,14 @@ public final class MvccScanner implements AutoCloseable {
       rows.skipRow();
     }
     locks.advance();
+  }
+
+  private void startRow(KeyValueBatch batch, byte[] key, int length) {
+    if (options.valueOnly()) {
+      counters.valueBytes += Memcomparable.claimedLength(key, length); // it was read all the same
+    } else {
+      batch.appendKey(key, length);
+    }
   }
 
   private void endRow(KeyValueBatch batch, long bytesBefore, long commitTs) {

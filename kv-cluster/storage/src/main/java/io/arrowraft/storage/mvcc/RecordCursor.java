@@ -80,9 +80,18 @@ final class RecordCursor implements AutoCloseable {
 
   /** Whether the current key is a version of the encoded key given. */
   boolean isVersionOf(byte[] encoded, int length) {
-    return valid
-        && userLength() == length
-        && Arrays.equals(key.array(), 0, length, encoded, 0, length);
+    if (!valid || userLength() != length) {
+      return false;
+    }
+    // From the end, where neighbours differ.
+    byte[] current = key.array();
+    int end = length;
+    for (; end >= Long.BYTES; end -= Long.BYTES) {
+      if (MvccKeys.word(current, end - Long.BYTES) != MvccKeys.word(encoded, end - Long.BYTES)) {
+        return false;
+      }
+    }
+    return Arrays.equals(current, 0, end, encoded, 0, end);
   }
 
   /** Reads the current record in place. */

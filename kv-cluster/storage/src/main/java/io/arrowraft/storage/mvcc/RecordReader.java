@@ -45,10 +45,11 @@ final class RecordReader {
 
   long varint() {
     long value = 0;
-    for (int shift = 0; shift < 64; shift += 7) {
-      long part = raw();
+    for (int shift = 0, next = at; shift < 64 && next < end; shift += 7) {
+      long part = bytes[next++];
       value |= (part & 0x7f) << shift;
-      if (part < 0x80) {
+      if (part >= 0) {
+        at = next;
         return value;
       }
     }

@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
  * @param view what may be seen
  * @param reverse from the end of the range to its start
  * @param keyOnly leave the values empty and save reading them
+ * @param valueOnly leave the keys empty and save decoding them
  * @param fillCache whether the scan may displace blocks in the cache
  * @param locksMax how many blocking locks to report at once, so that a client resolves them
  *     together
@@ -21,6 +22,7 @@ public record ScanOptions(
     ReadView view,
     boolean reverse,
     boolean keyOnly,
+    boolean valueOnly,
     boolean fillCache,
     int locksMax,
     int sampleStep,
@@ -41,11 +43,11 @@ public record ScanOptions(
 
   /** A forward scan with values that nothing cancels. */
   public static ScanOptions forward(ReadView view) {
-    return new ScanOptions(view, false, false, true, LOCKS_MAX_DEFAULT, 1, () -> false);
+    return new ScanOptions(view, false, false, false, true, LOCKS_MAX_DEFAULT, 1, () -> false);
   }
 
   /** A reverse scan with values that nothing cancels. */
   public static ScanOptions backward(ReadView view) {
-    return new ScanOptions(view, true, false, true, LOCKS_MAX_DEFAULT, 1, () -> false);
+    return new ScanOptions(view, true, false, false, true, LOCKS_MAX_DEFAULT, 1, () -> false);
   }
 }

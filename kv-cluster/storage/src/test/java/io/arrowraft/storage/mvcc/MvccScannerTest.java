@@ -51,6 +51,8 @@ class MvccScannerTest {
         .containsExactly("a=a1", "b=b1", "c=c1", "e=x1000");
     assertThat(scan(ScanOptions.forward(ReadView.at(Timestamps.MAX)).withKeyOnly(true)))
         .containsExactly("a=", "b=", "d=", "e=");
+    assertThat(scan(ScanOptions.forward(ReadView.at(45)).withValueOnly(true)))
+        .containsExactly("=a1", "=b2", "=x1000");
   }
 
   @Test

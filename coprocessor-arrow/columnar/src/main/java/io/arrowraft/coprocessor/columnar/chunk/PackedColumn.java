@@ -118,6 +118,7 @@ public final class PackedColumn {
     @Override
     public void read(int[] rows, int count, Vector target) {
       target.reset(count);
+
       decoder.decode(rows, count, target);
       if (statistics.nullCount() > 0) {
         for (int i = 0; i < count; i++) {

@@ -91,24 +91,56 @@ public final class PackedLongs {
   }
 
   public long get(int index) {
-    int bit = index * width;
-    return base + (((long) WORD.get(bytes, offset + (bit >>> 3)) >>> (bit & 7)) & mask) * step;
+    return base + code(index) * step;
+  }
+
+  private long code(int index) {
+    return bitsFrom(index * width) & mask;
   }
 
   public int getInt(int index) {
     return (int) get(index);
   }
 
-  /** Puts the values at {@code indexes[0..count)} into the first places of {@code target}. */
+  private long bitsFrom(int bit) {
+    return (long) WORD.get(bytes, offset + (bit >>> 3)) >>> (bit & 7);
+  }
+
+  /** Puts the values at {@code indexes[0..count)}, which ascend or descend, into {@code target}. */
   void gather(int[] indexes, int count, long[] target) {
-    for (int i = 0; i < count; i++) {
+    boolean dense = indexes[count - 1] - indexes[0] < count + count / 8;
+    int done = dense && 4 * width <= PACKED_WIDTH_MAX ? gatherByFours(indexes, count, target) : 0;
+    for (int i = done; i < count; i++) {
       target[i] = get(indexes[i]);
     }
   }
 
-  void gather(int[] indexes, int count, int[] target) {
-    for (int i = 0; i < count; i++) {
-      target[i] = getInt(indexes[i]);
+  /** Takes four neighbours from one load; returns how many values it has put. */
+  private int gatherByFours(int[] indexes, int count, long[] target) {
+    int bits = width;
+    long codeMask = mask;
+    long least = base;
+    long factor = step;
+    int i = 0;
+    for (; i < count - 3; i += 4) {
+      int first = indexes[i];
+      long word = indexes[i + 3] == first + 3 ? bitsFrom(first * bits) : scattered(indexes, i);
+      target[i] = least + (word & codeMask) * factor;
+      word >>>= bits;
+      target[i + 1] = least + (word & codeMask) * factor;
+      word >>>= bits;
+      target[i + 2] = least + (word & codeMask) * factor;
+      word >>>= bits;
+      target[i + 3] = least + (word & codeMask) * factor;
     }
+    return i;
+  }
+
+  /** Four codes, as if they were neighbours. */
+  private long scattered(int[] indexes, int at) {
+    return code(indexes[at])
+        | (code(indexes[at + 1]) << width)
+        | (code(indexes[at + 2]) << (2 * width))
+        | (code(indexes[at + 3]) << (3 * width));
   }
 }

@@ -40,10 +40,10 @@ final class GroupsByCode {
     int count = batch.count;
     Arrays.fill(placeOf, 0, count, 0);
     for (int k = 0; k < columns.length; k++) {
-      int[] codes = ((BytesVector) batch.columns[columns[k]]).codes;
+      long[] codes = ((BytesVector) batch.columns[columns[k]]).codes;
       int size = dictionaries[k].size();
       for (int i = 0; i < count; i++) {
-        placeOf[i] = placeOf[i] * size + codes[i];
+        placeOf[i] = placeOf[i] * size + (int) codes[i];
       }
     }
     placedRows = count;

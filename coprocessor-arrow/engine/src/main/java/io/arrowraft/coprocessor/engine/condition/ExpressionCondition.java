@@ -79,11 +79,11 @@ final class ExpressionCondition implements ScanCondition {
     return entryPasses != null;
   }
 
-  private int passingCodes(int[] codes, int count, int[] kept) {
+  private int passingCodes(long[] codes, int count, int[] kept) {
     int passed = 0;
     for (int i = 0; i < count; i++) {
       kept[passed] = i;
-      passed += (int) entryPasses[codes[i]];
+      passed += (int) entryPasses[(int) codes[i]];
     }
     return passed;
   }

@@ -67,11 +67,16 @@ public record LongRange(long low, long high) {
     long first = low;
     long span = high - low;
     int passed = 0;
-    for (int i = 0; i < count; i++) {
-      long offset = values[i] - first;
-      kept[passed] = i;
-      // offset <= span without sign and without a branch (Hacker's Delight, 2-12).
-      passed += (int) (((~offset | span) & ((offset ^ span) | ~(span - offset))) >>> 63);
+    for (int start = 0; start < count; start += Long.SIZE) {
+      long bits = 0;
+      for (int i = Math.min(count, start + Long.SIZE) - 1; i >= start; i--) {
+        long offset = values[i] - first;
+        // offset <= span without sign and without a branch (Hacker's Delight, 2-12).
+        bits = (bits << 1) | (((~offset | span) & ((offset ^ span) | ~(span - offset))) >>> 63);
+      }
+      for (; bits != 0; bits &= bits - 1) {
+        kept[passed++] = start + Long.numberOfTrailingZeros(bits);
+      }
     }
     if (!vector.hasNulls) {
       return passed;

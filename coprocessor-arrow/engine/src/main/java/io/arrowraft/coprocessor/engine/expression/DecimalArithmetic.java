@@ -118,6 +118,10 @@ final class DecimalArithmetic implements Evaluator {
       for (int i = 0; i < count; i++) {
         out[i] = x[i] + y[i];
       }
+    } else if (xFactor == 1 && yFactor == -1) {
+      for (int i = 0; i < count; i++) {
+        out[i] = x[i] - y[i];
+      }
     } else {
       for (int i = 0; i < count; i++) {
         out[i] = x[i] * xFactor + y[i] * yFactor;

@@ -5,8 +5,10 @@ import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
 import io.arrowraft.coprocessor.plan.KeySet;
+import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.DataType.Kind;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
 
@@ -86,6 +88,10 @@ public final class ExpressionCompiler {
   private Evaluator compileArithmetic(Expression.Call call) {
     Expression left = call.arguments().get(0);
     Expression right = call.arguments().get(1);
+    if (call.function() == ScalarFunction.ADD || call.function() == ScalarFunction.SUBTRACT) {
+      left = scaledUp(left, scaleOf(right.type()));
+      right = scaledUp(right, scaleOf(left.type()));
+    }
     Evaluator a = compile(left);
     Evaluator b = compile(right);
     if (call.type().isFloating()) {
@@ -102,6 +108,17 @@ public final class ExpressionCompiler {
         scaleOf(right.type()),
         (DataType.Decimal) call.type(),
         ansi);
+  }
+
+  /** The 1 of {@code 1 - discount} becomes 1.00 once, not for each row. */
+  private static Expression scaledUp(Expression operand, int scale) {
+    if (operand instanceof Literal literal
+        && literal.value().orElse(null) instanceof BigDecimal number
+        && number.scale() < scale
+        && number.setScale(scale).precision() <= DataType.DECIMAL_PRECISION_MAX) {
+      return Literal.of(number, DataType.DECIMAL_PRECISION_MAX, scale);
+    }
+    return operand;
   }
 
   private Evaluator compileCast(Expression argument, DataType to) {

@@ -24,7 +24,7 @@ public final class BytesVector extends Vector {
   /** Null unless the values came as {@link #codes}. */
   public Dictionary dictionary;
 
-  public int[] codes = new int[0];
+  public long[] codes = new long[0];
   private boolean resolved = true;
 
   public BytesVector(DataType type) {
@@ -71,7 +71,7 @@ public final class BytesVector extends Vector {
    */
   public void useDictionary(Dictionary used) {
     if (codes.length < starts.length) {
-      codes = new int[starts.length];
+      codes = new long[starts.length];
     }
     dictionary = used;
     data = used.entries().data;
@@ -86,7 +86,7 @@ public final class BytesVector extends Vector {
     int[] entryStarts = dictionary.entries().starts;
     int[] entryLengths = dictionary.entries().lengths;
     for (int i = 0; i < count; i++) {
-      int code = codes[i];
+      int code = (int) codes[i];
       starts[i] = entryStarts[code];
       lengths[i] = entryLengths[code];
     }
