@@ -94,6 +94,20 @@ class SparkScansTest extends SparkOverCluster {
   }
 
   @Test
+  void partsOfRegionsAreMergedWhilePlanning() {
+    String totals =
+        "SELECT count(*) + 1, min(l_shipdate), max(l_extendedprice), count(l_tax) FROM lineitem";
+    String last = KEYS + "WHERE l_orderkey = (SELECT max(l_orderkey) FROM lineitem)";
+    List<List<Row>> expected = List.of(rows(totals), rows(last));
+    assertThat(plan(totals)).contains("BatchScan");
+
+    linesWith(Map.of("columnar.headers.rows.min", "0"));
+    assertThat(plan(totals)).startsWith("LocalTableScan");
+    assertThat(plan(totals + " WHERE l_tax > 0")).contains("BatchScan");
+    assertThat(List.of(rows(totals), rows(last))).isEqualTo(expected);
+  }
+
+  @Test
   void chunksAnswerWithoutAJobOnceTheyAreThere() {
     ArrowraftClient client = cluster().client();
     TableDefinition definition =
