@@ -37,6 +37,16 @@ final class UpCommand implements Callable<Integer> {
   private int stores;
 
   @Option(
+      names = "--columnar",
+      defaultValue = "0",
+      paramLabel = "N",
+      description = {
+        "Stores for analytics, besides the others: every region gets a learner on one of them,",
+        "and Spark reads there. They stay until they are drained (default: ${DEFAULT-VALUE})."
+      })
+  private int columnar;
+
+  @Option(
       names = "--pd",
       paramLabel = "N",
       description = {
@@ -137,6 +147,9 @@ final class UpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (columnar < 0) {
+      throw new IllegalArgumentException("--columnar must be 0 or more, is " + columnar);
+    }
     labels.forEach(StoreLabels::parse);
     if (demoScale != null) {
       TpchScale.require(spec.commandLine(), "--demo", demoScale);
@@ -155,7 +168,7 @@ final class UpCommand implements Callable<Integer> {
     Thread stopper = new Thread(() -> stopBySignal(supervisor), "stop");
     Runtime.getRuntime().addShutdownHook(stopper);
     try {
-      supervisor.start();
+      supervisor.start(columnar);
       if (demoScale != null) {
         ClientOptions client =
             ClientOptions.of(supervisor.pdAddresses()).withSecurity(security.client());

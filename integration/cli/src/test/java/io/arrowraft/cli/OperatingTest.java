@@ -78,6 +78,13 @@ class OperatingTest {
   }
 
   @Test
+  void columnarLearnersNeedAColumnarStore() {
+    assertThat(ctl("columnar", "set", "1").err())
+        .contains("there are 0", "store add --labels engine=columnar");
+    assertThat(ctl("columnar").out().lines()).hasSize(1);
+  }
+
+  @Test
   void storesAreShownAsJson() throws Exception {
     JsonNode stores = JSON.readTree(ctl("store", "--json").out());
 

@@ -1,10 +1,16 @@
 package io.arrowraft.embedded;
 
+import io.arrowraft.pd.client.ColumnarLabel;
 import io.arrowraft.pd.main.PdProcess;
+import io.arrowraft.pd.placement.ColumnarRules;
 import io.arrowraft.pd.replication.GroupConfig;
 import io.arrowraft.pd.replication.InitialMember;
 import io.arrowraft.pd.settings.PdConfig;
+import io.arrowraft.pd.settings.RuleJson;
+import io.arrowraft.rpc.http.HttpAnswer;
+import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.Telemetry;
+import io.arrowraft.runtime.threads.Blocking;
 import io.arrowraft.runtime.threads.OpenResources;
 import io.arrowraft.server.coprocessor.CoprocessorCounters;
 import io.arrowraft.server.main.StoreProcess;
@@ -17,10 +23,13 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class EmbeddedCluster implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
   private static final String HOST = "127.0.0.1";
+  private static final Duration RULE_BOUND = Duration.ofSeconds(30);
 
   /** What is closed at the end, the last opened first. */
   private final OpenResources opened = new OpenResources();
@@ -87,9 +97,16 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /** Replicas of all stores that do not sleep; a region that nobody uses sleeps after a while. */
   public long awakeReplicas() {
-    return storeMeters.stream()
-        .mapToLong(meters -> (long) meters.get("arrowraft_store_awake_replicas").gauge().value())
-        .sum();
+    return total("arrowraft_store_awake_replicas");
+  }
+
+  /** Plans that run or wait in all stores. */
+  public long openPlans() {
+    return total("arrowraft_coprocessor_open_plans");
+  }
+
+  private long total(String gauge) {
+    return storeMeters.stream().mapToLong(meters -> (long) meters.get(gauge).gauge().value()).sum();
   }
 
   /**
@@ -121,18 +138,46 @@ public final class EmbeddedCluster implements AutoCloseable {
             .withThreads(threads(options))
             .withRegions(RegionConfig.defaults().withSplitBytes(options.splitBytes()));
     for (int store = 1; store <= options.stores(); store++) {
-      MeterRegistry meters = new SimpleMeterRegistry();
-      storeMeters.add(meters);
-      stores.add(
-          opened.add(
-              StoreProcess.start(
-                  options.directory().resolve("store-" + store),
-                  config,
-                  pdAddresses(),
-                  memory,
-                  this::onFault,
-                  Telemetry.unexposed(meters))));
+      startStore(options, "store-" + store, config, memory);
     }
+    StoreConfig labelled =
+        config.withListen(
+            config.listen().withLabels(Map.of(ColumnarLabel.KEY, ColumnarLabel.VALUE)));
+    for (int store = 1; store <= options.columnarStores(); store++) {
+      startStore(options, "columnar-" + store, labelled, memory);
+    }
+    if (options.columnarStores() > 0) {
+      askForLearners();
+    }
+  }
+
+  private void askForLearners() {
+    String rule = RuleJson.of(ColumnarRules.everywhere(1)).toString();
+    HttpAnswer answer =
+        Blocking.await(
+            pds.get(0).http().handle(HttpRequest.of("POST", "/pd/api/v1/config/rule", rule)),
+            RULE_BOUND,
+            () ->
+                new IllegalStateException(
+                    "the rule for learners was not set within " + RULE_BOUND));
+    if (answer.status() != HttpURLConnection.HTTP_OK) {
+      throw new IllegalStateException("the rule for learners was refused: " + answer.body());
+    }
+  }
+
+  private void startStore(
+      EmbeddedOptions options, String name, StoreConfig config, RocksMemory memory) {
+    MeterRegistry meters = new SimpleMeterRegistry();
+    storeMeters.add(meters);
+    stores.add(
+        opened.add(
+            StoreProcess.start(
+                options.directory().resolve(name),
+                config,
+                pdAddresses(),
+                memory,
+                this::onFault,
+                Telemetry.unexposed(meters))));
   }
 
   /** The stores share the processors. */

@@ -10,6 +10,8 @@ import java.util.Objects;
  *
  * @param directory root of the data directories; the same directory finds all data again
  * @param stores how many stores
+ * @param columnarStores stores besides those, for analytics: each region gets a learner on one of
+ *     them, soon after the start
  * @param replicas of each region; no more than there are stores
  * @param splitBytes size at which a region splits
  * @param placementDrivers members of the placement driver, 1, 3 or 5; the same for a directory from
@@ -21,6 +23,7 @@ import java.util.Objects;
 public record EmbeddedOptions(
     Path directory,
     int stores,
+    int columnarStores,
     int replicas,
     long splitBytes,
     int placementDrivers,
@@ -37,6 +40,9 @@ public record EmbeddedOptions(
       throw new IllegalArgumentException(
           "replicas must be 1 to the number of stores, " + stores + ", is " + replicas);
     }
+    if (columnarStores < 0) {
+      throw new IllegalArgumentException("columnarStores must be 0 or more, is " + columnarStores);
+    }
     if (splitBytes < 1) {
       throw new IllegalArgumentException("splitBytes must be at least 1, is " + splitBytes);
     }
@@ -51,13 +57,21 @@ public record EmbeddedOptions(
 
   /** Three stores with three replicas, regions of 96 MiB, a cache of 256 MiB. */
   public static EmbeddedOptions defaults(Path directory) {
-    return new EmbeddedOptions(directory, 3, 3, 96L << 20, 1, 256L << 20, SecurityOptions.none());
+    return new EmbeddedOptions(
+        directory, 3, 0, 3, 96L << 20, 1, 256L << 20, SecurityOptions.none());
   }
 
   /** The same with another number of stores, and as many replicas as they allow, up to three. */
   @Override
   public EmbeddedOptions withStores(int count) {
     return new EmbeddedOptions(
-        directory, count, Math.min(3, count), splitBytes, placementDrivers, cacheBytes, security);
+        directory,
+        count,
+        columnarStores,
+        Math.min(3, count),
+        splitBytes,
+        placementDrivers,
+        cacheBytes,
+        security);
   }
 }

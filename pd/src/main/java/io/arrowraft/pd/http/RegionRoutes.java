@@ -3,9 +3,10 @@ package io.arrowraft.pd.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
+import io.arrowraft.pd.placement.PlacementRules;
+import io.arrowraft.pd.placement.Rule;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.service.LeaderState;
-import io.arrowraft.pd.settings.Option;
 import io.arrowraft.proto.metapb.PeerRole;
 import io.arrowraft.rpc.http.HttpAnswer;
 import io.arrowraft.rpc.http.HttpRequest;
@@ -34,7 +35,11 @@ final class RegionRoutes {
    *
    * @param offline stores that are being emptied
    */
-  private record Norm(int replicas, Set<Long> offline) {}
+  private record Norm(PlacementRules rules, Set<Long> offline) {
+    int replicas(RegionInfo region) {
+      return rules.rulesFor(region).stream().mapToInt(Rule::count).sum();
+    }
+  }
 
   private static final Map<String, BiPredicate<RegionInfo, Norm>> CHECKS = checks();
   private static final Map<String, ToDoubleFunction<RegionInfo>> ORDERS = orders();
@@ -49,8 +54,8 @@ final class RegionRoutes {
 
   private static Map<String, BiPredicate<RegionInfo, Norm>> checks() {
     TreeMap<String, BiPredicate<RegionInfo, Norm>> checks = new TreeMap<>();
-    checks.put("miss-peer", (region, norm) -> region.peers().size() < norm.replicas());
-    checks.put("extra-peer", (region, norm) -> region.peers().size() > norm.replicas());
+    checks.put("miss-peer", (region, norm) -> region.peers().size() < norm.replicas(region));
+    checks.put("extra-peer", (region, norm) -> region.peers().size() > norm.replicas(region));
     checks.put("down-peer", (region, norm) -> !region.down().isEmpty());
     checks.put("pending-peer", (region, norm) -> !region.pending().isEmpty());
     checks.put(
@@ -163,7 +168,7 @@ final class RegionRoutes {
     leader.stores().all().stream()
         .filter(store -> !store.isUp())
         .forEach(store -> offline.add(store.id()));
-    return new Norm(leader.scheduling().settings().config().count(Option.MAX_REPLICAS), offline);
+    return new Norm(leader.scheduling().settings().rules(), offline);
   }
 
   private CompletionStage<HttpAnswer> top(HttpRequest request, ToDoubleFunction<RegionInfo> order) {

@@ -124,6 +124,11 @@ public final class PdProcess implements AutoCloseable {
     return clusterId;
   }
 
+  /** Its HTTP API, for callers in the same process. */
+  public HttpHandler http() {
+    return http;
+  }
+
   @Override
   public void close() {
     opened.close();

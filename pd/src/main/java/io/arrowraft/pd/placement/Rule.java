@@ -92,11 +92,20 @@ public record Rule(
 
   /** Whether a store may hold such a replica. */
   public boolean matches(Located store) {
+    if (store.isColumnar() && !asksForLearnersByEngine()) {
+      return false;
+    }
     for (LabelConstraint constraint : constraints) {
       if (!constraint.matches(store)) {
         return false;
       }
     }
     return true;
+  }
+
+  /** Whether it is of the only kind that may send replicas to columnar stores. */
+  public boolean asksForLearnersByEngine() {
+    return role == PeerRoleType.LEARNER
+        && constraints.stream().anyMatch(each -> each.key().equalsIgnoreCase(ColumnarRules.LABEL));
   }
 }

@@ -285,7 +285,9 @@ public final class ClusterView {
       return false;
     }
     for (Peer peer : region.peers()) {
-      if (peer.getRole() != PeerRole.Voter || isWeak(region, peer)) {
+      if (peer.getRole() != PeerRole.Voter
+          || isWeak(region, peer)
+          || stores.get(peer.getStoreId()).isColumnar()) {
         return false;
       }
     }

@@ -7,7 +7,6 @@ import io.arrowraft.pd.settings.Option;
 import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.pd.settings.Settings;
 import io.arrowraft.pd.store.StoreStatus;
-import io.arrowraft.proto.metapb.StoreLabel;
 import io.arrowraft.proto.metapb.StoreState;
 import io.arrowraft.proto.pdpb.StoreStats;
 
@@ -59,12 +58,7 @@ public final class StoreView implements Located {
 
   @Override
   public String label(String key) {
-    for (StoreLabel label : status.meta().getLabelsList()) {
-      if (label.getKey().equalsIgnoreCase(key)) {
-        return label.getValue();
-      }
-    }
-    return "";
+    return status.label(key);
   }
 
   public StoreStatus status() {
@@ -127,7 +121,7 @@ public final class StoreView implements Located {
 
   /** Whether the store may be given leaders, as far as it itself is concerned. */
   public boolean takesLeaders() {
-    return isUp() && !isDisconnected() && !isBusy();
+    return isUp() && !isDisconnected() && !isBusy() && !isColumnar();
   }
 
   /** Whether the disk is so full that the store gets nothing new. */

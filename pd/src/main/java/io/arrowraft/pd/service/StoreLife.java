@@ -81,20 +81,31 @@ public final class StoreLife {
 
   /** Refuses to empty a store without which regions could not have their replicas. */
   private static void requireEnough(LeaderState leader, long id) {
+    boolean columnar =
+        leader.stores().all().stream().anyMatch(store -> store.id() == id && store.isColumnar());
     long others =
         leader.stores().all().stream()
-            .filter(store -> store.id() != id && store.isUp())
+            .filter(store -> store.id() != id && store.isUp() && store.isColumnar() == columnar)
             .filter(store -> store.heardWithin(leader.scheduling().settings().config().downAfter()))
             .count();
-    int replicas = leader.scheduling().settings().config().count(Option.MAX_REPLICAS);
+    int replicas =
+        columnar ? 0 : leader.scheduling().settings().config().count(Option.MAX_REPLICAS);
     for (Rule rule : leader.scheduling().settings().rules().rules()) {
-      replicas = Math.max(replicas, rule.count());
+      if (rule.asksForLearnersByEngine() == columnar) {
+        replicas = Math.max(replicas, rule.count());
+      }
     }
     if (others < replicas) {
       throw new IllegalArgumentException(
           ("store %d cannot be emptied: regions have %d replicas, and only %d other stores are up;"
-                  + " add a store first, or lower max-replicas")
-              .formatted(id, replicas, others));
+                  + " add a store first, or %s")
+              .formatted(
+                  id,
+                  replicas,
+                  others,
+                  columnar
+                      ? "want fewer columnar learners (`ctl columnar`)"
+                      : "lower max-replicas"));
     }
   }
 

@@ -3,6 +3,7 @@ package io.arrowraft.pd.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.pd.placement.ColumnarRules;
 import io.arrowraft.pd.placement.LabelConstraint;
 import io.arrowraft.pd.placement.PeerRoleType;
 import io.arrowraft.pd.placement.Rule;
@@ -89,6 +90,23 @@ class PlacementSimulationTest {
     cluster.run(Duration.ofMinutes(31));
     cluster.settle(LONG);
     assertLearners(cluster, 6L);
+  }
+
+  @Test
+  void aColumnarStoreGetsNothingButTheLearnersThatARuleSendsThere() {
+    SimulatedCluster cluster = new SimulatedCluster(13, 3);
+    cluster.addRegions(20);
+    cluster.addStore(4, Map.of("engine", "columnar"));
+    cluster.run(Duration.ofMinutes(5));
+    assertThat(cluster.tree().storePeers(4).regions()).isZero();
+
+    cluster.set(ColumnarRules.everywhere(1));
+    cluster.settle(LONG);
+    assertLearners(cluster, 4L);
+
+    cluster.kill(1);
+    cluster.run(Duration.ofMinutes(35));
+    assertThat(cluster.tree().storePeers(4).count(StorePeers.Kind.LEARNER)).isEqualTo(20);
   }
 
   @Test

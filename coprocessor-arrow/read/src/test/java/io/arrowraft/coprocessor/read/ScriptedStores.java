@@ -15,18 +15,23 @@ import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.pd.client.RegionInfo;
 import io.arrowraft.pd.client.StoreInfo;
 import io.arrowraft.proto.coprocessor.KeyRange;
+import io.arrowraft.proto.coprocessor.PlanDetails;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.proto.coprocessor.Response;
+import io.arrowraft.proto.errorpb.DataIsNotReady;
 import io.arrowraft.proto.errorpb.EpochNotMatch;
 import io.arrowraft.proto.errorpb.Error;
+import io.arrowraft.proto.errorpb.RegionNotFound;
 import io.arrowraft.proto.errorpb.ServerIsBusy;
 import io.arrowraft.proto.kvrpcpb.ExecDetailsV2;
 import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.proto.kvrpcpb.ScanDetailV2;
 import io.arrowraft.proto.metapb.Peer;
+import io.arrowraft.proto.metapb.PeerRole;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.RegionEpoch;
 import io.arrowraft.proto.metapb.Store;
+import io.arrowraft.proto.metapb.StoreLabel;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcException;
@@ -68,6 +73,10 @@ import org.apache.arrow.vector.ipc.message.MessageSerializer;
 final class ScriptedStores implements RpcClient, AutoCloseable {
   static final long TABLE = 7;
   static final int ROWS = 100;
+
+  /** Stores from this one on are labelled as columnar. */
+  static final long COLUMNAR = 10;
+
   private static final int BATCH_ROWS = 10;
 
   /** How an attempt at a region ends after so many batches. */
@@ -78,6 +87,8 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
       LOCKED,
       REFUSED,
       SILENT,
+      BEHIND,
+      PENDING,
       BUSY
     }
   }
@@ -126,6 +137,28 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
         .setRegionEpoch(RegionEpoch.newBuilder().setConfVer(1).setVersion(version))
         .addPeers(Peer.newBuilder().setId(100 + id).setStoreId(1 + id % 2))
         .build();
+  }
+
+  private static StoreLabel engineOf(long store) {
+    return StoreLabel.newBuilder()
+        .setKey("engine")
+        .setValue(store >= COLUMNAR ? "columnar" : "rows")
+        .build();
+  }
+
+  /** Gives every region one replica more. */
+  synchronized void addPeers(long store, PeerRole role) {
+    regions.replaceAll(
+        region -> {
+          Region.Builder changed = region.toBuilder();
+          changed
+              .addPeersBuilder()
+              .setId(1_000 * store + region.getId())
+              .setStoreId(store)
+              .setRole(role);
+          changed.getRegionEpochBuilder().setConfVer(region.getRegionEpoch().getConfVer() + 1);
+          return changed.build();
+        });
   }
 
   /** Splits the region that holds the row. */
@@ -181,6 +214,7 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
                               new StoreInfo(
                                   Store.newBuilder()
                                       .setId((Long) arguments[0])
+                                      .addLabels(engineOf((Long) arguments[0]))
                                       .setAddress("store-" + arguments[0] + ":20160")
                                       .build())));
                   default -> throw new UnsupportedOperationException(method.toString());
@@ -252,7 +286,8 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
           .noneMatch(
               region ->
                   region.getId() == request.getContext().getRegionId()
-                      && region.getRegionEpoch().equals(request.getContext().getRegionEpoch()));
+                      && region.getRegionEpoch().getVersion()
+                          == request.getContext().getRegionEpoch().getVersion());
     }
 
     private void apply(Trouble.Kind kind) {
@@ -274,6 +309,8 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
                             .setLockTtl(1))
                     .build());
         case REFUSED -> prepared.add(Response.newBuilder().setOtherError("no such column").build());
+        case BEHIND -> refuse(Error.newBuilder().setDataIsNotReady(DataIsNotReady.newBuilder()));
+        case PENDING -> refuse(Error.newBuilder().setRegionNotFound(RegionNotFound.newBuilder()));
         case SILENT -> silent = true;
         case BUSY ->
             prepared.add(
@@ -283,6 +320,10 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
                             .setServerIsBusy(ServerIsBusy.newBuilder().setBackoffMs(1)))
                     .build());
       }
+    }
+
+    private void refuse(Error.Builder error) {
+      prepared.add(Response.newBuilder().setRegionError(error).build());
     }
 
     private static ByteString key(long row) {
@@ -351,6 +392,9 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
     }
     answer.add(
         Response.newBuilder()
+            .setPlanDetails(
+                PlanDetails.newBuilder()
+                    .setConfVer(holding(Bytes.EMPTY).getRegionEpoch().getConfVer()))
             .setExecDetailsV2(
                 ExecDetailsV2.newBuilder()
                     .setScanDetailV2(ScanDetailV2.newBuilder().setProcessedVersions(rows.size())))

@@ -107,7 +107,7 @@ final class ConfigActions {
     }
   }
 
-  private static Table rules(JsonNode rules) {
+  static Table rules(JsonNode rules) {
     Table table =
         new Table(
             "GROUP",

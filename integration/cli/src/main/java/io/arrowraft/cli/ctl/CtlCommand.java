@@ -27,6 +27,7 @@ public final class CtlCommand implements Runnable {
           HealthQuery.class,
           HotQuery.class,
           ConfigQuery.class,
+          ColumnarQuery.class,
           GcQuery.class,
           MvccQuery.class,
           DroppedQuery.class,

@@ -1,6 +1,7 @@
 package io.arrowraft.cli.process;
 
 import io.arrowraft.cli.security.LocalTls;
+import io.arrowraft.pd.client.ColumnarLabel;
 import io.arrowraft.storage.rocks.DataDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -28,6 +29,8 @@ public final class ClusterSupervisor implements AutoCloseable {
 
   /** The first placement driver's name here; those of the others begin with it. */
   private static final String PD = "pd";
+
+  private static final String COLUMNAR = ColumnarLabel.KEY + "=" + ColumnarLabel.VALUE;
 
   private final ClusterLayout layout;
   private final PrintWriter out;
@@ -65,13 +68,15 @@ public final class ClusterSupervisor implements AutoCloseable {
    * Returns once the cluster serves. A store that takes longer than the others, or has to be tried
    * several times, does not hold them up.
    *
+   * @param columnar stores for analytics that there should be at least, besides the others
    * @throws IllegalStateException with the words of a process that refused to start
    */
-  public void start() throws IOException, InterruptedException {
+  public void start(int columnar) throws IOException, InterruptedException {
     pds = PdMembership.open(layout);
     roster = StoreRoster.open(layout.data());
     List<Integer> numbers = roster.numbers(layout.stores());
     firstStore = numbers.get(0);
+    boolean isNew = numbers.stream().map(layout::storeData).noneMatch(DataDirectory::isUsed);
     say(
         "starting %s and %d stores in %s",
         pds.members() == 1 ? "a placement driver" : pds.members() + " placement drivers",
@@ -87,6 +92,17 @@ public final class ClusterSupervisor implements AutoCloseable {
     if (serving == 0) {
       throw new IllegalStateException(
           "no store serves; what each said is above, their logs are in " + layout.data());
+    }
+    FirstPlacement placement = new FirstPlacement(security.administrator(), layout.pdAddress(1));
+    int there = (int) numbers.stream().filter(store -> labels(store).contains(COLUMNAR)).count();
+    if (isNew && serving > 1 && !placement.awaitVoters(serving - there)) {
+      say("the first region still lacks replicas; `ctl region` shows when it has them");
+    }
+    for (int added = there; added < columnar; added++) {
+      say("%s, for analytics", addStore(COLUMNAR));
+    }
+    if (columnar > 0) {
+      placement.askForLearners();
     }
     openControl();
   }

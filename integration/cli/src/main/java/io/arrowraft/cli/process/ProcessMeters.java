@@ -27,6 +27,7 @@ public final class ProcessMeters {
           "arrowraft_raft_commit_seconds",
           "arrowraft_apply_wait_seconds",
           "arrowraft_apply_batch_seconds",
+          "arrowraft_coprocessor_freshness_seconds",
           "arrowraft_engine_synced_write_seconds");
 
   /** Bounds of the buckets of times: few, since each method of each service has its own. */

@@ -39,6 +39,15 @@ public final class ClientTlsOptions {
       description = "Its key, in PEM and PKCS #8 (default: $" + KEY + ").")
   private String keyPath;
 
+  /** As if these files had been named. */
+  static ClientTlsOptions of(SecurityOptions security) {
+    ClientTlsOptions options = new ClientTlsOptions();
+    options.caPath = security.caPath();
+    options.certPath = security.certPath();
+    options.keyPath = security.keyPath();
+    return options;
+  }
+
   public SecurityOptions security() {
     return SecurityOptions.of(caPath, certPath, keyPath);
   }

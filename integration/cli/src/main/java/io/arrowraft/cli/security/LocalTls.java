@@ -33,6 +33,14 @@ public final class LocalTls {
     return certificates.map(made -> made.options(Role.CLIENT)).orElseGet(SecurityOptions::none);
   }
 
+  /** Of a command that changes what the cluster does. */
+  public ClientTlsOptions administrator() {
+    return ClientTlsOptions.of(
+        certificates
+            .map(made -> made.options(Role.ADMINISTRATOR))
+            .orElseGet(SecurityOptions::none));
+  }
+
   /** What each process of the cluster is started with, in the words of {@link ServerTlsOptions}. */
   public List<String> arguments() {
     return certificates

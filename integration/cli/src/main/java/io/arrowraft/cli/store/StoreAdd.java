@@ -31,7 +31,10 @@ final class StoreAdd implements Callable<Integer> {
       names = "--labels",
       defaultValue = "",
       paramLabel = "KEY=VALUE,...",
-      description = "Where the store stands, such as zone=a,host=h1.")
+      description = {
+        "Where the store stands, such as zone=a,host=h1; engine=columnar keeps it for the learners",
+        "of `ctl columnar set`."
+      })
   private String labels;
 
   @Spec private CommandSpec spec;

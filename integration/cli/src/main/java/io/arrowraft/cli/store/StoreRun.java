@@ -126,6 +126,11 @@ final class StoreRun implements Callable<Integer> {
             .withServices(
                 defaults
                     .services()
+                    .withCoprocessor(
+                        defaults
+                            .services()
+                            .coprocessor()
+                            .withThreads(Math.max(2, Runtime.getRuntime().availableProcessors())))
                     .withSlowRequest(Duration.ofMillis(slowRequestMillis))
                     .withApi(ApiVersion.of(apiVersion)))
             .withThreads(

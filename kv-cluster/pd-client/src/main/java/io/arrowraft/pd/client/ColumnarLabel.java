@@ -11,7 +11,10 @@ public final class ColumnarLabel {
 
   /** Whether it is among a store's labels, whose keys count without regard to case. */
   public static boolean isIn(Map<String, String> labels) {
-    return labels.entrySet().stream()
-        .anyMatch(label -> label.getKey().equalsIgnoreCase(KEY) && label.getValue().equals(VALUE));
+    return labels.entrySet().stream().anyMatch(label -> is(label.getKey(), label.getValue()));
+  }
+
+  public static boolean is(String key, String value) {
+    return key.equalsIgnoreCase(KEY) && value.equals(VALUE);
   }
 }

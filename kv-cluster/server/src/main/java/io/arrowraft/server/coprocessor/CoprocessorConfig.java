@@ -1,5 +1,7 @@
 package io.arrowraft.server.coprocessor;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /**
  * Bounds of the coprocessor of one store.
  *
@@ -12,13 +14,15 @@ package io.arrowraft.server.coprocessor;
  * @param segmentBytesMax bytes scanned after which a plan that yields rows says how far it came
  * @param scanBytesPerFill most bytes of keys and values decoded at a time
  */
+@RecordBuilder
 public record CoprocessorConfig(
     int threads,
     int requestsMax,
     long requestMemoryBytesMax,
     int batchBytesMax,
     long segmentBytesMax,
-    int scanBytesPerFill) {
+    int scanBytesPerFill)
+    implements CoprocessorConfigBuilder.With {
   public CoprocessorConfig {
     if (threads < 1
         || requestsMax < 1

@@ -1,5 +1,6 @@
 package io.arrowraft.server.store;
 
+import io.arrowraft.pd.client.ColumnarLabel;
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.Region;
@@ -64,6 +65,14 @@ final class ClusterBootstrap {
                   + store.getId()
                   + " holds regions, but the placement driver says that the cluster was never"
                   + " started; restore the placement driver's data directory"));
+    }
+    if (store.getLabelsList().stream()
+        .anyMatch(label -> ColumnarLabel.is(label.getKey(), label.getValue()))) {
+      return CompletableFuture.failedFuture(
+          new StoreStartException(
+              StoreStartException.Code.COLUMNAR_FIRST,
+              "a store labelled engine=columnar holds learners only and cannot begin a cluster;"
+                  + " start another store first"));
     }
     return Async.on(worker, pd.allocateId())
         .thenCompose(

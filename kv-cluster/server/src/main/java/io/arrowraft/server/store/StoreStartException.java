@@ -10,6 +10,8 @@ public final class StoreStartException extends RuntimeException {
     OTHER_CLUSTER,
     /** The data directory holds regions, but the placement driver's cluster was never started. */
     CLUSTER_LOST,
+    /** A columnar store, which holds no voters, would be the first of its cluster. */
+    COLUMNAR_FIRST,
     /** Another process serves as this store. */
     RUNS_ELSEWHERE
   }

@@ -20,7 +20,8 @@ final class StoreLoads {
   StoreLoads(ClusterView view, Aspect aspect) {
     this.aspect = aspect;
     for (StoreView store : view.stores()) {
-      if (store.isUp() && !store.isDisconnected()) {
+      // Scans are what columnar stores are for, and a learner that moves loses its chunks.
+      if (store.isUp() && !store.isDisconnected() && !store.isColumnar()) {
         loads.put(store.id(), view.hot().load(aspect, store.id()));
       }
     }

@@ -1,0 +1,137 @@
+package io.arrowraft.coprocessor.read;
+
+import static io.arrowraft.coprocessor.read.ScriptedStores.COLUMNAR;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.arrowraft.client.coprocessor.ReplicaRouting;
+import io.arrowraft.client.coprocessor.ReplicaRouting.Replica;
+import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.read.ScriptedStores.Trouble;
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.proto.metapb.PeerRole;
+import io.arrowraft.table.TableKeys;
+import java.time.Duration;
+import java.util.List;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ReplicaRoutingTest {
+  private static final long LEADER = 2;
+
+  private final BufferAllocator allocator = new RootAllocator();
+  private final ScriptedStores stores = new ScriptedStores();
+  private ReadLimits limits = ReadLimits.defaults();
+
+  @AfterEach
+  void close() {
+    stores.close();
+    allocator.close();
+  }
+
+  @Test
+  void eachChoiceFindsItsKindOfReplica() {
+    stores.addPeers(3, PeerRole.Voter);
+    stores.addPeers(4, PeerRole.Learner);
+    assertThat(asked(Replica.AUTO)).containsExactly(LEADER);
+    assertThat(asked(Replica.FOLLOWER)).containsExactly(3L);
+
+    stores.addPeers(COLUMNAR, PeerRole.Learner);
+    // This answer tells the client that the replicas have changed.
+    assertThat(asked(Replica.LEADER)).containsExactly(LEADER);
+    assertThat(asked(Replica.AUTO)).containsExactly(COLUMNAR);
+    assertThat(stores.requests).allMatch(request -> request.getContext().getReplicaRead());
+  }
+
+  @Test
+  void regionsAreSpreadOverLearnersAndStayWithTheirs() {
+    tenRegions();
+    stores.addPeers(COLUMNAR, PeerRole.Learner);
+    stores.addPeers(COLUMNAR + 1, PeerRole.Learner);
+    assertThat(asked(Replica.AUTO))
+        .containsOnly(COLUMNAR, COLUMNAR + 1)
+        .isEqualTo(asked(Replica.AUTO));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BROKEN", "BEHIND", "PENDING", "SILENT"})
+  void theLeaderStandsInForALearnerThatDoesNotServe(Trouble.Kind kind) {
+    if (kind == Trouble.Kind.SILENT) {
+      limits = limits.withTimeout(Duration.ofMillis(500));
+    }
+    stores.addPeers(COLUMNAR, PeerRole.Learner);
+    stores.script.add(new Trouble(3, kind));
+    assertThat(asked(Replica.AUTO)).containsExactly(COLUMNAR, LEADER);
+    assertThat(asked(Replica.AUTO)).containsExactly(LEADER);
+  }
+
+  @Test
+  void aLostStoreIsNotTriedForEachRegion() {
+    tenRegions();
+    stores.addPeers(COLUMNAR, PeerRole.Learner);
+    stores.script.add(new Trouble(0, Trouble.Kind.BROKEN));
+    assertThat(asked(Replica.AUTO)).filteredOn(store -> store == COLUMNAR).hasSize(2);
+  }
+
+  @Test
+  void aBusyLearnerIsWaitedFor() {
+    stores.addPeers(COLUMNAR, PeerRole.Learner);
+    stores.script.add(new Trouble(0, Trouble.Kind.BUSY));
+    assertThat(asked(Replica.AUTO)).containsExactly(COLUMNAR, COLUMNAR);
+  }
+
+  @Test
+  void whoWantsALearnerNeverGetsTheLeader() {
+    limits = limits.withTimeout(Duration.ofMillis(500));
+    assertThatThrownBy(() -> asked(Replica.LEARNER))
+        .hasMessageContaining("has no columnar learner");
+    stores.addPeers(COLUMNAR, PeerRole.Learner);
+    stores.script.add(new Trouble(3, Trouble.Kind.BROKEN));
+    limits = ReadLimits.defaults();
+    assertThat(asked(Replica.LEARNER)).containsExactly(COLUMNAR, COLUMNAR);
+  }
+
+  @Test
+  void furtherRegionsAreUnderWayWhileOneIsHandedOut() {
+    tenRegions();
+    try (TableReader reader = open(Replica.AUTO)) {
+      for (int region = 0; region < 4; region++) {
+        assertThat(reader.next()).isPresent();
+      }
+      assertThat(stores.requests).hasSize(7);
+    }
+  }
+
+  private void tenRegions() {
+    for (int row = 10; row < ScriptedStores.ROWS; row += 10) {
+      stores.splitAt(row);
+    }
+  }
+
+  /** Reads every row once; the stores that were asked. */
+  private List<Long> asked(Replica replica) {
+    stores.requests.clear();
+    try (TableReader reader = open(replica)) {
+      assertThat(RegionTableReaderTest.drain(reader)).isEqualTo(RegionTableReaderTest.ALL);
+    }
+    return stores.requests.stream()
+        .map(request -> request.getContext().getPeer().getStoreId())
+        .toList();
+  }
+
+  private TableReader open(Replica replica) {
+    return stores
+        .readers(allocator)
+        .open(
+            new ReadRequest(
+                    PlanRequest.of(RegionTableReaderTest.SCAN),
+                    List.of(TableKeys.tableRange(ScriptedStores.TABLE)),
+                    new Timestamp(1000),
+                    limits)
+                .withRouting(ReplicaRouting.of(replica)));
+  }
+}

@@ -1,0 +1,104 @@
+package io.arrowraft.cli.ctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.region.KeySpace;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.pd.client.ColumnarLabel;
+import io.arrowraft.pd.placement.ColumnarRules;
+import io.arrowraft.pd.placement.Rule;
+import io.arrowraft.pd.settings.RuleJson;
+import io.arrowraft.table.TableKeys;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The placement rules that give regions learners for analytics. */
+@Command(
+    name = "columnar",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Show or change which tables have learners on the stores labelled engine=columnar.",
+      "Analytics go to such learners by themselves."
+    },
+    subcommands = ColumnarQuery.SetLearners.class)
+final class ColumnarQuery implements Callable<Integer> {
+  @Mixin private PdQuestions pd;
+
+  @Override
+  public Integer call() {
+    return pd.print("/config/rules/group/" + ColumnarRules.GROUP, "no rules", ConfigActions::rules);
+  }
+
+  @Command(
+      name = "set",
+      mixinStandardHelpOptions = true,
+      description = "Say how many columnar learners each region has.")
+  static final class SetLearners implements Callable<Integer> {
+    @Parameters(paramLabel = "LEARNERS", description = "Usually 1; 0 removes the rule.")
+    private int learners;
+
+    @Option(
+        names = "--table",
+        paramLabel = "NAME",
+        description = {
+          "Only of this table, such as tpch.lineitem (default: of all data). A table that is",
+          "truncated or replaced has other keys, and needs the command again."
+        })
+    private String table;
+
+    @Mixin private PdQuestions pd;
+
+    @Override
+    public Integer call() {
+      if (learners == 0) {
+        return pd.change("DELETE", "/config/rule/" + ColumnarRules.GROUP + "/" + ruleId(), null);
+      }
+      Rule rule = table == null ? ColumnarRules.everywhere(learners) : ruleOfTable();
+      long stores = columnarStores();
+      if (stores < learners) {
+        throw new IllegalStateException(
+            "%d learners need as many columnar stores, and there are %d;"
+                    .formatted(learners, stores)
+                + " add one with `store add --labels engine=columnar`");
+      }
+      return pd.change("POST", "/config/rule", RuleJson.of(rule).toString());
+    }
+
+    /** By the table's name, so that the rule can be renewed or removed when its keys are gone. */
+    private String ruleId() {
+      return table == null
+          ? ColumnarRules.ALL
+          : "table-" + PdQuestions.encoded(table.toLowerCase(Locale.ROOT)).replaceAll("[%+*]", ":");
+    }
+
+    private Rule ruleOfTable() {
+      try (ArrowraftClient client = ArrowraftClient.connect(pd.client())) {
+        long id = client.await(client.tables().open(table)).schema().tableId();
+        return ColumnarRules.between(ruleId(), startOf(id), startOf(id + 1), learners);
+      }
+    }
+
+    private static ByteString startOf(long tableId) {
+      return ByteString.copyFrom(
+          KeySpace.TRANSACTIONAL
+              .regionKey(Bytes.wrap(TableKeys.tablePrefix(tableId)))
+              .toByteArray());
+    }
+
+    private long columnarStores() {
+      long count = 0;
+      for (JsonNode store : pd.ask("/stores").path("stores")) {
+        for (JsonNode label : store.at("/store/labels")) {
+          count +=
+              ColumnarLabel.is(label.path("key").asText(), label.path("value").asText()) ? 1 : 0;
+        }
+      }
+      return count;
+    }
+  }
+}
