@@ -38,10 +38,12 @@
     <module>integration/embedded</module>
     <module>kv-cluster/backup</module>
     <module>integration/simulation</module>
+    <module>integration/tpch</module>
     <module>integration/cli</module>
     <module>integration/e2e</module>
     <module>integration/bench</module>
     <module>integration/bench-rheakv</module>
+    <module>integration/bench-olap</module>
   </modules>
 
   <properties>
@@ -67,6 +69,7 @@
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.2</progressbar.version>
     <tpch.version>1.2</tpch.version>
+    <tpcds.version>1.4</tpcds.version>
 
     <junit.version>5.14.4</junit.version>
     <jqwik.version>1.10.1</jqwik.version>
@@ -76,6 +79,8 @@
     <tikv-client.version>3.3.5</tikv-client.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <rheakv.version>1.3.15</rheakv.version>
+    <duckdb.version>1.5.6.0</duckdb.version>
+    <postgresql.version>42.7.15</postgresql.version>
 
     <record-builder.version>52</record-builder.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -114,6 +119,7 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-connector</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-simulation</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tpch</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-cli</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
@@ -132,6 +138,9 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>me.tongfei</groupId><artifactId>progressbar</artifactId><version>${progressbar.version}</version></dependency>
       <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId><version>${tpch.version}</version></dependency>
+      <dependency><groupId>io.trino.tpcds</groupId><artifactId>tpcds</artifactId><version>${tpcds.version}</version></dependency>
+      <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version></dependency>
+      <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
       <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><version>${spark.version}</version></dependency>
       <dependency><groupId>org.apache.spark</groupId><artifactId>spark-hive_${scala.binary.version}</artifactId><version>${spark.version}</version></dependency>
       <dependency><groupId>org.apache.spark</groupId><artifactId>spark-connect_${scala.binary.version}</artifactId><version>${spark.version}</version></dependency>

@@ -55,6 +55,8 @@
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-proto</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.tikv</groupId><artifactId>tikv-client-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tpch</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.trino.tpcds</groupId><artifactId>tpcds</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -85,6 +87,34 @@
         <e2e.groups>long</e2e.groups>
         <e2e.groups.excluded/>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The texts alone: on the class path, this jar would add its data sources and settings to every session. -->
+                <id>queries-of-tpcds</id>
+                <phase>generate-test-resources</phase>
+                <goals><goal>unpack</goal></goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.apache.spark</groupId>
+                      <artifactId>spark-sql_${scala.binary.version}</artifactId>
+                      <version>${spark.version}</version>
+                      <classifier>tests</classifier>
+                      <includes>tpcds/*.sql</includes>
+                      <outputDirectory>${project.build.directory}</outputDirectory>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -1,6 +1,8 @@
 package io.arrowraft.bench;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -16,6 +18,11 @@ public final class Benchmarks {
 
   /** Of one benchmark; the longest take some minutes. */
   private static final Duration BOUND = Duration.ofHours(1);
+
+  /** Runs only by its name: it takes longer than all others together, and hours at scale 10. */
+  private static final String OLAP = "olap";
+
+  private static final Duration OLAP_BOUND = Duration.ofHours(12);
 
   private Benchmarks() {}
 
@@ -47,11 +54,20 @@ public final class Benchmarks {
         System.out.println("== " + each.getKey());
         status |= run(each.getValue());
       }
+    } else if (name.equals(OLAP)) {
+      status = olap(Arrays.copyOfRange(args, 1, args.length));
     } else if (benchmarks.containsKey(name)) {
       status = run(benchmarks.get(name), Arrays.copyOfRange(args, 1, args.length));
     } else {
       System.err.println(
-          "no benchmark " + name + "; there are " + benchmarks.keySet() + " and " + ALL);
+          "no benchmark "
+              + name
+              + "; there are "
+              + benchmarks.keySet()
+              + ", "
+              + OLAP
+              + " and "
+              + ALL);
       status = 2;
     }
     System.exit(status);
@@ -59,8 +75,30 @@ public final class Benchmarks {
 
   private static int run(Class<?> benchmark, String... options)
       throws IOException, InterruptedException {
-    Process process = Forks.launcher(benchmark, options).inheritIO().start();
-    CompletableFuture<Void> guard = Forks.killAfter(BOUND, process);
+    return run(Forks.launcher(benchmark, options), BOUND);
+  }
+
+  /** From a module of its own, which keeps Spark's libraries away from the other benchmarks. */
+  private static int olap(String... options) throws IOException, InterruptedException {
+    Path built = Forks.here().resolve("../../bench-olap/target").normalize();
+    Path dependencies = built.resolve("dependencies.txt");
+    if (!Files.exists(dependencies)) {
+      System.err.println(
+          "there is no "
+              + dependencies
+              + "; run mvn -pl integration/bench-olap -am package -DskipTests");
+      return 2;
+    }
+    String classPath = built.resolve("classes") + ":" + Files.readString(dependencies).strip();
+    return run(
+        Forks.jvm("4g", classPath, "io.arrowraft.bench.olap.OlapBench", options), OLAP_BOUND);
+  }
+
+  private static int run(ProcessBuilder benchmark, Duration bound)
+      throws IOException, InterruptedException {
+    Process process = benchmark.inheritIO().start();
+    Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
+    CompletableFuture<Void> guard = Forks.killAfter(bound, process);
     try {
       return process.waitFor();
     } finally {

@@ -13,16 +13,13 @@ import io.arrowraft.client.txn.Snapshot;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.table.DataType;
-import io.trino.tpch.LineItem;
-import io.trino.tpch.LineItemGenerator;
+import io.arrowraft.tpch.TpchTables;
+import io.trino.tpch.TpchTable;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalDate;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -107,60 +104,13 @@ public final class LoadBench {
   }
 
   private TableHandle create(String name) {
-    TableDefinition definition =
-        TableDefinition.named("bench." + name)
-            .required("l_orderkey", DataType.BIGINT)
-            .required("l_partkey", DataType.BIGINT)
-            .required("l_suppkey", DataType.BIGINT)
-            .required("l_linenumber", DataType.INTEGER)
-            .required("l_quantity", DataType.decimal(15, 2))
-            .required("l_extendedprice", DataType.decimal(15, 2))
-            .required("l_discount", DataType.decimal(15, 2))
-            .required("l_tax", DataType.decimal(15, 2))
-            .required("l_returnflag", DataType.STRING)
-            .required("l_linestatus", DataType.STRING)
-            .required("l_shipdate", DataType.DATE)
-            .required("l_commitdate", DataType.DATE)
-            .required("l_receiptdate", DataType.DATE)
-            .required("l_shipinstruct", DataType.STRING)
-            .required("l_shipmode", DataType.STRING)
-            .required("l_comment", DataType.STRING)
-            .primaryKey("l_orderkey", "l_linenumber")
-            .build();
+    TableDefinition definition = TpchTables.definition(TpchTable.LINE_ITEM, "bench." + name);
     return client.tables().handle(client.await(client.tables().createTable(definition)));
   }
 
   /** In the order of the primary key, as the generator makes them. */
   private static Iterator<Row> rows(TableHandle table, double scale) {
-    Iterator<LineItem> items = new LineItemGenerator(scale, 1, 1).iterator();
-    return new Iterator<>() {
-      @Override
-      public boolean hasNext() {
-        return items.hasNext();
-      }
-
-      @Override
-      public Row next() {
-        LineItem item = items.next();
-        return table.row(
-            item.getOrderKey(),
-            item.getPartKey(),
-            item.getSupplierKey(),
-            item.getLineNumber(),
-            BigDecimal.valueOf(item.getQuantity() * 100, 2),
-            BigDecimal.valueOf(item.getExtendedPriceInCents(), 2),
-            BigDecimal.valueOf(item.getDiscountPercent(), 2),
-            BigDecimal.valueOf(item.getTaxPercent(), 2),
-            item.getReturnFlag(),
-            item.getStatus(),
-            LocalDate.ofEpochDay(item.getShipDate()),
-            LocalDate.ofEpochDay(item.getCommitDate()),
-            LocalDate.ofEpochDay(item.getReceiptDate()),
-            item.getShipInstructions(),
-            item.getShipMode(),
-            item.getComment());
-      }
-    };
+    return TpchTables.rows(TpchTable.LINE_ITEM, scale).map(table::row).iterator();
   }
 
   private long count(TableHandle table) {

@@ -5,6 +5,7 @@ import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.options.Timeouts;
 import io.arrowraft.table.TableName;
+import io.arrowraft.tpch.TpchTables;
 import io.trino.tpch.TpchTable;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -11,6 +11,8 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.pd.client.RangeStatistics;
 import io.arrowraft.server.coprocessor.CoprocessorCounters;
 import io.arrowraft.table.TableKeys;
+import io.arrowraft.tpch.TpchParquet;
+import io.arrowraft.tpch.TpchTables;
 import io.trino.tpch.TpchTable;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -211,7 +213,10 @@ public final class Quickstart {
     out.section("The same queries on the same rows in Parquet");
     try (ProgressBar bar = ProgressBars.of("writing Parquet", TpchTables.all().size())) {
       for (TpchTable<?> table : TpchTables.all()) {
-        ParquetReference.write(spark, table, scale, directory.resolve("parquet"), PARQUET);
+        Path files = directory.resolve("parquet");
+        TpchParquet.write(spark, table, scale, files);
+        TpchParquet.read(spark, table, files)
+            .createOrReplaceTempView(PARQUET + TpchTables.name(table));
         bar.step();
       }
     }

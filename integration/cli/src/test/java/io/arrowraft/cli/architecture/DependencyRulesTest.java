@@ -131,6 +131,11 @@ class DependencyRulesTest {
   }
 
   @Test
+  void tpchLoadsThroughTheClient() {
+    check("tpch", List.of("client", "table"), GRPC, ROCKS, ARROW);
+  }
+
+  @Test
   void planIsData() {
     check("coprocessor-plan", List.of("table", "keys"), GRPC, ROCKS, ARROW, SPARK);
   }
@@ -325,6 +330,7 @@ class DependencyRulesTest {
     modules.put("coprocessor-read", "io.arrowraft.coprocessor.read");
     modules.put("spark-connector", "io.arrowraft.spark");
     modules.put("embedded", "io.arrowraft.embedded");
+    modules.put("tpch", "io.arrowraft.tpch");
     modules.put("cli", "io.arrowraft.cli");
     return modules;
   }

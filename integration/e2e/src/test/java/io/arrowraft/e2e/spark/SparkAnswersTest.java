@@ -28,9 +28,7 @@ class SparkAnswersTest extends SparkOverCluster {
   private static final List<String> QUERIES =
       List.of(
           Tpch.Q1,
-          Tpch.Q3,
           Tpch.Q6,
-          Tpch.Q14,
           "SELECT * FROM edges",
           "SELECT count(*), count(amount), min(s), max(s), min(day), max(day), min(moment),"
               + " max(moment), min(local), max(local), min(wide), max(wide), sum(n), avg(n),"

@@ -1,0 +1,48 @@
+package io.arrowraft.bench.olap;
+
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The rows that a query gave, and the time from its text to the last of them. */
+record Answer(List<List<Object>> rows, Duration took) {
+  /** DuckDB divides decimals as doubles, where Spark rounds to six places or more. */
+  private static final double QUOTIENT_TOLERANCE = 1e-6;
+
+  /** The first difference, whatever the order of rows: queries leave that of ties open. */
+  Optional<String> differenceFrom(Answer expected) {
+    if (rows.size() != expected.rows.size()) {
+      return Optional.of(rows.size() + " rows in place of " + expected.rows.size());
+    }
+    if (rows.equals(expected.rows)) {
+      return Optional.empty();
+    }
+    Iterator<List<Object>> others = expected.sorted().iterator();
+    for (List<Object> row : sorted()) {
+      List<Object> other = others.next();
+      if (row.size() != other.size()
+          || !IntStream.range(0, row.size()).allMatch(i -> isSame(row.get(i), other.get(i)))) {
+        return Optional.of(row + " in place of " + other);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private List<List<Object>> sorted() {
+    return rows.stream()
+        .map(row -> Map.entry(row.toString(), row))
+        .sorted(Map.Entry.comparingByKey())
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
+  private static boolean isSame(Object value, Object expected) {
+    if (value instanceof Double quotient && expected instanceof Number number) {
+      return Math.abs(quotient - number.doubleValue()) <= QUOTIENT_TOLERANCE;
+    }
+    return String.valueOf(value).equals(String.valueOf(expected));
+  }
+}

@@ -1,0 +1,138 @@
+package io.arrowraft.bench.olap;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/** One pass over the queries: a table in Markdown, printed line by line as it is measured. */
+final class Comparison {
+  private final Map<SystemName, SqlTarget> targets;
+  private final StoreProcesses stores;
+  private final Turns turns;
+  private final Map<OlapQuery, Map<SystemName, Timings>> measured = new LinkedHashMap<>();
+  private final Set<String> wrong = new TreeSet<>();
+
+  Comparison(Map<SystemName, SqlTarget> targets, StoreProcesses stores, Turns turns) {
+    this.targets = targets;
+    this.stores = stores;
+    this.turns = turns;
+  }
+
+  /** Measures and prints; whether all answers were Parquet's. */
+  boolean run(String title, List<OlapQuery> queries) throws IOException, InterruptedException {
+    System.out.printf("%n%s: median ms (rounds), and as a multiple of Parquet's%n%n", title);
+    List<String> rest = List.of("from chunks", "cold (from chunks)", "then built for", "aim");
+    print("query", SystemName::toString, rest);
+    print("---", system -> "---", Collections.nCopies(rest.size(), "---"));
+    for (OlapQuery query : queries) {
+      measure(query);
+    }
+    print(
+        "geomean",
+        system -> format("%.3fx", meanRatio(system)),
+        Collections.nCopies(rest.size(), ""));
+    System.out.printf(
+        "%n%s%n", wrong.isEmpty() ? "All answers are Parquet's." : "WRONG ANSWERS: " + wrong);
+    return wrong.isEmpty();
+  }
+
+  /** The queries that took longest from columns. */
+  List<OlapQuery> slowest(int count) {
+    return measured.keySet().stream()
+        .sorted(Comparator.comparingDouble(query -> -millis(query, SystemName.COLUMNS)))
+        .limit(count)
+        .toList();
+  }
+
+  private void measure(OlapQuery query) throws IOException, InterruptedException {
+    Answer expected = targets.get(SystemName.PARQUET).ask(query.sql());
+    StoreProcesses.RowsRead before = stores.rowsRead();
+    Duration cold = ask(SystemName.COLUMNS, query, expected);
+    String coldShare = stores.rowsRead().shareOfChunksSince(before);
+    long buildStart = System.nanoTime();
+    stores.awaitChunks();
+    double buildSeconds = (System.nanoTime() - buildStart) / 1e9;
+
+    Map<SystemName, Timings> timings = new EnumMap<>(SystemName.class);
+    targets.keySet().forEach(system -> timings.put(system, new Timings()));
+    before = stores.rowsRead();
+    for (List<SystemName> round = turns.next(timings);
+        !round.isEmpty();
+        round = turns.next(timings)) {
+      round.forEach(system -> timings.get(system).add(ask(system, query, expected)));
+    }
+    measured.put(query, timings);
+    print(
+        query.name(),
+        system -> cell(query, system),
+        List.of(
+            stores.rowsRead().shareOfChunksSince(before),
+            format("%,d (%s)", cold.toMillis(), coldShare),
+            format("%.1f s", buildSeconds),
+            verdict(query)));
+  }
+
+  private Duration ask(SystemName system, OlapQuery query, Answer expected) {
+    Answer answer = targets.get(system).ask(query.sql());
+    Optional<String> difference = answer.differenceFrom(expected);
+    String what = query.name() + " on " + system;
+    if (difference.isPresent() && wrong.add(what)) {
+      System.out.println("WRONG: " + what + ": " + difference.get());
+    }
+    return answer.took();
+  }
+
+  private String cell(OlapQuery query, SystemName system) {
+    double millis = millis(query, system);
+    String time =
+        format(
+            millis < 10 ? "%.1f (%d)" : "%,.0f (%d)",
+            millis,
+            measured.get(query).get(system).rounds());
+    return system == SystemName.PARQUET ? time : time + format(" %.2fx", ratio(query, system));
+  }
+
+  private String verdict(OlapQuery query) {
+    if (query.aim().isEmpty()) {
+      return "";
+    }
+    double aim = query.aim().getAsDouble();
+    return aim + (ratio(query, SystemName.COLUMNS) <= aim ? "x met" : "x MISSED");
+  }
+
+  private double millis(OlapQuery query, SystemName system) {
+    return measured.get(query).get(system).medianMillis();
+  }
+
+  private double ratio(OlapQuery query, SystemName system) {
+    return millis(query, system) / millis(query, SystemName.PARQUET);
+  }
+
+  private double meanRatio(SystemName system) {
+    return Math.exp(
+        measured.keySet().stream()
+            .mapToDouble(query -> Math.log(ratio(query, system)))
+            .average()
+            .orElseThrow());
+  }
+
+  private void print(String first, Function<SystemName, String> ofSystem, List<String> rest) {
+    StringBuilder line = new StringBuilder(format("| %-7s |", first));
+    targets.keySet().forEach(system -> line.append(format(" %17s |", ofSystem.apply(system))));
+    System.out.println(line + format(" %11s | %18s | %14s | %12s |", rest.toArray()));
+  }
+
+  private static String format(String pattern, Object... values) {
+    return String.format(Locale.ROOT, pattern, values);
+  }
+}

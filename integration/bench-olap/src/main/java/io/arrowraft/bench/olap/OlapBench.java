@@ -1,0 +1,171 @@
+package io.arrowraft.bench.olap;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.options.ClientOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The command of the analytical benchmark. It ends with status 1 if an answer was wrong. */
+@Command(
+    name = "olap",
+    showDefaultValues = true,
+    sortOptions = false,
+    description = "Spark on a cluster, beside Spark on Parquet and on PostgreSQL, and DuckDB.")
+public final class OlapBench implements Callable<Integer> {
+  /** Below it, too few rows change for transfers among them. */
+  private static final double SCALE_MIN = 0.01;
+
+  @Option(names = "--scale", description = "Of TPC-H; 1 is 8.7 million rows.")
+  private double scale = 1;
+
+  @Option(
+      names = "--data",
+      description =
+          "Where the data of all systems are kept for the next run, some 5 GB a unit of scale"
+              + " (default: arrowraft-olap-SCALE in the temporary directory).")
+  private Path data;
+
+  @Option(
+      names = "--systems",
+      split = ",",
+      description = "Of ${COMPLETION-CANDIDATES}; the first two always run.")
+  private Set<SystemName> systems = EnumSet.allOf(SystemName.class);
+
+  @Option(
+      names = "--queries",
+      split = ",",
+      description = "Q1 to Q22, count, minmax, top20, point, wide; or aims, tpch, all.")
+  private List<String> queries = List.of("all");
+
+  @Option(
+      names = "--rounds",
+      description = "Most runs of a query in a system; the first half warms up.")
+  private int rounds = 30;
+
+  @Option(
+      names = "--seconds",
+      description = "After which a system gets no further round of a query.")
+  private int seconds = 10;
+
+  @Option(
+      names = "--changed",
+      arity = "1",
+      description = "Whether to measure again, with changed rows and transfers.")
+  private boolean changed = true;
+
+  @Option(names = "--transfers", description = "Offered each second, meanwhile.")
+  private int transfersPerSecond = 50;
+
+  @Option(names = "--profiles", description = "How many of the slowest queries are profiled.")
+  private int profiles = 3;
+
+  @Option(names = "--plans", description = "Print Spark's plans over the cluster.")
+  private boolean plans;
+
+  @Option(names = "--analyze", description = "ANALYZE the cluster's tables first.")
+  private boolean analyze;
+
+  @Option(
+      names = "--conf",
+      paramLabel = "KEY=VALUE",
+      description = "A setting of Spark, for all systems.")
+  private Map<String, String> sparkSettings = new LinkedHashMap<>();
+
+  @Option(names = "--port", description = "The first of 40 that the servers may take.")
+  private int port = 12479;
+
+  @Option(names = "--help", usageHelp = true, description = "Print this.")
+  boolean help;
+
+  private OlapBench() {}
+
+  /** See {@code --help}. */
+  public static void main(String[] args) {
+    System.exit(new CommandLine(new OlapBench()).execute(args));
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    requireAtLeast("--scale", scale, SCALE_MIN);
+    requireAtLeast("--rounds", rounds, 1);
+    requireAtLeast("--seconds", seconds, 0);
+    requireAtLeast("--transfers", transfersPerSecond, 1);
+    requireAtLeast("--profiles", profiles, 0);
+    List<OlapQuery> chosen = OlapQuery.named(queries, scale);
+    Turns turns = new Turns(rounds, Duration.ofSeconds(seconds));
+    Path directory =
+        data != null
+            ? data
+            : Path.of(System.getProperty("java.io.tmpdir"), "arrowraft-olap-" + scale);
+    System.out.println("the data stay in " + directory);
+    try (Testbed testbed =
+        new Testbed(new KeptData(directory, scale), scale, port, sparkSettings)) {
+      Runtime.getRuntime().addShutdownHook(new Thread(testbed::close, "stop"));
+      testbed.start(systems);
+      if (analyze) {
+        testbed.analyze();
+      }
+      boolean right = measureAtRest(testbed, chosen, turns);
+      if (changed) {
+        right &= measureUnderChange(testbed, chosen, turns);
+      }
+      return right ? 0 : 1;
+    }
+  }
+
+  private boolean measureAtRest(Testbed testbed, List<OlapQuery> chosen, Turns turns)
+      throws IOException, InterruptedException {
+    Comparison comparison = new Comparison(testbed.targets(), testbed.stores(), turns);
+    boolean right = comparison.run("Scale " + scale + ", at rest", chosen);
+    SparkTarget columns = testbed.onCluster(Map.of());
+    for (OlapQuery query : comparison.slowest(profiles)) {
+      QueryProfile.print(query, columns, testbed.stores());
+    }
+    if (plans) {
+      chosen.forEach(
+          query ->
+              System.out.printf("%nPlan of %s%n%s", query.name(), columns.finalPlan(query.sql())));
+    }
+    return right;
+  }
+
+  private boolean measureUnderChange(Testbed testbed, List<OlapQuery> chosen, Turns turns)
+      throws Exception {
+    Map<SystemName, SqlTarget> targets = testbed.changedTargets();
+    testbed.changedRows().apply();
+    try (ArrowraftClient client =
+            ArrowraftClient.connect(ClientOptions.of(testbed.stores().pdAddress()));
+        TaxTransfers transfers = new TaxTransfers(client, targets.get(SystemName.PARQUET))) {
+      transfers.start(transfersPerSecond);
+      boolean right =
+          new Comparison(targets, testbed.stores(), turns)
+              .run(
+                  "Scale " + scale + ", 1 % of the rows changed, transfers running",
+                  Stream.concat(chosen.stream(), Stream.of(TaxTransfers.TOTAL)).toList());
+      System.out.printf(
+          Locale.ROOT,
+          "%.0f transfers a second were committed, of %d offered.%n",
+          transfers.committedPerSecond(),
+          transfersPerSecond);
+      return right;
+    }
+  }
+
+  private static void requireAtLeast(String option, Number value, Number least) {
+    if (value.doubleValue() < least.doubleValue()) {
+      throw new IllegalArgumentException(option + " must be at least " + least + ", not " + value);
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package io.arrowraft.bench.olap;
+
+import io.arrowraft.tpch.TpchTables;
+import io.trino.tpch.TpchTable;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.execution.datasources.v2.jdbc.JDBCTableCatalog;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.PGCopyOutputStream;
+
+/** One PostgreSQL without replicas, with primary keys, statistics, and buffers of 2 GB. */
+final class PostgresServer implements AutoCloseable {
+  private static final Path DEBIAN_VERSIONS = Path.of("/usr/lib/postgresql");
+  private static final Duration PROGRAM_BOUND = Duration.ofMinutes(5);
+  private static final String USER = "postgres";
+
+  /** It refuses to run as root. */
+  private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
+
+  private final Path programs;
+  private final Path directory;
+  private final int port;
+
+  PostgresServer(Path programs, Path directory, int port) {
+    this.programs = programs;
+    this.directory = directory;
+    this.port = port;
+  }
+
+  /** The directory of its programs, if it is installed. */
+  static Optional<Path> programs() throws IOException {
+    List<Path> places = new ArrayList<>();
+    Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
+        .map(Path::of)
+        .forEach(places::add);
+    if (Files.isDirectory(DEBIAN_VERSIONS)) {
+      try (Stream<Path> versions = Files.list(DEBIAN_VERSIONS)) {
+        versions
+            .sorted(Comparator.reverseOrder())
+            .forEach(version -> places.add(version.resolve("bin")));
+      }
+    }
+    return places.stream().filter(place -> Files.isExecutable(place.resolve("initdb"))).findFirst();
+  }
+
+  void start() throws IOException, InterruptedException {
+    if (!Files.exists(directory.resolve("PG_VERSION"))) {
+      Files.createDirectories(directory);
+      if (IS_ROOT) {
+        Files.setOwner(
+            directory,
+            directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(USER));
+      }
+      run(
+          "initdb",
+          "--username=" + USER,
+          "--auth=trust",
+          "--no-sync",
+          "--locale=C",
+          "--encoding=UTF8");
+    }
+    // A restart also replaces the server that a killed run has left.
+    run(
+        "pg_ctl",
+        "restart",
+        "--log=server.log",
+        "-o",
+        "-h 127.0.0.1 -p "
+            + port
+            + " -k '' -c shared_buffers=2GB -c work_mem=64MB"
+            + " -c wal_level=minimal -c max_wal_senders=0");
+  }
+
+  void load(double scale) throws SQLException, IOException {
+    try (Connection connection = DriverManager.getConnection(url());
+        Statement statement = connection.createStatement()) {
+      connection.setAutoCommit(false);
+      for (TpchTable<?> table : TpchTables.all()) {
+        String name = TpchTables.name(table);
+        statement.execute("DROP TABLE IF EXISTS " + name);
+        statement.execute(
+            "CREATE TABLE %s (%s)".formatted(name, TpchTables.columnsInSql(table, "TEXT")));
+        copy(connection.unwrap(PGConnection.class), name, TpchTables.rows(table, scale).iterator());
+        String key = String.join(", ", TpchTables.primaryKey(table));
+        if (!key.isEmpty()) {
+          statement.execute("ALTER TABLE %s ADD PRIMARY KEY (%s)".formatted(name, key));
+        }
+        connection.commit();
+      }
+      connection.setAutoCommit(true);
+      statement.execute("VACUUM ANALYZE");
+    }
+  }
+
+  /** The generator's text has neither tabs nor backslashes, so nothing needs an escape. */
+  private static void copy(PGConnection connection, String table, Iterator<Object[]> rows)
+      throws SQLException, IOException {
+    try (Writer lines =
+        new OutputStreamWriter(
+            new PGCopyOutputStream(connection, "COPY " + table + " FROM STDIN (FREEZE)"),
+            StandardCharsets.UTF_8)) {
+      while (rows.hasNext()) {
+        lines.write(
+            Arrays.stream(rows.next())
+                .map(String::valueOf)
+                .collect(Collectors.joining("\t", "", "\n")));
+      }
+    }
+  }
+
+  /**
+   * A table in {@code parts} ranges of its first column, through Spark's JDBC catalog, which pushes
+   * filters, aggregates and top-n down where {@code format("jdbc")} pushes filters alone.
+   */
+  Dataset<Row> read(SparkSession session, TpchTable<?> table, int parts) {
+    session.conf().set("spark.sql.catalog.pg", JDBCTableCatalog.class.getName());
+    session.conf().set("spark.sql.catalog.pg.url", url());
+    session.conf().set("spark.sql.catalog.pg.fetchsize", 10_000);
+    String name = "pg.public." + TpchTables.name(table);
+    String first = table.getColumns().get(0).getColumnName();
+    long last = session.sql("SELECT max(%s) FROM %s".formatted(first, name)).head().getLong(0);
+    return session
+        .read()
+        .option("partitionColumn", first)
+        .option("lowerBound", 0)
+        .option("upperBound", last)
+        .option("numPartitions", parts)
+        .table(name);
+  }
+
+  private String url() {
+    return "jdbc:postgresql://127.0.0.1:"
+        + port
+        + "/postgres?user="
+        + USER
+        + "&socketTimeout="
+        + SqlTarget.QUERY_BOUND.toSeconds();
+  }
+
+  private void run(String program, String... arguments) throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(IS_ROOT ? List.of("runuser", "-u", USER, "--") : List.of());
+    command.addAll(List.of(programs.resolve(program).toString(), "-D", directory.toString()));
+    command.addAll(List.of(arguments));
+    Path said = directory.resolveSibling(program + ".log");
+    Process process =
+        new ProcessBuilder(command)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(said.toFile())
+            .start();
+    if (!process.waitFor(PROGRAM_BOUND.toSeconds(), TimeUnit.SECONDS) || process.exitValue() != 0) {
+      process.destroyForcibly();
+      throw new IOException(
+          "%s failed; --systems can leave postgres out. It said: %s"
+              .formatted(command, Files.readString(said)));
+    }
+  }
+
+  @Override
+  public void close() throws IOException, InterruptedException {
+    if (Files.exists(directory.resolve("postmaster.pid"))) {
+      run("pg_ctl", "stop", "--mode=fast");
+    }
+  }
+}

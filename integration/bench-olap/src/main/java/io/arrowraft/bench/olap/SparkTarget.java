@@ -1,0 +1,60 @@
+package io.arrowraft.bench.olap;
+
+import io.arrowraft.tpch.TpchTables;
+import io.trino.tpch.TpchTable;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+
+/** A session of Spark whose tables are views of one source. */
+record SparkTarget(SparkSession session) implements SqlTarget {
+  static SparkTarget over(
+      SparkSession spark, BiFunction<SparkSession, TpchTable<?>, Dataset<Row>> source) {
+    SparkSession session = spark.newSession();
+    for (TpchTable<?> table : TpchTables.all()) {
+      source.apply(session, table).createOrReplaceTempView(TpchTables.name(table));
+    }
+    return new SparkTarget(session);
+  }
+
+  @Override
+  public Answer ask(String sql) {
+    long start = System.nanoTime();
+    List<Row> rows = collect(session.sql(sql));
+    Duration took = Duration.ofNanos(System.nanoTime() - start);
+    return new Answer(
+        rows.stream()
+            .map(row -> IntStream.range(0, row.size()).mapToObj(row::get).toList())
+            .toList(),
+        took);
+  }
+
+  /** Runs a query, since Spark settles its plan on the way. */
+  String finalPlan(String sql) {
+    Dataset<Row> query = session.sql(sql);
+    collect(query);
+    return query.queryExecution().executedPlan().toString();
+  }
+
+  private List<Row> collect(Dataset<Row> query) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    ended
+        .orTimeout(QUERY_BOUND.toSeconds(), TimeUnit.SECONDS)
+        .exceptionally(
+            late -> {
+              session.sparkContext().cancelAllJobs();
+              return null;
+            });
+    try {
+      return query.collectAsList();
+    } finally {
+      ended.complete(null);
+    }
+  }
+}

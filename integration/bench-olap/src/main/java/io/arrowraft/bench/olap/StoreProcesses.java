@@ -1,0 +1,126 @@
+package io.arrowraft.bench.olap;
+
+import io.arrowraft.cli.process.ClusterLayout;
+import io.arrowraft.cli.process.ClusterSupervisor;
+import io.arrowraft.cli.process.LocalPorts;
+import io.arrowraft.cli.process.LogFormat;
+import io.arrowraft.cli.quickstart.DemoTables;
+import io.arrowraft.cli.security.LocalTls;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.server.raw.ApiVersion;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Three stores and a placement driver, as {@code arrowraft up --demo} runs them. */
+final class StoreProcesses implements AutoCloseable {
+  private static final int STORES = 3;
+  private static final int SPLIT_SIZE_MIB = 96;
+  private static final Duration METRICS_BOUND = Duration.ofMinutes(1);
+  private static final Duration BUILD_BOUND = Duration.ofMinutes(20);
+  private static final long LOOK_AGAIN_MILLIS = 200;
+
+  /** Counts of the rows that stores have read for queries. */
+  record RowsRead(double fromChunks, double all) {
+    /** Such as {@code 99 %}; a dash if no rows were read. */
+    String shareOfChunksSince(RowsRead before) {
+      return all == before.all
+          ? "-"
+          : Math.round(100 * (fromChunks - before.fromChunks) / (all - before.all)) + " %";
+    }
+  }
+
+  private final PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final ClusterLayout layout;
+  private final ClusterSupervisor supervisor;
+
+  StoreProcesses(Path directory, int port) {
+    layout =
+        new ClusterLayout(
+            directory,
+            STORES,
+            1,
+            LocalPorts.of(port, null, null),
+            SPLIT_SIZE_MIB,
+            ApiVersion.of(1));
+    supervisor = new ClusterSupervisor(layout, List.of(), LogFormat.text, LocalTls.none(), out);
+  }
+
+  void start() throws IOException, InterruptedException {
+    supervisor.start(/* columnar= */ 0);
+  }
+
+  void load(double scale) throws IOException {
+    new DemoTables(ClientOptions.of(pdAddress()), layout.data(), scale, out).load();
+  }
+
+  String pdAddress() {
+    return layout.pdAddress(1);
+  }
+
+  /** Of all four so far, which are the only children of this process. */
+  Duration processorTime() {
+    return ProcessHandle.current()
+        .children()
+        .flatMap(child -> child.info().totalCpuDuration().stream())
+        .reduce(Duration.ZERO, Duration::plus);
+  }
+
+  RowsRead rowsRead() throws IOException, InterruptedException {
+    List<String> samples = samples("arrowraft_columnar_rows_total");
+    return new RowsRead(
+        sum(samples.stream().filter(line -> line.contains("source=\"chunk\""))),
+        sum(samples.stream()));
+  }
+
+  /** Waits until no store has chunks to build. */
+  void awaitChunks() throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    while (sum(samples("arrowraft_columnar_builds_pending").stream()) > 0) {
+      if (System.nanoTime() - start > BUILD_BOUND.toNanos()) {
+        throw new IllegalStateException(
+            "the stores still build chunks after "
+                + BUILD_BOUND
+                + "; see their logs in "
+                + layout.data());
+      }
+      Thread.sleep(LOOK_AGAIN_MILLIS);
+    }
+  }
+
+  private List<String> samples(String metric) throws IOException, InterruptedException {
+    List<String> samples = new ArrayList<>();
+    for (int store = 1; store <= STORES; store++) {
+      URI page = URI.create("http://" + layout.statusAddress(store) + "/metrics");
+      HttpRequest request = HttpRequest.newBuilder(page).timeout(METRICS_BOUND).build();
+      http.send(request, HttpResponse.BodyHandlers.ofString())
+          .body()
+          .lines()
+          .filter(line -> line.startsWith(metric))
+          .forEach(samples::add);
+    }
+    return samples;
+  }
+
+  private static double sum(Stream<String> samples) {
+    return samples
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
+  }
+
+  @Override
+  public void close() {
+    supervisor.close();
+  }
+}

@@ -1,0 +1,103 @@
+package io.arrowraft.bench.olap;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.table.Row;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.client.txn.Transaction;
+import io.arrowraft.tpch.TpchTables;
+import io.trino.tpch.TpchTable;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Transactions at a steady rate, each of which moves tax from one row of {@code lineitem} to
+ * another. Queries meet their locks and new versions, and keep their answers: the rows are shipped
+ * too late for any query that reads the tax.
+ */
+final class TaxTransfers implements AutoCloseable {
+  /** What no transfer changes, unless a query sees half of one. */
+  static final OlapQuery TOTAL =
+      new OlapQuery("tax", "SELECT sum(l_tax) FROM lineitem", OptionalDouble.empty());
+
+  /** Among the changed rows, so that those stay one in a hundred. */
+  private static final String ACCOUNTS =
+      "SELECT l_orderkey, l_linenumber FROM lineitem WHERE l_shipdate > DATE '1998-09-02' AND "
+          + ChangedRows.condition(TpchTable.LINE_ITEM);
+
+  private static final BigDecimal AMOUNT = new BigDecimal("0.01");
+  private static final int CALLERS = 4;
+  private static final Duration STOP_BOUND = Duration.ofMinutes(2);
+
+  private final List<List<Object>> accounts;
+  private final ArrowraftClient client;
+  private final TableHandle lineitem;
+  private final ScheduledExecutorService callers = Executors.newScheduledThreadPool(CALLERS);
+  private final LongAdder committed = new LongAdder();
+  private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
+  private long startNanos;
+
+  TaxTransfers(ArrowraftClient client, SqlTarget parquet) {
+    this.accounts = parquet.ask(ACCOUNTS).rows();
+    this.client = client;
+    this.lineitem = client.await(client.tables().open(TpchTables.NAMESPACE + ".lineitem"));
+  }
+
+  void start(int perSecond) {
+    startNanos = System.nanoTime();
+    long gap = TimeUnit.SECONDS.toNanos(1) / perSecond;
+    for (int caller = 0; caller < CALLERS; caller++) {
+      callers.scheduleAtFixedRate(
+          this::transfer, caller * gap, CALLERS * gap, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  double committedPerSecond() {
+    return committed.sum() * 1e9 / (System.nanoTime() - startNanos);
+  }
+
+  private void transfer() {
+    int[] pair = ThreadLocalRandom.current().ints(0, accounts.size()).distinct().limit(2).toArray();
+    try {
+      client.transact(
+          transaction -> {
+            add(transaction, accounts.get(pair[0]), AMOUNT.negate());
+            add(transaction, accounts.get(pair[1]), AMOUNT);
+            return null;
+          });
+      committed.increment();
+    } catch (RuntimeException failed) {
+      failure.compareAndSet(null, failed);
+    }
+  }
+
+  private void add(Transaction transaction, List<Object> key, BigDecimal amount) {
+    Row row = client.await(lineitem.get(transaction, key.toArray())).orElseThrow();
+    Row change =
+        Row.builder()
+            .set("l_orderkey", key.get(0))
+            .set("l_linenumber", key.get(1))
+            .set("l_tax", row.getDecimal("l_tax").add(amount))
+            .build();
+    client.await(lineitem.update(transaction, change));
+  }
+
+  /** Stops, and throws the first failure of a transfer. */
+  @Override
+  public void close() throws InterruptedException {
+    callers.shutdown();
+    if (!callers.awaitTermination(STOP_BOUND.toSeconds(), TimeUnit.SECONDS)) {
+      throw new IllegalStateException("transfers have not ended within " + STOP_BOUND);
+    }
+    if (failure.get() != null) {
+      throw new IllegalStateException("a transfer failed", failure.get());
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.arrowraft.e2e.spark;
+
+import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.embedded.EmbeddedCluster;
+import io.arrowraft.embedded.EmbeddedOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sessions that have the same tables in Parquet and in a cluster. That is one of their own, whose
+ * regions are of the usual size: those of the shared cluster are too small to get chunks.
+ */
+abstract class SparkBesideParquet extends JavaDataFrameSuiteBase {
+  static final String NAMESPACE = "tpc";
+
+  @TempDir Path directory;
+  private EmbeddedCluster cluster;
+  private ArrowraftClient client;
+
+  @Override
+  public boolean enableHiveSupport() {
+    return false;
+  }
+
+  @BeforeEach
+  void startCluster() throws IOException {
+    runBefore();
+    cluster =
+        EmbeddedCluster.start(EmbeddedOptions.defaults(directory.resolve("cluster")).withStores(1));
+    client = ArrowraftClient.connect(ClientOptions.of(cluster.pdAddress()));
+  }
+
+  @AfterEach
+  void stopCluster() {
+    client.close();
+    try (EmbeddedCluster stopping = cluster) {
+      stopping.check();
+    }
+  }
+
+  ArrowraftClient client() {
+    return client;
+  }
+
+  /** A session without tables. It compiles no stages, which would take most of the time. */
+  SparkSession newSession() {
+    SparkSession session = spark().newSession();
+    session.conf().set("spark.sql.ansi.enabled", true);
+    session.conf().set("spark.sql.shuffle.partitions", 2);
+    session.conf().set("spark.sql.codegen.wholeStage", false);
+    session.conf().set("spark.sql.codegen.factoryMode", "NO_CODEGEN");
+    session.conf().set("spark.sql.datetime.java8API.enabled", true);
+    return session;
+  }
+
+  /** A session that finds the cluster's tables by their bare names. */
+  SparkSession onCluster(Map<String, String> options) {
+    SparkSession session = newSession();
+    session.conf().set("spark.sql.catalog.own", "io.arrowraft.spark.TikvCatalog");
+    session.conf().set("spark.sql.catalog.own.pd.addresses", cluster.pdAddress());
+    options.forEach((name, value) -> session.conf().set("spark.sql.catalog.own." + name, value));
+    session.sql("USE own." + NAMESPACE);
+    return session;
+  }
+
+  /** Not so an answer without rows, or an aggregate of none. */
+  static boolean saysSomething(List<Row> answer) {
+    return answer.stream()
+        .flatMap(row -> IntStream.range(0, row.size()).mapToObj(row::get))
+        .anyMatch(value -> value != null && !value.equals(0L));
+  }
+
+  /** A metric over all scans of a query that has run. */
+  static long total(Dataset<Row> query, String metric) {
+    return SparkOverCluster.scansOf(query).stream()
+        .mapToLong(scan -> SparkOverCluster.metric(scan, metric))
+        .sum();
+  }
+}

@@ -1,0 +1,172 @@
+package io.arrowraft.tpch;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.bulk.ImportOptions;
+import io.arrowraft.client.table.Row;
+import io.arrowraft.client.table.TableDefinition;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.table.DataType;
+import io.trino.tpch.TpchColumn;
+import io.trino.tpch.TpchEntity;
+import io.trino.tpch.TpchTable;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/** The eight tables of TPC-H as this product keeps them, and their rows from the generator. */
+public final class TpchTables {
+  public static final String NAMESPACE = "tpch";
+
+  /** Money and quantity, as the benchmark's specification has them. */
+  private static final int DECIMAL_PRECISION = 15;
+
+  private static final int DECIMAL_SCALE = 2;
+
+  /** Loading never takes longer than this without being broken. */
+  private static final Duration LOAD_BOUND = Duration.ofHours(2);
+
+  private TpchTables() {}
+
+  /** All tables, the small ones first. */
+  public static List<TpchTable<?>> all() {
+    return List.of(
+        TpchTable.REGION,
+        TpchTable.NATION,
+        TpchTable.SUPPLIER,
+        TpchTable.CUSTOMER,
+        TpchTable.PART,
+        TpchTable.PART_SUPPLIER,
+        TpchTable.ORDERS,
+        TpchTable.LINE_ITEM);
+  }
+
+  public static String name(TpchTable<?> table) {
+    return table.getTableName();
+  }
+
+  /** Columns and key of a table that is to be called {@code name}, as in {@code tpch.orders}. */
+  public static TableDefinition definition(TpchTable<?> table, String name) {
+    TableDefinition.Builder definition = TableDefinition.named(name);
+    table
+        .getColumns()
+        .forEach(column -> definition.required(column.getColumnName(), typeOf(column)));
+    return definition.primaryKey(primaryKey(table).toArray(String[]::new)).build();
+  }
+
+  /** The columns in SQL that Spark and PostgreSQL both read, but for their type of text. */
+  public static String columnsInSql(TpchTable<?> table, String textType) {
+    StringJoiner columns = new StringJoiner(", ");
+    for (TpchColumn<?> column : table.getColumns()) {
+      String type =
+          switch (column.getType().getBase()) {
+            case IDENTIFIER -> "BIGINT";
+            case INTEGER -> "INT";
+            case DATE -> "DATE";
+            case DOUBLE -> "DECIMAL(" + DECIMAL_PRECISION + ", " + DECIMAL_SCALE + ")";
+            case VARCHAR -> textType;
+          };
+      columns.add(column.getColumnName() + " " + type + " NOT NULL");
+    }
+    return columns.toString();
+  }
+
+  /** All rows of a table, in the order of its key; values in column order. */
+  public static Stream<Object[]> rows(TpchTable<?> table, double scale) {
+    return rows(table, scale, 1, 1);
+  }
+
+  /** The rows of one of {@code parts} parts of a table, which count from 1. */
+  static <E extends TpchEntity> Stream<Object[]> rows(
+      TpchTable<E> table, double scale, int part, int parts) {
+    List<TpchColumn<E>> columns = table.getColumns();
+    return StreamSupport.stream(table.createGenerator(scale, part, parts).spliterator(), false)
+        .map(
+            entity -> {
+              Object[] values = new Object[columns.size()];
+              Arrays.setAll(values, position -> valueOf(columns.get(position), entity));
+              return values;
+            });
+  }
+
+  /**
+   * Makes a table in {@code namespace} and imports its rows; how many they are.
+   *
+   * @param progress is told how many are there so far
+   */
+  public static long load(
+      ArrowraftClient client,
+      String namespace,
+      TpchTable<?> table,
+      double scale,
+      LongConsumer progress) {
+    TableDefinition definition = definition(table, namespace + "." + name(table));
+    TableHandle handle =
+        client.tables().handle(client.await(client.tables().createTable(definition)));
+    Iterator<Row> rows = rows(table, scale).map(handle::row).iterator();
+    return client.await(
+        handle.importRows(rows, ImportOptions.defaults().ofSortedPairs(), progress), LOAD_BOUND);
+  }
+
+  /** About how many rows a table has at a scale; exact for all but {@code lineitem}. */
+  public static long expectedRows(TpchTable<?> table, double scale) {
+    if (table == TpchTable.REGION) {
+      return 5;
+    }
+    if (table == TpchTable.NATION) {
+      return 25;
+    }
+    long atScaleOne =
+        Map.<TpchTable<?>, Long>of(
+                TpchTable.SUPPLIER, 10_000L,
+                TpchTable.CUSTOMER, 150_000L,
+                TpchTable.PART, 200_000L,
+                TpchTable.PART_SUPPLIER, 800_000L,
+                TpchTable.ORDERS, 1_500_000L,
+                TpchTable.LINE_ITEM, 6_001_215L)
+            .get(table);
+    return Math.max(1, Math.round(atScaleOne * scale));
+  }
+
+  /** The columns of the key; none for {@code partsupp}. */
+  public static List<String> primaryKey(TpchTable<?> table) {
+    List<? extends TpchColumn<?>> columns = table.getColumns();
+    if (table == TpchTable.LINE_ITEM) {
+      return List.of("l_orderkey", "l_linenumber");
+    }
+    if (table == TpchTable.PART_SUPPLIER) {
+      // The generator repeats pairs of part and supplier below scale 0.01, so no key of columns is
+      // unique.
+      return List.of();
+    }
+    return List.of(columns.get(0).getColumnName());
+  }
+
+  private static DataType typeOf(TpchColumn<?> column) {
+    return switch (column.getType().getBase()) {
+      case IDENTIFIER -> DataType.BIGINT;
+      case INTEGER -> DataType.INTEGER;
+      case DATE -> DataType.DATE;
+      case DOUBLE -> DataType.decimal(DECIMAL_PRECISION, DECIMAL_SCALE);
+      case VARCHAR -> DataType.STRING;
+    };
+  }
+
+  private static <E extends TpchEntity> Object valueOf(TpchColumn<E> column, E entity) {
+    return switch (column.getType().getBase()) {
+      case IDENTIFIER -> column.getIdentifier(entity);
+      case INTEGER -> column.getInteger(entity);
+      case DATE -> LocalDate.ofEpochDay(column.getDate(entity));
+      // The generator keeps hundredths; the nearest decimal of that scale is the number it meant.
+      case DOUBLE -> BigDecimal.valueOf(Math.round(column.getDouble(entity) * 100), DECIMAL_SCALE);
+      case VARCHAR -> column.getString(entity);
+    };
+  }
+}
