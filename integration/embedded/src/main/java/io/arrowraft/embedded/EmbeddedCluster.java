@@ -136,6 +136,13 @@ public final class EmbeddedCluster implements AutoCloseable {
         defaults
             .withListen(defaults.listen().withSecurity(options.security()))
             .withThreads(threads(options))
+            .withServices(
+                defaults
+                    .services()
+                    .withColumnar(
+                        options
+                            .columnar()
+                            .sharedAmong(options.stores() + options.columnarStores())))
             .withRegions(RegionConfig.defaults().withSplitBytes(options.splitBytes()));
     for (int store = 1; store <= options.stores(); store++) {
       startStore(options, "store-" + store, config, memory);

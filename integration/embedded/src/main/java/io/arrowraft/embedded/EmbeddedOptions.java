@@ -1,6 +1,7 @@
 package io.arrowraft.embedded;
 
 import io.arrowraft.runtime.security.SecurityOptions;
+import io.arrowraft.server.columnar.ColumnarConfig;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -18,6 +19,7 @@ import java.util.Objects;
  *     its first start on
  * @param cacheBytes block cache of all stores together, outside of the heap
  * @param security of every connection
+ * @param columnar bounds of the columnar tier; its memory is that of all stores together
  */
 @RecordBuilder
 public record EmbeddedOptions(
@@ -28,7 +30,8 @@ public record EmbeddedOptions(
     long splitBytes,
     int placementDrivers,
     long cacheBytes,
-    SecurityOptions security)
+    SecurityOptions security,
+    ColumnarConfig columnar)
     implements EmbeddedOptionsBuilder.With {
   public EmbeddedOptions {
     Objects.requireNonNull(directory, "directory");
@@ -58,7 +61,15 @@ public record EmbeddedOptions(
   /** Three stores with three replicas, regions of 96 MiB, a cache of 256 MiB. */
   public static EmbeddedOptions defaults(Path directory) {
     return new EmbeddedOptions(
-        directory, 3, 0, 3, 96L << 20, 1, 256L << 20, SecurityOptions.none());
+        directory,
+        3,
+        0,
+        3,
+        96L << 20,
+        1,
+        256L << 20,
+        SecurityOptions.none(),
+        ColumnarConfig.defaults());
   }
 
   /** The same with another number of stores, and as many replicas as they allow, up to three. */
@@ -72,6 +83,7 @@ public record EmbeddedOptions(
         splitBytes,
         placementDrivers,
         cacheBytes,
-        security);
+        security,
+        columnar);
   }
 }

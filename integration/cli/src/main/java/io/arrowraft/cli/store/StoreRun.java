@@ -104,6 +104,8 @@ final class StoreRun implements Callable<Integer> {
       })
   private int reserveSpaceMib;
 
+  @Mixin private ColumnarOptions columnar;
+
   @Mixin private ServingOptions serving;
 
   @Spec private CommandSpec spec;
@@ -132,6 +134,7 @@ final class StoreRun implements Callable<Integer> {
                             .coprocessor()
                             .withThreads(Math.max(2, Runtime.getRuntime().availableProcessors())))
                     .withSlowRequest(Duration.ofMillis(slowRequestMillis))
+                    .withColumnar(columnar.config())
                     .withApi(ApiVersion.of(apiVersion)))
             .withThreads(
                 StoreRegions.Threads.forProcessors(Runtime.getRuntime().availableProcessors()))

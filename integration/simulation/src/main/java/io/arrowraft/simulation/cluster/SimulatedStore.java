@@ -278,6 +278,7 @@ final class SimulatedStore implements SimulatedMachine {
     return defaults
         .withListen(defaults.listen().withLabels(Map.of("zone", zone)))
         .withRegions(regions)
+        .withServices(defaults.services().withColumnar(tuning.columnar()))
         .withGc(GcConfig.defaults().withInterval(tuning.garbageInterval()).withPage(GARBAGE_PAGE))
         .withRaft(defaults.raft().withRest(tuning.restTicks()))
         .withHeartbeats(tuning.heartbeat(), tuning.heartbeat().multipliedBy(5));

@@ -1,5 +1,6 @@
 package io.arrowraft.simulation.cluster;
 
+import io.arrowraft.server.columnar.ColumnarConfig;
 import io.arrowraft.server.split.LoadSplitConfig;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
@@ -38,6 +39,17 @@ public record StoreTuning(
   LoadSplitConfig loadSplit() {
     return new LoadSplitConfig(
         16 + splitBytes / 512, 1L << 20, Duration.ofSeconds(2), Duration.ofSeconds(1));
+  }
+
+  /** Chunks of a few rows, and budgets that are often too small: as varied as the other limits. */
+  ColumnarConfig columnar() {
+    return new ColumnarConfig(
+        6 + (int) logEntriesKept,
+        0,
+        splitBytes / 8,
+        1_000 + 50 * logEntriesMax,
+        1L << 20,
+        heartbeat);
   }
 
   /** How often a store asks how far it may collect garbage. */

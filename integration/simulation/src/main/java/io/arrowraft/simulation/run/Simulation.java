@@ -34,6 +34,7 @@ import io.arrowraft.simulation.workload.protocol.ProbeWorkload;
 import io.arrowraft.simulation.workload.protocol.QuestionWorkload;
 import io.arrowraft.simulation.workload.protocol.RangeWorkload;
 import io.arrowraft.simulation.workload.protocol.ThirdPartyClientWorkload;
+import io.arrowraft.simulation.workload.table.ColumnarWorkload;
 import io.arrowraft.simulation.workload.table.CoprocessorWorkload;
 import io.arrowraft.simulation.workload.table.DefinitionWorkload;
 import io.arrowraft.simulation.workload.table.LookupWorkload;
@@ -127,6 +128,7 @@ public final class Simulation {
                 new SplitWorkload(SPLITS_MAX),
                 new MergeWorkload(cluster::rpc),
                 new CoprocessorWorkload(cluster.readers(), ACCOUNTS),
+                new ColumnarWorkload(cluster.readers()),
                 new ProbeWorkload(cluster::rpc),
                 new ThirdPartyClientWorkload(cluster::rpc),
                 new AbandonedTransactionWorkload(cluster::rpc),

@@ -79,6 +79,9 @@ public record SimulationOptions(
   /** Not of clients but of stores. Half of the seeds draw it, by dice of its own. */
   static final String STREAMS = "streams";
 
+  /** A third of the seeds draw it, by dice of its own. */
+  private static final String COLUMNS = "columns";
+
   private static final int WORKLOAD_PERCENT = 30;
   private static final int WORKLOADS_MIN = 4;
 
@@ -92,7 +95,8 @@ public record SimulationOptions(
   public SimulationOptions {
     workloads = List.copyOf(workloads);
     for (String workload : workloads) {
-      if (!WORKLOADS.contains(workload) && !List.of(DISTRIBUTED, STREAMS).contains(workload)) {
+      if (!WORKLOADS.contains(workload)
+          && !List.of(DISTRIBUTED, STREAMS, COLUMNS).contains(workload)) {
         throw new IllegalArgumentException(
             "no workload is called "
                 + workload
@@ -101,7 +105,9 @@ public record SimulationOptions(
                 + ", "
                 + DISTRIBUTED
                 + ", "
-                + STREAMS);
+                + STREAMS
+                + ", "
+                + COLUMNS);
       }
     }
   }
@@ -131,6 +137,9 @@ public record SimulationOptions(
     List<String> workloads = drawnWorkloads(random);
     if (SimulatedWorld.generator(seed, STREAMS).nextBoolean()) {
       workloads.add(STREAMS);
+    }
+    if (SimulatedWorld.generator(seed, COLUMNS).nextInt(3) == 0) {
+      workloads.add(COLUMNS);
     }
     Duration expected = faults.expected(FAULTS_MIN);
     return new SimulationOptions(

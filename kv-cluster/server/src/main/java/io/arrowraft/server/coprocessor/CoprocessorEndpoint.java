@@ -17,6 +17,7 @@ import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
+import io.arrowraft.server.columnar.ColumnarTier;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.flow.MeteredCall;
 import io.arrowraft.server.region.RegionContext;
@@ -66,6 +67,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
       TimeSource time,
       MemoryLocks memoryLocks,
       CoprocessorCounters counters,
+      ColumnarTier columnar,
       FlowController flow) {}
 
   /**
@@ -272,6 +274,10 @@ public final class CoprocessorEndpoint implements AutoCloseable {
                 EnginePlanCursor.settlesMidway(plan) ? config.segmentBytesMax() : Long.MAX_VALUE,
                 paging > 0 ? paging : Long.MAX_VALUE));
     source.serve(job.plan(), snapshot.region().getId());
+    wiring
+        .columnar()
+        .read(job.plan(), snapshot, job.view(), job.memory())
+        .ifPresent(source::useChunks);
     ExecutionLimits limits =
         new ExecutionLimits(config.requestMemoryBytesMax(), config.batchBytesMax());
     return new EnginePlanCursor(job.plan(), job.ranges(), source, allocator, limits, job.memory());

@@ -15,7 +15,6 @@ import io.arrowraft.proto.coprocessor.KeyRange;
 import io.arrowraft.runtime.InvariantViolation;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.txn.ReadCancelledException;
-import io.arrowraft.storage.mvcc.ScanStatistics;
 import io.arrowraft.table.CorruptRowException;
 import java.util.Optional;
 import org.apache.arrow.memory.BufferAllocator;
@@ -115,7 +114,7 @@ final class EnginePlanCursor implements PlanCursor {
       throw new ReadCancelledException();
     }
     if (outcome instanceof Outcome.HandedOn) {
-      return new Piece.Settled(ranges.coveredUntil(source.resumeKey(), descending));
+      return handedOn();
     }
     if (!(outcome instanceof Outcome.Paused paused)) {
       throw new InvariantViolation("a plan ended without a reason", "outcome", outcome);
@@ -134,10 +133,18 @@ final class EnginePlanCursor implements PlanCursor {
     return new Piece.Settled(covered);
   }
 
+  private Piece handedOn() {
+    Optional<Bytes> resume = source.resumeKey();
+    if (resume.isEmpty()) {
+      source.endSegment();
+      return new Piece.Yielded();
+    }
+    return new Piece.Settled(ranges.coveredUntil(resume.get(), descending));
+  }
+
   @Override
   public Cost cost() {
-    ScanStatistics read = source.statistics();
-    return new Cost(source.rowsRead(), read.scannedVersions(), read.valueBytes(), 0);
+    return source.cost();
   }
 
   private void closeExecutor() {

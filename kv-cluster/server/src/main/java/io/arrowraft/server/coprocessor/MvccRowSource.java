@@ -1,5 +1,6 @@
 package io.arrowraft.server.coprocessor;
 
+import io.arrowraft.coprocessor.columnar.delta.OverlayScan;
 import io.arrowraft.coprocessor.engine.source.FillResult;
 import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
 import io.arrowraft.coprocessor.engine.source.RowSource;
@@ -7,6 +8,7 @@ import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
+import io.arrowraft.server.columnar.ColumnarRead;
 import io.arrowraft.server.txn.ScanBuffers;
 import io.arrowraft.storage.engine.EngineReader;
 import io.arrowraft.storage.mvcc.LockedKey;
@@ -21,13 +23,15 @@ import java.util.Optional;
 /**
  * Committed rows of some ranges for the engine, which reads them where the scanner put them. A lock
  * pauses the execution, so that what lies before it is answered and counts; so does the end of a
- * segment, where the caller of the store learns how far it may resume from.
+ * segment, where the caller of the store learns how far it may resume from. Where the store has
+ * column chunks they take the place of the scanner, stretch by stretch.
  */
 final class MvccRowSource implements RowSource, AutoCloseable {
   private final EngineReader engine;
   private final KeyRange region;
   private final ScanOptions options;
   private final Limits limits;
+  private final int rangeCount;
   private final Deque<KeyRange> ranges = new ArrayDeque<>();
   private final ScanBuffers buffers;
   private final io.arrowraft.storage.mvcc.KeyValueBatch rows;
@@ -35,7 +39,13 @@ final class MvccRowSource implements RowSource, AutoCloseable {
   private long regionId;
   private long rowsAllowed = Long.MAX_VALUE;
   private long accountedBytes;
+  private Optional<ColumnarRead> chunks = Optional.empty();
+
+  // The source of the current stretch: at most one of the two is not null.
   private MvccScanner scanner;
+  private OverlayScan chunk;
+
+  private boolean segmentEnds;
   private ScanStatistics finished = ScanStatistics.NONE;
   private long segmentBytes;
   private long rowsRead;
@@ -62,6 +72,7 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     this.region = region;
     this.options = options;
     this.limits = limits;
+    this.rangeCount = ranges.ranges().size();
     this.buffers = buffers;
     this.memory = memory;
     this.rows = buffers.take();
@@ -74,13 +85,21 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     }
   }
 
+  /** Reads from chunks where they can answer; before the first fill. Closed with this source. */
+  void useChunks(ColumnarRead read) {
+    chunks = Optional.of(read);
+  }
+
   @Override
   public FillResult fill(KeyValueBatch batch, int maxRows) {
     batch.clear();
     if (resumeKey.isPresent() && mustPause()) {
       return new FillResult.Paused(resumeKey.get());
     }
-    while (scanner != null || openNext()) {
+    while (scanner != null || chunk != null || openNext()) {
+      if (chunk != null) {
+        return fillFromChunk(batch, maxRows);
+      }
       rows.clear();
       long bytesBefore = scanner.statistics().valueBytes();
       ScanResult result = scanner.fill(rows, (int) Math.min(maxRows, limits.rowsMax() - rowsRead));
@@ -118,6 +137,24 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     }
   }
 
+  private FillResult fillFromChunk(KeyValueBatch batch, int maxRows) {
+    if (options.cancelled().getAsBoolean()) {
+      return new FillResult.Cancelled();
+    }
+    ColumnarRead read = chunks.orElseThrow();
+    long allowed =
+        Math.min(limits.rowsMax() - rowsRead, read.rowsOf(limits.segmentBytesMax() - segmentBytes));
+    OverlayScan.Fill fill = chunk.fill(batch, (int) Math.min(maxRows, allowed), allowed);
+    rowsRead += fill.chunkRows() + fill.deltaRows();
+    segmentBytes += read.count(fill);
+    resumeKey = chunk.resumeKey();
+    if (chunk.isExhausted()) {
+      chunk = null;
+      resumeKey = nextRangeKey();
+    }
+    return fill.result();
+  }
+
   /** The buffers grow with the longest rows, which nobody knows before. */
   private void account() {
     long bytes = rows.keys().capacity() + (long) rows.values().capacity();
@@ -142,6 +179,7 @@ final class MvccRowSource implements RowSource, AutoCloseable {
 
   private boolean mustPause() {
     return lock.isPresent()
+        || segmentEnds
         || segmentBytes >= limits.segmentBytesMax()
         || rowsRead >= limits.rowsMax();
   }
@@ -149,6 +187,12 @@ final class MvccRowSource implements RowSource, AutoCloseable {
   /** Lets the scan go on after a pause at the end of a segment. */
   void startSegment() {
     segmentBytes = 0;
+    segmentEnds = false;
+  }
+
+  /** Has the scan pause as soon as it has a {@link #resumeKey}. */
+  void endSegment() {
+    segmentEnds = true;
   }
 
   /** The lock that stands in the way, once the source has paused because of it. */
@@ -156,9 +200,12 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     return lock;
   }
 
-  /** Where the scan goes on after the rows that it has yielded. */
-  Bytes resumeKey() {
-    return resumeKey.orElseThrow(() -> new IllegalStateException("nothing has been read"));
+  /**
+   * Where the scan goes on after the rows that it has yielded; empty at its end, and within a chunk
+   * whose changes come out of key order.
+   */
+  Optional<Bytes> resumeKey() {
+    return resumeKey;
   }
 
   /** Whether it has yielded all the rows that it may. */
@@ -166,12 +213,11 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     return rowsRead >= limits.rowsMax();
   }
 
-  long rowsRead() {
-    return rowsRead;
-  }
-
-  ScanStatistics statistics() {
-    return scanner == null ? finished : finished.plus(scanner.statistics());
+  PlanCursor.Cost cost() {
+    ScanStatistics read = scanner == null ? finished : finished.plus(scanner.statistics());
+    long fromChunks = chunks.map(ColumnarRead::rowsRead).orElse(0L);
+    long bytes = read.valueBytes() + chunks.map(ColumnarRead::bytesRead).orElse(0L);
+    return new PlanCursor.Cost(rowsRead, read.scannedVersions() + fromChunks, bytes, fromChunks);
   }
 
   /** Gives the rows' buffers back, so nobody may look at them any more. */
@@ -179,6 +225,7 @@ final class MvccRowSource implements RowSource, AutoCloseable {
   public void close() {
     closeScanner();
     buffers.give(rows);
+    chunks.ifPresent(read -> read.close(rowsRead, rangeCount));
   }
 
   private boolean openNext() {
@@ -186,7 +233,18 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     if (range == null) {
       return false;
     }
-    scanner = new MvccScanner(engine, Memcomparable.encode(range).within(region), options);
+    ColumnarRead.Stretch first =
+        chunks
+            .map(read -> read.firstOf(range, limits.rowsMax() < Long.MAX_VALUE))
+            .orElseGet(() -> ColumnarRead.Stretch.ofRows(range));
+    if (!first.range().equals(range)) {
+      ranges.addFirst(new KeyRange(first.range().end(), range.end()));
+    }
+    chunk = first.scan().orElse(null);
+    if (chunk == null) {
+      scanner =
+          new MvccScanner(engine, Memcomparable.encode(first.range()).within(region), options);
+    }
     return true;
   }
 

@@ -50,7 +50,7 @@ interface PlanCursor extends AutoCloseable {
    * @param rowsScanned rows that the scan yielded
    * @param versionsScanned versions that it looked at
    * @param bytesScanned bytes of the rows
-   * @param rowsFromChunks those of the rows that came from column chunks
+   * @param rowsFromChunks those of the rows that came from column chunks and their deltas
    */
   record Cost(long rowsScanned, long versionsScanned, long bytesScanned, long rowsFromChunks) {
     static final Cost NONE = new Cost(0, 0, 0, 0);

@@ -5,6 +5,7 @@ import io.arrowraft.proto.store.RegionState;
 import io.arrowraft.server.replica.ReplicaHost;
 import io.arrowraft.server.state.KeyRanges;
 import io.arrowraft.server.state.RegionRecords;
+import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.engine.WriteBatch;
@@ -125,6 +126,9 @@ final class DamagedReplicas implements ReplicaHost.Damaged {
   }
 
   private void markOwners(CorruptDataException.Damage damage, Collection<RegionState> here) {
+    if (damage.family() == ColumnFamily.COLUMN) {
+      return; // chunks that are found missing are built again
+    }
     if (RegionRecords.areHere(damage)) {
       throw CorruptDataException.unplaced("records of the store cannot be read: " + damage, null);
     }

@@ -1,5 +1,6 @@
 package io.arrowraft.server.service;
 
+import io.arrowraft.server.columnar.ColumnarConfig;
 import io.arrowraft.server.coprocessor.CoprocessorConfig;
 import io.arrowraft.server.lockwait.LockWaitLimits;
 import io.arrowraft.server.raw.ApiVersion;
@@ -21,6 +22,7 @@ import java.util.Objects;
  * @param scheduler bounds of pending writes
  * @param lockWaits bounds of waiting for locks
  * @param coprocessor bounds of the coprocessor
+ * @param columnar bounds of the columnar tier
  * @param slowRequest requests that take longer are logged
  * @param api what the cluster speaks
  */
@@ -35,6 +37,7 @@ public record ServiceConfig(
     SchedulerLimits scheduler,
     LockWaitLimits lockWaits,
     CoprocessorConfig coprocessor,
+    ColumnarConfig columnar,
     Duration slowRequest,
     ApiVersion api)
     implements ServiceConfigBuilder.With {
@@ -44,6 +47,7 @@ public record ServiceConfig(
     Objects.requireNonNull(scheduler, "scheduler");
     Objects.requireNonNull(lockWaits, "lockWaits");
     Objects.requireNonNull(coprocessor, "coprocessor");
+    Objects.requireNonNull(columnar, "columnar");
     if (slowRequest.isNegative() || slowRequest.isZero()) {
       throw new IllegalArgumentException("slowRequest must be positive: " + slowRequest);
     }
@@ -67,7 +71,7 @@ public record ServiceConfig(
     }
   }
 
-  /** With the usual threshold of the log of slow requests, 1 s, and API V1. */
+  /** With the usual columnar tier and threshold of the log of slow requests, 1 s, and API V1. */
   public ServiceConfig(
       int keyBytesMax,
       long responseBytesMax,
@@ -88,6 +92,7 @@ public record ServiceConfig(
         scheduler,
         lockWaits,
         coprocessor,
+        ColumnarConfig.defaults(),
         Duration.ofSeconds(1),
         ApiVersion.V1);
   }

@@ -10,6 +10,8 @@ import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.server.batch.BatchStreams;
 import io.arrowraft.server.changes.RecentChanges;
+import io.arrowraft.server.columnar.ColumnarConfig;
+import io.arrowraft.server.columnar.ColumnarTier;
 import io.arrowraft.server.coprocessor.CoprocessorConfig;
 import io.arrowraft.server.coprocessor.CoprocessorCounters;
 import io.arrowraft.server.coprocessor.CoprocessorEndpoint;
@@ -29,6 +31,7 @@ import io.arrowraft.server.txn.SnapshotReads;
 import io.arrowraft.server.txn.TimestampSync;
 import io.arrowraft.server.txn.TxnCommands;
 import io.arrowraft.server.txn.WriteScheduler;
+import io.arrowraft.storage.engine.Engine;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -43,6 +46,7 @@ public final class StoreServices implements AutoCloseable {
   private final List<RpcService> services;
   private final CoprocessorCounters counters;
   private final CoprocessorEndpoint coprocessor;
+  private final ColumnarTier columnar;
   private final FlowController flow;
   private final TxnCommands commands;
   private final BatchStreams batchStreams = new BatchStreams();
@@ -51,8 +55,8 @@ public final class StoreServices implements AutoCloseable {
   private final RecentChanges recentChanges;
   private final TimestampResolver resolver;
 
-  /** The regions that are served, and the streams of what they apply. */
-  public record Served(RegionStore regions, ChangeStreams streams) {}
+  /** The regions that are served, the streams of what they apply, and the engine of their data. */
+  public record Served(RegionStore regions, ChangeStreams streams, Engine engine) {}
 
   /**
    * @param timestamps asks the placement driver for a new timestamp
@@ -103,6 +107,7 @@ public final class StoreServices implements AutoCloseable {
     regions.observers().register(lockQueues);
     this.commands = new TxnCommands(scheduler, memoryLocks, lockQueues::released);
     this.counters = new CoprocessorCounters(environment.meters());
+    this.columnar = newColumnarTier(environment, served, config.columnar(), schedulerLoop);
     this.coprocessor = coprocessor(environment, regions, config.coprocessor(), schedulerLoop);
     this.maxTsLimit = new MaxTsLimit(time, timestamps);
     RequestGate gate = new RequestGate(config, time, maxTsLimit);
@@ -134,13 +139,27 @@ public final class StoreServices implements AutoCloseable {
                 .bind(slow, memory));
   }
 
+  private ColumnarTier newColumnarTier(
+      Environment environment, Served served, ColumnarConfig config, EventLoop timers) {
+    return new ColumnarTier(
+        config,
+        new ColumnarTier.Wiring(
+            served.engine(),
+            served.streams(),
+            environment.loops().newPool("columnar", 1, 2),
+            timers,
+            environment.time(),
+            () -> flow.noSpace().isEmpty() && flow.severity() < 1,
+            environment.meters()));
+  }
+
   private CoprocessorEndpoint coprocessor(
       Environment environment, RegionStore regions, CoprocessorConfig config, EventLoop timers) {
     WorkerPool workers =
         environment.loops().newPool("coprocessor", config.threads(), config.requestsMax());
     return new CoprocessorEndpoint(
         new CoprocessorEndpoint.Wiring(
-            regions, workers, timers, environment.time(), memoryLocks, counters, flow),
+            regions, workers, timers, environment.time(), memoryLocks, counters, columnar, flow),
         config);
   }
 
@@ -180,6 +199,11 @@ public final class StoreServices implements AutoCloseable {
   /** Knows which keys have changed lately. */
   public RecentChanges recentChanges() {
     return recentChanges;
+  }
+
+  /** The column chunks; started and stopped with the replicas. */
+  public ColumnarTier columnar() {
+    return columnar;
   }
 
   /** What the coprocessor has done. */

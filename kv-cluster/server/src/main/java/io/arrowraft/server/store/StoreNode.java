@@ -193,7 +193,7 @@ public final class StoreNode implements AutoCloseable {
     services =
         new StoreServices(
             environment,
-            new StoreServices.Served(regions.regions(), streams),
+            new StoreServices.Served(regions.regions(), streams, storage.data()),
             config.services(),
             () -> pd.timestamp().thenApply(Timestamp::value),
             () -> pd.gcSafePoint().thenApply(Timestamp::value),
@@ -297,6 +297,7 @@ public final class StoreNode implements AutoCloseable {
                       worker);
               pressure.start();
               gc.start();
+              services.columnar().start();
               LOG.atInfo()
                   .addKeyValue("store", storeId)
                   .addKeyValue("address", address())
@@ -379,6 +380,7 @@ public final class StoreNode implements AutoCloseable {
           }
           if (services != null) {
             services.stopStreams();
+            services.columnar().stop();
           }
           if (server != null) {
             server.close(STOP_GRACE);

@@ -79,7 +79,12 @@ public final class ChangeStream implements AutoCloseable {
   public void reach(RegionSnapshot view) {
     Invariant.check(
         view.region().getId() == regionId, "a view of another region", "stream", regionId);
-    buffer.reach(view.appliedIndex());
+    reach(view.appliedIndex());
+  }
+
+  /** The same for an entry that the replica is known to have applied. */
+  public void reach(long appliedIndex) {
+    buffer.reach(appliedIndex);
   }
 
   /** Goes on with a new {@link StreamEvent.Snapshot}. */

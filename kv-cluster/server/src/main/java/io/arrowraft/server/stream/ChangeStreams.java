@@ -59,6 +59,16 @@ public final class ChangeStreams implements RegionObserver {
     return sources.checkpoints().find(subscriber, regionId);
   }
 
+  /** All checkpoints of a subscriber, by region. */
+  public List<StreamPosition> checkpointsOf(String subscriber) {
+    return sources.checkpoints().ofConsumer(subscriber);
+  }
+
+  /** Removes a checkpoint, so that the log is no longer kept for it. */
+  public void forgetCheckpoint(String subscriber, long regionId) {
+    sources.checkpoints().forget(subscriber, regionId);
+  }
+
   private ChangeStream add(long regionId, Optional<StreamPosition> from, Subscriber subscriber) {
     StreamBuffer buffer = new StreamBuffer(subscriber.bufferBytesMax(), bufferBytes);
     ChangeStream stream =

@@ -7,6 +7,7 @@ import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.engine.WriteBatch;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -45,6 +46,13 @@ final class Checkpoints {
     return of(regionId).values();
   }
 
+  List<StreamPosition> ofConsumer(String consumer) {
+    return positions.entrySet().stream()
+        .filter(each -> each.getKey().consumer().equals(consumer))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
   void put(String consumer, StreamPosition position, WriteBatch batch) {
     RegionRecords.putCheckpoint(
         batch,
@@ -62,12 +70,14 @@ final class Checkpoints {
 
   /** Removes those of a replica that has ended. */
   void forget(long regionId) {
-    for (Key key : of(regionId).keySet()) {
-      WriteBatch batch = new WriteBatch();
-      RegionRecords.deleteCheckpoint(batch, regionId, key.consumer());
-      engine.write(batch, false);
-      positions.remove(key);
-    }
+    of(regionId).keySet().forEach(key -> forget(key.consumer(), regionId));
+  }
+
+  void forget(String consumer, long regionId) {
+    WriteBatch batch = new WriteBatch();
+    RegionRecords.deleteCheckpoint(batch, regionId, consumer);
+    engine.write(batch, false);
+    positions.remove(new Key(regionId, consumer));
   }
 
   /** The end may have come just before a checkpoint, or just before a crash. */

@@ -65,7 +65,7 @@ public final class TikvFixture implements AutoCloseable {
                 threads,
                 (component, cause) -> fault.set(cause),
                 new SimpleMeterRegistry()),
-            new StoreServices.Served(regions, streams),
+            new StoreServices.Served(regions, streams, regions.engine()),
             config,
             () ->
                 placementStopped

@@ -54,7 +54,7 @@ import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
 
 /** A table in a store that serves coprocessor requests, and how to ask it. */
-final class CoprocessorFixture implements AutoCloseable {
+public final class CoprocessorFixture implements AutoCloseable {
   private static final long TABLE = 42;
   static final int ROWS = 5_000;
 
@@ -224,7 +224,7 @@ final class CoprocessorFixture implements AutoCloseable {
   }
 
   /** The only column of all batches. */
-  static List<Long> values(List<Response> responses) {
+  public static List<Long> values(List<Response> responses) {
     Schema schema = new Schema(List.of(Field.nullable("c0", new ArrowType.Int(64, true))));
     List<Long> values = new ArrayList<>();
     try (BufferAllocator allocator = new RootAllocator();

@@ -1,10 +1,13 @@
 package io.arrowraft.server.stream;
 
+import com.google.protobuf.ByteString;
 import io.arrowraft.proto.metapb.RegionEpoch;
 import io.arrowraft.proto.store.ApplyState;
 import io.arrowraft.proto.store.CommitMergeCommand;
+import io.arrowraft.proto.store.NewRegion;
 import io.arrowraft.proto.store.PrepareMergeCommand;
 import io.arrowraft.proto.store.RegionPhase;
+import io.arrowraft.proto.store.SplitCommand;
 import io.arrowraft.raft.core.Entry;
 import io.arrowraft.raft.core.HardState;
 import io.arrowraft.raft.log.GroupLogState;
@@ -47,7 +50,7 @@ public final class StreamFixture implements LogStore {
   }
 
   /** Starts again with what was synced. */
-  void crash() {
+  public void crash() {
     engine = engine.crash(() -> 0);
     appliers.clear();
     observers = new RegionObservers();
@@ -95,24 +98,50 @@ public final class StreamFixture implements LogStore {
     apply(1, RegionFixture.split(1, applier(1).region(), key).data());
   }
 
+  /** What lies before a stored key in region 1 becomes another region. */
+  public void split(byte[] key, long regionId) {
+    NewRegion.Builder part =
+        NewRegion.newBuilder()
+            .setSplitKey(ByteString.copyFrom(key))
+            .setRegionId(regionId)
+            .addAllPeerIds(List.of(10 * regionId, 10 * regionId + 1, 10 * regionId + 2));
+    applier(1).childrenAreReserved();
+    apply(1, CommandCodec.split(epoch(1), SplitCommand.newBuilder().addParts(part).build()));
+  }
+
+  /** Compacts all logs to their ends. */
+  public void dropLogs() {
+    logs.clear();
+  }
+
   void prepareMerge() {
+    prepareMerge(2);
+  }
+
+  private void prepareMerge(long source) {
     apply(
-        2,
+        source,
         CommandCodec.prepareMerge(
-            epoch(2), PrepareMergeCommand.newBuilder().setTarget(applier(1).region()).build()));
+            epoch(source),
+            PrepareMergeCommand.newBuilder().setTarget(applier(1).region()).build()));
   }
 
   /** Region 2 becomes part of region 1. */
   public void merge() {
-    prepareMerge();
-    applier(1).sourceIsReady(applier(2).asMergeSource());
+    merge(2);
+  }
+
+  /** Its left neighbour becomes part of region 1. */
+  public void merge(long source) {
+    prepareMerge(source);
+    applier(1).sourceIsReady(applier(source).asMergeSource());
     apply(
         1,
         CommandCodec.commitMerge(
             epoch(1),
             CommitMergeCommand.newBuilder()
-                .setSource(applier(2).region())
-                .setCommit(applier(2).appliedIndex())
+                .setSource(applier(source).region())
+                .setCommit(applier(source).appliedIndex())
                 .setCommitTerm(TERM)
                 .build()));
   }

@@ -81,7 +81,7 @@ final class RocksConfiguration implements AutoCloseable {
                   .setTargetFileSizeBase(options.tableBytes())
                   .setLevelCompactionDynamicLevelBytes(true)
                   .setCompressionType(
-                      options.compress()
+                      options.compress() && family != ColumnFamily.COLUMN
                           ? CompressionType.LZ4_COMPRESSION
                           : CompressionType.NO_COMPRESSION));
       if (family == ColumnFamily.LOCK) {

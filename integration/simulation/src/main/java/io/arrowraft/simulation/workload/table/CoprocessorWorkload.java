@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.arrow.vector.BigIntVector;
@@ -203,11 +204,13 @@ public final class CoprocessorWorkload implements Workload {
         };
     return reading
         .thenAccept(done -> remembered.add(at))
-        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(typed(failure)));
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(typed(failure, text -> history.broken("%s", text))));
   }
 
   /** A reader has reasons of its own; one that a plan may not have is a violation. */
-  private Throwable typed(Throwable failure) {
+  static Throwable typed(Throwable failure, Consumer<String> violations) {
     Throwable cause = Async.cause(failure);
     if (!(cause instanceof ReadFailedException failed)) {
       return cause;
@@ -217,7 +220,7 @@ public final class CoprocessorWorkload implements Workload {
       return new RoutingException(ErrorCode.TIMESTAMP_TOO_OLD, message, failed);
     }
     if (failed.code() != ReadFailedException.Code.TIMED_OUT) {
-      history.broken("a plan failed: %s: %s", failed.code(), message);
+      violations.accept("a plan failed: %s: %s".formatted(failed.code(), message));
     }
     return new RoutingException(ErrorCode.REGION_UNAVAILABLE, message, failed);
   }

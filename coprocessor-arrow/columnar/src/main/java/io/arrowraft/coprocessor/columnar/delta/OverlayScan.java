@@ -1,0 +1,123 @@
+package io.arrowraft.coprocessor.columnar.delta;
+
+import io.arrowraft.coprocessor.columnar.chunk.ChunkReader;
+import io.arrowraft.coprocessor.columnar.chunk.PackedColumn;
+import io.arrowraft.coprocessor.columnar.chunk.PackedKeys;
+import io.arrowraft.coprocessor.engine.source.FillResult;
+import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A scan of a chunk with its overlay: unchanged rows come as windows of columns, changed ones as
+ * batches of rows. Of the keys 10 20 30 40, with 20 updated and 35 inserted:
+ *
+ * <pre>
+ * in key order   window [10], rows [20], window [30], rows [35], window [40]
+ * in any order   window [10 .. 40] with 20 hidden, rows [20 35]
+ * </pre>
+ */
+public final class OverlayScan {
+  private final PackedKeys keys;
+  private final ChunkReader columns;
+  private final Overlay overlay;
+  private final RowStoreView store;
+  private final boolean keyOrder;
+  private final RowBuffer buffer = new RowBuffer();
+
+  private int row;
+  private int rowEnd;
+  private int change;
+  private int changeEnd;
+
+  /** Whether the range's changes come after all its windows. */
+  private boolean changesLast;
+
+  /**
+   * What one fill has yielded.
+   *
+   * @param chunkRows in a window
+   * @param deltaRows in the batch
+   * @param deltaBytes of the batch
+   */
+  public record Fill(FillResult result, int chunkRows, int deltaRows, int deltaBytes) {}
+
+  /** A scan that is exhausted until it is told to {@link #seek}. */
+  public OverlayScan(
+      PackedKeys keys,
+      List<PackedColumn> columns,
+      Overlay overlay,
+      RowStoreView store,
+      boolean keyOrder) {
+    this.keys = keys;
+    this.columns = new ChunkReader(columns);
+    this.overlay = overlay;
+    this.store = store;
+    this.keyOrder = keyOrder;
+  }
+
+  /** How many of a chunk's keys lie in a bounded range. */
+  public static int rowsIn(PackedKeys keys, KeyRange range) {
+    return rowsBefore(keys.search(range.end())) - rowsBefore(keys.search(range.start()));
+  }
+
+  /** Begins with a part of the chunk's range. */
+  public void seek(KeyRange range) {
+    row = rowsBefore(keys.search(range.start()));
+    rowEnd = rowsBefore(keys.search(range.end()));
+    change = overlay.countBefore(range.start());
+    changeEnd = overlay.countBefore(range.end());
+    changesLast = !keyOrder && change < changeEnd;
+  }
+
+  public boolean isExhausted() {
+    return row == rowEnd && change == changeEnd;
+  }
+
+  /** The key below which all rows, and from which none, have been yielded, if there is such. */
+  public Optional<Bytes> resumeKey() {
+    if (changesLast || isExhausted()) {
+      return Optional.empty();
+    }
+    return Optional.of(row < windowEnd() ? keys.key(row) : overlay.get(change).key().key());
+  }
+
+  /** Yields a window, or else fills the batch, perhaps with no row. */
+  public Fill fill(KeyValueBatch batch, int batchRowsMax, long windowRowsMax) {
+    int length = (int) Math.min(windowEnd() - row, windowRowsMax);
+    if (length > 0) {
+      var window = columns.window(row, row + length, changesLast ? overlay.hidden(keys) : null);
+      row += length;
+      return new Fill(new FillResult.Columns(window, false), window.visibleRows(), 0, 0);
+    }
+    for (int taken = 0;
+        taken < batchRowsMax && !buffer.isFull() && change < changeEnd && row == windowEnd();
+        taken++) {
+      takeChange();
+    }
+    Fill filled = new Fill(new FillResult.Filled(false), 0, buffer.rows(), buffer.bytes());
+    buffer.drainTo(batch);
+    return filled;
+  }
+
+  private void takeChange() {
+    Delta.Entry entry = overlay.get(change++);
+    Bytes key = entry.key().key();
+    store.valueOf(key, entry.change()).ifPresent(value -> buffer.add(key, value));
+    if (!changesLast && entry.key().placeIn(keys) >= 0) {
+      row++;
+    }
+  }
+
+  private int windowEnd() {
+    return changesLast || change == changeEnd
+        ? rowEnd
+        : rowsBefore(overlay.get(change).key().placeIn(keys));
+  }
+
+  private static int rowsBefore(int place) {
+    return place >= 0 ? place : -place - 1;
+  }
+}

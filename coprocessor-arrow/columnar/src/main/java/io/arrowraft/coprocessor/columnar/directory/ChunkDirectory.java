@@ -1,0 +1,188 @@
+package io.arrowraft.coprocessor.columnar.directory;
+
+import io.arrowraft.coprocessor.columnar.delta.Change;
+import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** The chunks of one region by key, and the columns that plans have asked of it. */
+public final class ChunkDirectory {
+  /** Bounds the memory of one step, however wide the table is. */
+  private static final int STEP_COLUMNS_MAX = 32;
+
+  private record Wanted(long tableId, ScanColumn column) {}
+
+  private final NavigableMap<Bytes, Chunk> byStart = new TreeMap<>();
+  private final Map<Wanted, Long> askedAt = new LinkedHashMap<>();
+  private final int chunkRowsMax;
+  private final Consumer<Chunk> dropped;
+
+  /**
+   * @param dropped told of each chunk whose parts nobody needs any more
+   */
+  public ChunkDirectory(int chunkRowsMax, Consumer<Chunk> dropped) {
+    this.chunkRowsMax = chunkRowsMax;
+    this.dropped = dropped;
+  }
+
+  /** All, in key order; a copy. */
+  public List<Chunk> chunks() {
+    return List.copyOf(byStart.values());
+  }
+
+  public boolean isEmpty() {
+    return byStart.isEmpty();
+  }
+
+  public boolean holds(Chunk chunk) {
+    return chunk.equals(byStart.get(chunk.range().start()));
+  }
+
+  /** The chunk in whose range a key lies. */
+  public Optional<Chunk> at(Bytes key) {
+    return Optional.ofNullable(byStart.floorEntry(key))
+        .map(Map.Entry::getValue)
+        .filter(chunk -> chunk.range().contains(key));
+  }
+
+  /** The first chunk that has any of a range. */
+  public Optional<Chunk> firstIn(KeyRange range) {
+    return at(range.start())
+        .or(() -> Optional.ofNullable(byStart.higherEntry(range.start())).map(Map.Entry::getValue))
+        .filter(chunk -> !chunk.range().within(range).isEmpty());
+  }
+
+  /** Adds a chunk in the place of all that it overlaps. */
+  public void put(Chunk chunk) {
+    dropIf(other -> !other.range().within(chunk.range()).isEmpty());
+    byStart.put(chunk.range().start(), chunk);
+  }
+
+  /** Adds a chunk that was built for others, and wants its columns from now on. */
+  public void adopt(Chunk chunk) {
+    put(chunk);
+    want(chunk.header().tableId(), chunk.columns().keySet(), chunk.usedAt());
+  }
+
+  /** Gives away the chunks that lie wholly within a range of encoded keys. */
+  public void moveTo(ChunkDirectory other, KeyRange encoded) {
+    for (Chunk chunk : chunks()) {
+      if (isInside(chunk, encoded)) {
+        byStart.remove(chunk.range().start());
+        chunk.changeRegion();
+        other.adopt(chunk);
+      }
+    }
+  }
+
+  /** Drops the chunks that do not lie wholly within a range of encoded keys. */
+  public void narrowTo(KeyRange encoded) {
+    dropIf(chunk -> !isInside(chunk, encoded));
+  }
+
+  private static boolean isInside(Chunk chunk, KeyRange encoded) {
+    return plainPart(chunk.range(), encoded).equals(Optional.of(chunk.range()));
+  }
+
+  /** The keys of a bounded range whose encodings lie in another one, as a region's is. */
+  public static Optional<KeyRange> plainPart(KeyRange plain, KeyRange encoded) {
+    return Memcomparable.encode(plain)
+        .intersection(encoded)
+        .map(
+            both ->
+                new KeyRange(
+                    Memcomparable.lowerBound(both.start()), Memcomparable.lowerBound(both.end())))
+        .filter(both -> !both.isEmpty());
+  }
+
+  /** Does nothing if the chunk is not here. */
+  public void drop(Chunk chunk) {
+    if (byStart.remove(chunk.range().start(), chunk)) {
+      dropped.accept(chunk);
+    }
+  }
+
+  public void dropIf(Predicate<Chunk> useless) {
+    chunks().stream().filter(useless).forEach(this::drop);
+  }
+
+  public void clear() {
+    chunks().forEach(this::drop);
+  }
+
+  /** Adds to a chunk's delta; one that has more changes than a full chunk has rows is dropped. */
+  public void change(Chunk chunk, Bytes key, Change change) {
+    chunk.delta().add(key, change);
+    if (chunk.delta().size() > chunkRowsMax) {
+      drop(chunk);
+    }
+  }
+
+  /** Notes that a plan has asked for columns. */
+  public void want(long tableId, Collection<ScanColumn> columns, long now) {
+
+    columns.forEach(column -> askedAt.put(new Wanted(tableId, column), now));
+  }
+
+  /** Drops the chunks, and builds no more of the columns, that nobody has asked for since then. */
+  public void forgetUnusedSince(long then) {
+    askedAt.values().removeIf(at -> at - then < 0);
+    dropIf(chunk -> chunk.usedAt() - then < 0);
+  }
+
+  /** The first thing to be built in a bounded range of a table's rows. */
+  public Optional<BuildStep> nextStep(long tableId, KeyRange range) {
+    for (KeyRange rest = range; !rest.isEmpty(); ) {
+      Optional<Chunk> here = at(rest.start());
+      if (here.isEmpty()) {
+        Bytes end = firstIn(rest).map(next -> next.range().start()).orElse(rest.end());
+        return Optional.of(
+            new BuildStep.NewChunk(
+                tableId,
+                new KeyRange(rest.start(), end),
+                chunkRowsMax,
+                wanted(tableId, any -> true),
+                false));
+      }
+      Chunk chunk = here.get();
+      if (chunk.needsFold(chunkRowsMax)) {
+        return Optional.of(
+            new BuildStep.NewChunk(
+                tableId, chunk.range(), rowsAfterFold(chunk), wanted(tableId, any -> true), true));
+      }
+      List<ScanColumn> lacking = wanted(tableId, chunk::lacks);
+      if (!lacking.isEmpty()) {
+        return Optional.of(new BuildStep.MoreColumns(chunk, lacking));
+      }
+      rest = new KeyRange(chunk.range().end(), rest.end());
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * One that may have outgrown the limit is cut in the middle, or each fold would shed a sliver.
+   */
+  private int rowsAfterFold(Chunk chunk) {
+    int most = chunk.header().rows() + chunk.delta().size();
+    return most > chunkRowsMax ? Math.min(chunkRowsMax, (most + 1) / 2) : chunkRowsMax;
+  }
+
+  private List<ScanColumn> wanted(long tableId, Predicate<ScanColumn> needed) {
+    return askedAt.keySet().stream()
+        .filter(each -> each.tableId() == tableId)
+        .map(Wanted::column)
+        .filter(needed)
+        .limit(STEP_COLUMNS_MAX)
+        .toList();
+  }
+}

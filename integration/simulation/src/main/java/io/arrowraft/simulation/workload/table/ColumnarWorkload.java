@@ -1,0 +1,240 @@
+package io.arrowraft.simulation.workload.table;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.table.Row;
+import io.arrowraft.client.table.TableDefinition;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.client.txn.Transaction;
+import io.arrowraft.coprocessor.plan.AggregateCall;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.coprocessor.plan.TableScan;
+import io.arrowraft.coprocessor.read.ReadBatch;
+import io.arrowraft.coprocessor.read.ReadLimits;
+import io.arrowraft.coprocessor.read.ReadRequest;
+import io.arrowraft.coprocessor.read.TableReader;
+import io.arrowraft.coprocessor.read.TableReaders;
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.simulation.check.Violation;
+import io.arrowraft.simulation.workload.Remembered;
+import io.arrowraft.simulation.workload.Workload;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.apache.arrow.vector.FieldVector;
+
+/**
+ * Columns and rows are asked side by side, now and at earlier timestamps: of a table that this
+ * workload changes, and of those that the others import, alter, empty and drop. Rows are asked a
+ * second time where the two differ, since an import changes what its timestamp sees as it goes.
+ */
+public final class ColumnarWorkload implements Workload {
+  private static final String NAME = "columns";
+  private static final String TABLE = "simulation.analysed";
+  private static final int ROWS = 80;
+
+  /** Some notes make a row too long for its commit record. */
+  private static final int NOTE_BYTES_MAX = 300;
+
+  private static final Duration PATIENCE = Duration.ofSeconds(4);
+  private static final ReadLimits LIMITS =
+      new ReadLimits(1, 2, 1 << 20, PATIENCE, PATIENCE, PATIENCE);
+
+  private record Answer(List<String> rows, long fromChunks) {}
+
+  private final CoprocessorWorkload.Readers readers;
+  private final Remembered remembered = new Remembered();
+  private final List<Violation> violations = new ArrayList<>();
+
+  public ColumnarWorkload(CoprocessorWorkload.Readers readers) {
+    this.readers = readers;
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public CompletableFuture<Void> prepare(ArrowraftClient client) {
+    TableDefinition definition =
+        TableDefinition.named(TABLE)
+            .required("id", DataType.BIGINT)
+            .column("amount", DataType.BIGINT)
+            .column("note", DataType.STRING)
+            .primaryKey("id")
+            .build();
+    return client
+        .tables()
+        .createTableIfAbsent(definition)
+        .thenCompose(made -> change(client, ROWS, new SplittableRandom(0)));
+  }
+
+  @Override
+  public CompletableFuture<Void> operate(ArrowraftClient client, RandomGenerator random) {
+    int dice = random.nextInt(100);
+    RandomGenerator own = new SplittableRandom(random.nextLong());
+    if (dice < 40) {
+      return change(client, 1 + dice % 3, own);
+    }
+    Optional<Timestamp> earlier = dice < 55 ? remembered.any(own) : Optional.empty();
+    Function<Timestamp, CompletableFuture<Void>> reading =
+        at ->
+            client
+                .tables()
+                .tables()
+                .thenApply(
+                    all ->
+                        own.nextBoolean()
+                            ? TableName.parse(TABLE)
+                            : all.get(own.nextInt(all.size())))
+                .thenCompose(table -> compare(client, table, at, own))
+                .thenAccept(answer -> remembered.add(at));
+    return earlier.isPresent()
+        ? remembered.readAt(earlier.get(), reading)
+        : client.timestamp().thenCompose(reading);
+  }
+
+  /** Fails, to be asked again, until chunks answer. */
+  @Override
+  public CompletableFuture<Void> readAll(ArrowraftClient client) {
+    return client
+        .timestamp()
+        .thenCompose(now -> compare(client, TableName.parse(TABLE), now, new SplittableRandom(0)))
+        .thenAccept(
+            answer -> {
+              if (answer.fromChunks() == 0) {
+                throw new IllegalStateException("no row of " + TABLE + " comes from a chunk");
+              }
+            });
+  }
+
+  @Override
+  public List<Violation> check() {
+    return List.copyOf(violations);
+  }
+
+  private static CompletableFuture<Void> change(
+      ArrowraftClient client, int rows, RandomGenerator random) {
+    return client
+        .tables()
+        .open(TABLE)
+        .thenCompose(
+            table ->
+                client
+                    .begin()
+                    .thenCompose(
+                        transaction -> {
+                          CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
+                          for (int i = 0; i < rows; i++) {
+                            written =
+                                written.thenCompose(done -> changeRow(table, transaction, random));
+                          }
+                          return written.thenCompose(done -> transaction.commit());
+                        }))
+        .thenAccept(committed -> {});
+  }
+
+  private static CompletableFuture<Void> changeRow(
+      TableHandle table, Transaction transaction, RandomGenerator random) {
+    long id = random.nextInt(ROWS);
+    if (random.nextInt(4) == 0) {
+      return table.delete(transaction, id).thenAccept(found -> {});
+    }
+    String note = random.nextBoolean() ? null : "n".repeat(random.nextInt(NOTE_BYTES_MAX));
+    return table.upsert(
+        transaction,
+        Row.builder().set("id", id).set("amount", random.nextLong()).set("note", note).build());
+  }
+
+  private CompletableFuture<Answer> compare(
+      ArrowraftClient client, TableName table, Timestamp at, RandomGenerator random) {
+    return client
+        .tables()
+        .schema(client.snapshotAt(at), table)
+        .thenApply(schema -> plan(schema, random))
+        .thenCompose(plan -> readers.run(client, tableReaders -> compare(tableReaders, plan, at)))
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    CoprocessorWorkload.typed(failure, this::violation)));
+  }
+
+  private Answer compare(TableReaders tableReaders, PlanRequest plan, Timestamp at) {
+    List<String> rows = pull(tableReaders, plan.withRowsOnly(true), at).rows();
+    Answer columns = pull(tableReaders, plan, at);
+    if (!columns.rows().equals(rows)
+        && pull(tableReaders, plan.withRowsOnly(true), at).rows().equals(rows)) {
+      violation(
+          "columns differ from rows at %d in table %d: %s, not %s"
+              .formatted(at.value(), plan.plan().scan().tableId(), columns.rows(), rows));
+    }
+    return columns;
+  }
+
+  /** Some of the columns, as rows or as groups with their sizes. */
+  private static PlanRequest plan(TableSchema schema, RandomGenerator random) {
+    int surely = random.nextInt(schema.columns().size());
+    List<ScanColumn> columns = new ArrayList<>();
+    List<Expression> groups = new ArrayList<>();
+    for (int i = 0; i < schema.columns().size(); i++) {
+      if (i == surely || random.nextBoolean()) {
+        Column column = schema.columns().get(i);
+        groups.add(Expression.column(columns.size(), column.type()));
+        columns.add(ScanColumn.of(schema, column));
+      }
+    }
+    Plan scan = Plan.of(new TableScan(schema.tableId(), columns, false));
+    Plan plan =
+        random.nextBoolean()
+            ? scan
+            : scan.then(new PlanStep.PartialAggregation(groups, List.of(AggregateCall.countAll())));
+    return PlanRequest.of(plan).withBatchRowsMax(random.nextInt(8, ROWS));
+  }
+
+  /** Rows in the order in which they come; groups as their rows, sorted. */
+  private static Answer pull(TableReaders tableReaders, PlanRequest plan, Timestamp at) {
+    TableScan scan = plan.plan().scan();
+    boolean grouped = !plan.plan().steps().isEmpty();
+    int width = scan.columns().size();
+    List<String> rows = new ArrayList<>();
+    try (TableReader reader =
+        tableReaders.open(
+            new ReadRequest(plan, List.of(TableKeys.tableRange(scan.tableId())), at, LIMITS))) {
+      for (Optional<ReadBatch> batch = reader.next(); batch.isPresent(); batch = reader.next()) {
+        List<FieldVector> vectors = batch.get().vectors();
+        for (int row = 0; row < batch.get().rowCount(); row++) {
+          int times = grouped ? ((Long) vectors.get(width).getObject(row)).intValue() : 1;
+          rows.addAll(Collections.nCopies(times, text(vectors.subList(0, width), row)));
+        }
+      }
+      if (grouped) {
+        Collections.sort(rows);
+      }
+      return new Answer(rows, reader.statistics().rowsFromChunks());
+    }
+  }
+
+  private static String text(List<FieldVector> vectors, int row) {
+    return Arrays.deepToString(vectors.stream().map(vector -> vector.getObject(row)).toArray());
+  }
+
+  private void violation(String text) {
+    violations.add(new Violation(NAME, text));
+  }
+}

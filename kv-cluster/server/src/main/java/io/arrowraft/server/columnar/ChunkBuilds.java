@@ -1,0 +1,271 @@
+package io.arrowraft.server.columnar;
+
+import io.arrowraft.coprocessor.columnar.build.ChunkBuild;
+import io.arrowraft.coprocessor.columnar.build.ColumnBuild;
+import io.arrowraft.coprocessor.columnar.build.VersionSink;
+import io.arrowraft.coprocessor.columnar.chunk.PackedColumn;
+import io.arrowraft.coprocessor.columnar.delta.Change;
+import io.arrowraft.coprocessor.columnar.directory.Budgets;
+import io.arrowraft.coprocessor.columnar.directory.BuildStep;
+import io.arrowraft.coprocessor.columnar.directory.Chunk;
+import io.arrowraft.coprocessor.columnar.directory.ChunkDirectory;
+import io.arrowraft.coprocessor.columnar.directory.Part;
+import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
+import io.arrowraft.server.columnar.FollowedRegion.Demand;
+import io.arrowraft.server.stream.ChangeStream;
+import io.arrowraft.server.stream.StreamEvent;
+import io.arrowraft.server.stream.Subscriber;
+import io.arrowraft.storage.engine.CorruptDataException;
+import io.arrowraft.storage.mvcc.NewestVersions;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The builds of a store, a step at a time and region after region. Each step has a change stream of
+ * its own: its snapshot is what is built from, and what follows that becomes the new chunk's delta.
+ * First builds, folds and repairs all go this way. Owned by the background worker.
+ */
+final class ChunkBuilds {
+  /** A chunk that was read within this time does not make room for another one. */
+  static final Duration IN_USE = Duration.ofMinutes(10);
+
+  private static final Subscriber SUBSCRIBER =
+      new Subscriber("columnar-build", FollowedRegions.BUFFER_BYTES_MAX, () -> {});
+
+  private record Job(FollowedRegion region, Demand demand, long readTs) {}
+
+  private final ColumnarConfig config;
+  private final ColumnarTier.Wiring wiring;
+  private final FollowedRegions regions;
+  private final ChunkStore store;
+  private final ColumnarMeters meters;
+  private final DeltaFeed feed;
+  private long lastRegionId;
+
+  ChunkBuilds(
+      ColumnarConfig config,
+      ColumnarTier.Wiring wiring,
+      FollowedRegions regions,
+      ChunkStore store,
+      ColumnarMeters meters) {
+    this.config = config;
+    this.wiring = wiring;
+    this.regions = regions;
+    this.store = store;
+    this.meters = meters;
+    this.feed = new DeltaFeed(wiring.engine());
+  }
+
+  /** Takes one step, and tells in which region; empty if nothing is demanded. */
+  OptionalLong step() {
+    Optional<Job> next = nextJob();
+    if (next.isEmpty()) {
+      return OptionalLong.empty();
+    }
+    Job job = next.get();
+    lastRegionId = job.region().id;
+    boolean goesOn = false;
+    try (ChangeStream since = wiring.streams().subscribe(job.region().id, SUBSCRIBER)) {
+      if (since.poll().orElse(null) instanceof StreamEvent.Snapshot view) {
+        try {
+          goesOn = choose(job, view).map(step -> run(job, step, view, since)).orElse(false);
+        } finally {
+          view.data().close();
+        }
+      }
+    } catch (CorruptDataException unreadable) {
+      regions.giveUp(job.region(), unreadable);
+    } finally {
+      if (!goesOn) {
+        endPass(job);
+      }
+    }
+    return OptionalLong.of(lastRegionId);
+  }
+
+  private Optional<Job> nextJob() {
+    synchronized (regions) {
+      return regions.all().stream()
+          .filter(region -> !region.demands.isEmpty())
+          .min(
+              Comparator.comparing((FollowedRegion region) -> region.id <= lastRegionId)
+                  .thenComparingLong(region -> region.id))
+          .map(
+              region -> {
+                Demand oldest = region.demands.values().iterator().next();
+                return new Job(region, oldest, oldest.readTs);
+              });
+    }
+  }
+
+  private void endPass(Job job) {
+    synchronized (regions) {
+      Demand ended = job.region().demands.remove(job.demand().tableId);
+      if (ended.again) {
+        job.region().demand(ended.tableId, ended.readTs);
+      }
+    }
+  }
+
+  private Optional<BuildStep> choose(Job job, StreamEvent.Snapshot view) {
+    synchronized (regions) {
+      return regions.catchUp(job.region(), view.region(), view.index())
+          ? job.region().nextStep(job.demand().tableId, job.demand().rest, view.region())
+          : Optional.empty();
+    }
+  }
+
+  /** False if the pass cannot go on; the next plan begins another one. */
+  private boolean run(Job job, BuildStep step, StreamEvent.Snapshot view, ChangeStream since) {
+    if (!hasRoomFor(step)) {
+      meters.refused.increment();
+      advance(job, step.range().end()); // there may be folds behind it
+      return true;
+    }
+    boolean done =
+        step instanceof BuildStep.NewChunk wanted
+            ? build(job, wanted, view, since)
+            : widen(job, (BuildStep.MoreColumns) step, view);
+    if (!done) {
+      meters.abandoned.increment();
+    }
+    return done;
+  }
+
+  private boolean hasRoomFor(BuildStep step) {
+    synchronized (regions) {
+      return wiring.takesWrites().getAsBoolean()
+          && ((step instanceof BuildStep.NewChunk wanted && wanted.fold())
+              || Budgets.makeRoom(
+                  regions.directories(),
+                  config.diskBytesMax(),
+                  wiring.time().nanos() - IN_USE.toNanos()));
+    }
+  }
+
+  private void advance(Job job, Bytes key) {
+    synchronized (regions) {
+      job.demand().rest = new KeyRange(key, job.demand().rest.end());
+    }
+  }
+
+  private boolean build(
+      Job job, BuildStep.NewChunk step, StreamEvent.Snapshot view, ChangeStream since) {
+    ChunkBuild build = new ChunkBuild(step, job.readTs(), config.chunkRowsMax());
+    scan(view, step.range(), build);
+    ChunkBuild.Result result = build.finish();
+    Chunk chunk =
+        new Chunk(
+            result.header(),
+            store.add(result.keys()),
+            result.delta(),
+            view.index(),
+            wiring.time().nanos());
+    chunk.addColumns(step.columns(), stored(result.columns()));
+    boolean installed = false;
+    try {
+      installed = install(job, chunk, view, since);
+    } finally {
+      if (!installed) {
+        chunk.parts().forEach(store::discard);
+      }
+    }
+    if (installed) {
+      (step.fold() ? meters.folded : meters.built).increment();
+    }
+    return installed;
+  }
+
+  private boolean install(Job job, Chunk chunk, StreamEvent.Snapshot view, ChangeStream since) {
+    FollowedRegion region = job.region();
+    synchronized (regions) {
+      if (!regions.catchUp(region, view.region(), view.index())
+          || !replay(since, region.index(), chunk)) {
+        return false;
+      }
+      region.directory.put(chunk);
+      boolean lacksColumns =
+          region.directory.nextStep(chunk.header().tableId(), chunk.range()).isPresent();
+      regions.limitDeltas();
+      advance(
+          job,
+          lacksColumns && region.directory.holds(chunk)
+              ? chunk.range().start()
+              : chunk.range().end());
+      return true;
+    }
+  }
+
+  /** Gives a chunk the changes that its region's deltas got while it was built. */
+  private boolean replay(ChangeStream since, long upToEntry, Chunk chunk) {
+    ChunkDirectory alone = new ChunkDirectory(config.chunkRowsMax(), dropped -> {});
+    alone.put(chunk);
+    since.reach(upToEntry);
+    while (since.position().orElseThrow().index() < upToEntry) {
+      StreamEvent event = since.poll().orElse(null);
+      if (event instanceof StreamEvent.Applied applied) {
+        feed.apply(applied, alone);
+      } else if (event instanceof StreamEvent.Snapshot snapshot) {
+        snapshot.data().close();
+        return false;
+      } else if (!(event instanceof StreamEvent.LeaderChanged)) {
+        return false;
+      }
+    }
+    return alone.holds(chunk);
+  }
+
+  private boolean widen(Job job, BuildStep.MoreColumns step, StreamEvent.Snapshot view) {
+    Chunk chunk = step.chunk();
+    Optional<ColumnBuild.Result> result =
+        store
+            .keys(chunk.keys())
+            .flatMap(
+                keys -> {
+                  ColumnBuild build =
+                      new ColumnBuild(keys, chunk.delta().horizon(), step.columns());
+                  scan(view, step.range(), build);
+                  return build.finish();
+                });
+    Map<ScanColumn, Part> parts = result.map(built -> stored(built.columns())).orElse(Map.of());
+    synchronized (regions) {
+      ChunkDirectory directory = job.region().directory;
+      if (directory.holds(chunk) && result.filter(built -> built.fits(chunk.delta())).isPresent()) {
+        chunk.addColumns(step.columns(), parts);
+        meters.widened.increment();
+        return true;
+      }
+      parts.values().forEach(store::discard);
+      directory.drop(chunk);
+      return false;
+    }
+  }
+
+  private Map<ScanColumn, Part> stored(Map<ScanColumn, PackedColumn> columns) {
+    Map<ScanColumn, Part> parts = new LinkedHashMap<>();
+    columns.forEach((column, packed) -> parts.put(column, store.add(packed)));
+    return parts;
+  }
+
+  private static void scan(StreamEvent.Snapshot view, KeyRange range, VersionSink sink) {
+    try (NewestVersions versions = new NewestVersions(view.data(), Memcomparable.encode(range))) {
+      Optional<NewestVersions.Version> next = versions.next();
+      while (next.isPresent() && sink.add(next.get().key(), changeOf(next.get()))) {
+        next = versions.next();
+      }
+    }
+  }
+
+  private static Change changeOf(NewestVersions.Version version) {
+    return version.value().isPresent()
+        ? Change.put(version.sinceTs(), 0, version.value().get())
+        : Change.delete(version.sinceTs(), 0);
+  }
+}

@@ -1,0 +1,76 @@
+package io.arrowraft.server.columnar;
+
+import io.arrowraft.coprocessor.columnar.directory.Chunk;
+import io.arrowraft.runtime.TimeSource;
+import io.arrowraft.server.stream.ChangeStreams;
+import io.arrowraft.server.stream.StreamPosition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The checkpoints by which chunks outlive a restart. Each holds a region's manifest and a position
+ * of its stream; the Raft log has the changes since, or else the chunks are dropped.
+ */
+final class ChunkCheckpoints {
+  /** Chunks and columns that no plan has asked for in this time are not kept fresh any longer. */
+  static final Duration UNUSED_MAX = Duration.ofDays(2);
+
+  private final FollowedRegions regions;
+  private final ChangeStreams streams;
+  private final ChunkStore store;
+  private final TimeSource time;
+
+  /** Regions that have a manifest. Guarded by {@link #regions}. */
+  private final SortedSet<Long> stored = new TreeSet<>();
+
+  ChunkCheckpoints(
+      FollowedRegions regions, ChangeStreams streams, ChunkStore store, TimeSource time) {
+    this.regions = regions;
+    this.streams = streams;
+    this.store = store;
+    this.time = time;
+  }
+
+  /** Takes up what an earlier run has left; before anything is built. */
+  void recover() {
+    SortedSet<Long> parts = new TreeSet<>();
+    SortedSet<Long> found = new TreeSet<>();
+    for (StreamPosition at : streams.checkpointsOf(FollowedRegions.SUBSCRIBER)) {
+      List<Chunk> chunks = store.chunksAt(at, time.nanos()).orElse(List.of());
+      chunks.stream().flatMap(Chunk::parts).forEach(part -> parts.add(part.id()));
+      found.add(at.regionId());
+      synchronized (regions) {
+        stored.add(at.regionId());
+        chunks.forEach(regions.follow(at).directory::adopt);
+      }
+    }
+    regions.limitDeltas();
+    store.retain(found, parts);
+  }
+
+  /** Stores what a region has now, or that it has nothing. */
+  void save(long regionId) {
+    synchronized (regions) {
+      Optional<FollowedRegion> region = regions.find(regionId);
+      region.ifPresent(
+          found -> found.directory.forgetUnusedSince(time.nanos() - UNUSED_MAX.toNanos()));
+      Optional<StreamPosition> position =
+          region
+              .filter(found -> !found.directory.isEmpty())
+              .flatMap(found -> found.stream.position());
+      if (position.isPresent()) {
+        region
+            .get()
+            .stream
+            .checkpoint(ChunkStore.manifestOf(position.get(), region.get().directory.chunks()));
+        stored.add(regionId);
+      } else if (stored.remove(regionId)) {
+        streams.forgetCheckpoint(FollowedRegions.SUBSCRIBER, regionId);
+        store.deleteManifest(regionId);
+      }
+    }
+  }
+}

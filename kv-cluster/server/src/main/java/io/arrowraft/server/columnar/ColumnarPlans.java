@@ -1,0 +1,59 @@
+package io.arrowraft.server.columnar;
+
+import io.arrowraft.coprocessor.plan.AggregateFunction;
+import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.coprocessor.plan.TableScan;
+import io.arrowraft.storage.mvcc.ReadView;
+import io.arrowraft.table.ColumnSource;
+import java.util.Set;
+
+/**
+ * The allow lists of plans: those that chunks may answer, and those that take rows in any order.
+ */
+final class ColumnarPlans {
+  private static final Set<AggregateFunction> COMMUTATIVE =
+      Set.of(
+          AggregateFunction.COUNT_ALL,
+          AggregateFunction.COUNT,
+          AggregateFunction.SUM,
+          AggregateFunction.MIN,
+          AggregateFunction.MAX,
+          AggregateFunction.BIT_AND,
+          AggregateFunction.BIT_OR,
+          AggregateFunction.BIT_XOR,
+          AggregateFunction.HLL_SKETCH);
+
+  private ColumnarPlans() {}
+
+  static boolean mayUseChunks(PlanRequest request, ReadView view) {
+    TableScan scan = request.plan().scan();
+    // By comparison, so that whatever else a scan may say keeps it with the rows.
+    boolean plain = scan.equals(new TableScan(scan.tableId(), scan.columns(), false));
+    return plain
+        && !request.rowsOnly()
+        && view.isolation() == ReadView.Isolation.SNAPSHOT
+        && scan.columns().stream().map(ScanColumn::source).allMatch(ColumnarPlans::isStored);
+  }
+
+  private static boolean isStored(ColumnSource source) {
+    return source instanceof ColumnSource.Value
+        || source instanceof ColumnSource.Handle
+        || source instanceof ColumnSource.HandlePart;
+  }
+
+  static boolean takesAnyOrder(Plan plan) {
+    for (PlanStep step : plan.steps()) {
+      if (step instanceof PlanStep.PartialAggregation aggregation) {
+        return aggregation.aggregates().stream()
+            .allMatch(call -> COMMUTATIVE.contains(call.function()));
+      }
+      if (!(step instanceof PlanStep.Selection || step instanceof PlanStep.Projection)) {
+        return step instanceof PlanStep.TopN;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,240 @@
+package io.arrowraft.server.columnar;
+
+import io.arrowraft.coprocessor.columnar.chunk.PackedColumn;
+import io.arrowraft.coprocessor.columnar.chunk.PackedKeys;
+import io.arrowraft.coprocessor.columnar.delta.OverlayScan;
+import io.arrowraft.coprocessor.columnar.delta.RowStoreView;
+import io.arrowraft.coprocessor.columnar.directory.Chunk;
+import io.arrowraft.coprocessor.columnar.directory.Part;
+import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
+import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
+import io.arrowraft.server.region.RegionSnapshot;
+import io.arrowraft.server.txn.RegionBounds;
+import io.arrowraft.storage.mvcc.LockedKey;
+import io.arrowraft.storage.mvcc.MvccReader;
+import io.arrowraft.storage.mvcc.ReadView;
+import io.arrowraft.table.TableKeys;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One plan's use of a region's chunks. It cuts the plan's ranges into stretches, each for a chunk
+ * or for the row path, and holds one chunk at a time. A key with a lock that matters is a stretch
+ * for the row path, which stops at it or reads through it. For one thread at a time.
+ */
+public final class ColumnarRead {
+  /** With more locks than these the rest of a chunk is read as rows in one go. */
+  private static final int LOCKS_PER_CHUNK_MAX = 32;
+
+  /**
+   * The beginning of a range, with one source.
+   *
+   * @param scan stands at its start; empty if the row path reads it
+   */
+  public record Stretch(KeyRange range, Optional<OverlayScan> scan) {
+    /** A stretch for the row path. */
+    public static Stretch ofRows(KeyRange range) {
+      return new Stretch(range, Optional.empty());
+    }
+  }
+
+  private final ColumnarTier tier;
+  private final Plan plan;
+  private final RegionSnapshot snapshot;
+  private final ReadView view;
+  private final MemoryAccount memory;
+  private final MvccReader rows;
+
+  /** Read when it is first needed: a look-up never does. */
+  private long appliedIndex = -1;
+
+  /** The chunk that was opened last, or null. */
+  private Chunk opened;
+
+  private Optional<OverlayScan> scan = Optional.empty();
+  private long heldBytes;
+  private int locksMet;
+
+  private long chunkRows;
+  private long deltaRows;
+  private long bytes;
+
+  ColumnarRead(
+      ColumnarTier tier, Plan plan, RegionSnapshot snapshot, ReadView view, MemoryAccount memory) {
+    this.tier = tier;
+    this.plan = plan;
+    this.snapshot = snapshot;
+    this.view = view;
+    this.memory = memory;
+    this.rows = new MvccReader(snapshot.data(), RegionBounds.of(snapshot.region()).range());
+  }
+
+  /**
+   * The first stretch of a range of plain keys; the one before must have been read to its end.
+   *
+   * @param paged whether the scan may have to stop after any row
+   */
+  public Stretch firstOf(KeyRange range, boolean paged) {
+    Optional<Chunk> first = isPoint(range) ? Optional.empty() : tier.firstIn(regionId(), range);
+    if (first.isEmpty()) {
+      return Stretch.ofRows(range);
+    }
+    Chunk chunk = first.get();
+    KeyRange part = range.within(chunk.range());
+    if (!part.start().equals(range.start())) {
+      return Stretch.ofRows(new KeyRange(range.start(), part.start()));
+    }
+    if (!chunk.equals(opened)) {
+      Optional<PackedKeys> keys =
+          orLost(chunk, tier.store().keys(chunk.keys())).filter(found -> isWorthIt(found, part));
+      if (keys.isEmpty()) {
+        return Stretch.ofRows(part);
+      }
+      open(chunk, keys.get(), paged || !ColumnarPlans.takesAnyOrder(plan));
+    }
+    return scan.isEmpty() || locksMet > LOCKS_PER_CHUNK_MAX ? Stretch.ofRows(part) : upToLock(part);
+  }
+
+  private static boolean isPoint(KeyRange range) {
+    int last = TableKeys.INT_HANDLE_KEY_LENGTH - 1;
+    Bytes start = range.start();
+    Bytes end = range.end();
+    boolean oneHandle =
+        start.length() == last + 1
+            && end.length() == last + 1
+            && Arrays.mismatch(start.unsafeArray(), end.unsafeArray()) == last
+            && (byte) (start.at(last) + 1) == end.at(last);
+    return oneHandle || end.equals(start.next());
+  }
+
+  private boolean isWorthIt(PackedKeys keys, KeyRange part) {
+    return OverlayScan.rowsIn(keys, part) >= Math.min(keys.rows(), tier.config().rangeRowsMin());
+  }
+
+  private void open(Chunk chunk, PackedKeys keys, boolean keyOrder) {
+    release();
+    opened = chunk;
+    locksMet = 0;
+    RowStoreView store = new RowStoreView(view.readTs(), appliedIndex(), this::lookUp);
+    scan =
+        tier.pin(chunk, snapshot.region(), appliedIndex(), plan.scan().columns(), view.readTs())
+            .filter(this::reserve)
+            .flatMap(
+                pinned ->
+                    orLost(chunk, load(pinned.columns()))
+                        .map(
+                            columns ->
+                                new OverlayScan(keys, columns, pinned.overlay(), store, keyOrder)));
+  }
+
+  /** The cache may let go of what a slow reader still holds. */
+  private boolean reserve(ColumnarTier.Pinned pinned) {
+    long wanted = opened.keys().bytes() + pinned.columns().stream().mapToLong(Part::bytes).sum();
+    boolean granted = memory.tryGrow(wanted);
+    heldBytes = granted ? wanted : 0;
+    return granted;
+  }
+
+  private Optional<List<PackedColumn>> load(List<Part> parts) {
+    List<PackedColumn> columns = new ArrayList<>();
+    for (int i = 0; i < parts.size(); i++) {
+      tier.store()
+          .column(parts.get(i), plan.scan().columns().get(i).type())
+          .ifPresent(columns::add);
+    }
+    return columns.size() == parts.size() ? Optional.of(columns) : Optional.empty();
+  }
+
+  private <T> Optional<T> orLost(Chunk chunk, Optional<T> loaded) {
+    if (loaded.isEmpty()) {
+      tier.lost(regionId(), chunk);
+    }
+    return loaded;
+  }
+
+  private Stretch upToLock(KeyRange part) {
+    // Judged as a secondary, which is the stricter verdict.
+    List<LockedKey> locks =
+        rows.locks(
+            Memcomparable.encode(part),
+            1,
+            lock -> view.judge(Bytes.EMPTY, lock) != ReadView.Verdict.IGNORE);
+    KeyRange free = locks.isEmpty() ? part : new KeyRange(part.start(), locks.get(0).key());
+    if (free.isEmpty()) {
+      locksMet++;
+      return Stretch.ofRows(KeyRange.point(part.start()));
+    }
+    scan.orElseThrow().seek(free);
+    return new Stretch(free, scan);
+  }
+
+  private Optional<Bytes> lookUp(Bytes key) {
+    return Optional.ofNullable(rows.put(key, view.readTs()))
+        .map(put -> rows.value(key, put.write()));
+  }
+
+  /** How many rows of the current chunk reach a size in the row format; at least one. */
+  public long rowsOf(long rowBytes) {
+    long each = opened.header().rowBytes() / Math.max(1, opened.header().rows());
+    return 1 + Math.max(0, rowBytes - 1) / Math.max(1, each);
+  }
+
+  /** Counts a fill of the current stretch, and returns about what it takes in the row format. */
+  public long count(OverlayScan.Fill fill) {
+    int all = Math.max(1, opened.header().rows());
+    chunkRows += fill.chunkRows();
+    deltaRows += fill.deltaRows();
+    bytes += fill.deltaBytes() + heldBytes * fill.chunkRows() / all;
+    return fill.deltaBytes() + opened.header().rowBytes() * fill.chunkRows() / all;
+  }
+
+  /** Rows so far from chunks and their deltas. */
+  public long rowsRead() {
+    return chunkRows + deltaRows;
+  }
+
+  /** What those take as they are held. */
+  public long bytesRead() {
+    return bytes;
+  }
+
+  /**
+   * Ends the read. If it was a scan, and not a number of look-ups, what it lacked is built.
+   *
+   * @param allRows that the plan has read, from whatever source
+   * @param ranges how many it was asked for
+   */
+  public void close(long allRows, int ranges) {
+    release();
+    rows.close();
+    tier.meters().chunkRows.increment(chunkRows);
+    tier.meters().deltaRows.increment(deltaRows);
+    tier.meters().storeRows.increment(allRows - rowsRead());
+    ColumnarConfig config = tier.config();
+    if (allRows >= config.scanRowsMin() && allRows / ranges >= config.rangeRowsMin()) {
+      tier.want(snapshot.region(), appliedIndex(), plan.scan(), view.readTs());
+    }
+  }
+
+  private void release() {
+    scan = Optional.empty();
+    memory.shrink(heldBytes);
+    heldBytes = 0;
+  }
+
+  private long regionId() {
+    return snapshot.region().getId();
+  }
+
+  private long appliedIndex() {
+    if (appliedIndex < 0) {
+      appliedIndex = snapshot.appliedIndex();
+    }
+    return appliedIndex;
+  }
+}

@@ -1,0 +1,177 @@
+package io.arrowraft.server.columnar;
+
+import io.arrowraft.coprocessor.columnar.directory.Chunk;
+import io.arrowraft.storage.engine.EngineException;
+import java.time.Duration;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The background work of the tier, in turns of which one runs at a time: feed the deltas, build one
+ * chunk, store what is due. Without work it has neither a task nor a timer.
+ */
+final class ColumnarWorker {
+  private static final Logger LOG = LoggerFactory.getLogger(ColumnarWorker.class);
+
+  /**
+   * Writes gather for so long, so that apply does not wake a thread for each. No read waits for it.
+   */
+  private static final Duration GATHER = Duration.ofMillis(20);
+
+  private final ColumnarConfig config;
+  private final ColumnarTier.Wiring wiring;
+  private final ChunkStore store;
+  private final FollowedRegions regions;
+  private final ChunkBuilds builds;
+  private final ChunkCheckpoints checkpoints;
+
+  private final NavigableSet<Long> woken = new ConcurrentSkipListSet<>();
+  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private final AtomicBoolean checkpointDue = new AtomicBoolean();
+  private volatile boolean running;
+
+  // Guarded by this, which a turn holds.
+  private final Set<Long> unsaved = new TreeSet<>();
+  private boolean checkpointScheduled;
+  private boolean recovered;
+
+  ColumnarWorker(
+      ColumnarConfig config, ColumnarTier.Wiring wiring, ChunkStore store, ColumnarMeters meters) {
+    this.config = config;
+    this.wiring = wiring;
+    this.store = store;
+    this.regions =
+        new FollowedRegions(
+            config, wiring.streams(), new DeltaFeed(wiring.engine()), store, this::wakeUp);
+    this.builds = new ChunkBuilds(config, wiring, regions, store, meters);
+    this.checkpoints = new ChunkCheckpoints(regions, wiring.streams(), store, wiring.time());
+  }
+
+  FollowedRegions regions() {
+    return regions;
+  }
+
+  void start() {
+    running = true;
+    schedule(Duration.ZERO);
+  }
+
+  /** Waits for the turn that runs, and stores where all streams stand. */
+  void stop() {
+    running = false;
+    synchronized (this) {
+      try {
+        if (recovered) {
+          feedWoken();
+          saveAll();
+        }
+      } catch (EngineException failure) {
+        LOG.atWarn().setCause(failure).log("column chunks keep their earlier checkpoints");
+      }
+    }
+  }
+
+  /** Has a region looked at soon. Never waits. */
+  void wakeUp(long regionId) {
+    woken.add(regionId);
+    schedule(GATHER);
+  }
+
+  private void schedule(Duration delay) {
+    if (running && scheduled.compareAndSet(false, true)) {
+      wiring.timers().schedule(delay, this::submit);
+    }
+  }
+
+  private void submit() {
+    try {
+      wiring.background().execute(this::turn);
+    } catch (RejectedExecutionException closed) {
+      // At most one turn waits, so the store is stopping.
+      scheduled.set(false);
+    }
+  }
+
+  private synchronized void turn() {
+    boolean more = false;
+    try {
+      more = running && work();
+    } finally {
+      if (more) {
+        submit();
+      } else {
+        scheduled.set(false);
+        if (!woken.isEmpty() || checkpointDue.get()) {
+          schedule(GATHER);
+        }
+      }
+    }
+  }
+
+  /** True if there is more to do at once. */
+  private boolean work() {
+    if (!recovered) {
+      checkpoints.recover();
+      recovered = true;
+    }
+    boolean behind = feedWoken();
+    OptionalLong built = builds.step();
+    built.ifPresent(woken::add);
+    store.sweep();
+    if (checkpointDue.getAndSet(false)) {
+      checkpointScheduled = false;
+      saveAll();
+    } else if (!unsaved.isEmpty() && !checkpointScheduled) {
+      checkpointScheduled = true;
+      wiring.timers().schedule(config.checkpointInterval(), this::onCheckpointDue);
+    }
+    return behind || built.isPresent();
+  }
+
+  private void onCheckpointDue() {
+    checkpointDue.set(true);
+    schedule(Duration.ZERO);
+  }
+
+  private boolean feedWoken() {
+    boolean behind = false;
+    for (long regionId : List.copyOf(woken)) {
+      woken.remove(regionId);
+      unsaved.add(regionId);
+      synchronized (regions) {
+        if (regions.find(regionId).map(this::tend).orElse(false)) {
+          woken.add(regionId);
+          behind = true;
+        }
+      }
+    }
+    return behind;
+  }
+
+  /** True if the region's stream has more. */
+  private boolean tend(FollowedRegion region) {
+    boolean more = regions.feed(region, Long.MAX_VALUE);
+    for (Chunk chunk : region.directory.chunks()) {
+      if (chunk.needsFold(config.chunkRowsMax()) && chunk.requestFold()) {
+        region.demand(chunk.header().tableId(), chunk.lastReadTs());
+      }
+    }
+    if (region.directory.isEmpty() && region.demands.isEmpty()) {
+      regions.unfollow(region);
+    }
+    return more;
+  }
+
+  private void saveAll() {
+    unsaved.forEach(checkpoints::save);
+    unsaved.clear();
+  }
+}

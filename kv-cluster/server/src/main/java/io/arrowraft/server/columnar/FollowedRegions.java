@@ -1,0 +1,209 @@
+package io.arrowraft.server.columnar;
+
+import io.arrowraft.coprocessor.columnar.directory.Budgets;
+import io.arrowraft.coprocessor.columnar.directory.Chunk;
+import io.arrowraft.coprocessor.columnar.directory.ChunkDirectory;
+import io.arrowraft.proto.metapb.Region;
+import io.arrowraft.server.stream.ChangeStreams;
+import io.arrowraft.server.stream.StreamEvent;
+import io.arrowraft.server.stream.StreamPosition;
+import io.arrowraft.server.stream.Subscriber;
+import io.arrowraft.server.txn.RegionBounds;
+import io.arrowraft.storage.engine.CorruptDataException;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The regions of a store that have chunks or wait for some, and what the events of their streams do
+ * to the chunks. Its monitor guards them all, since splits, merges and budgets reach across
+ * regions.
+ */
+final class FollowedRegions {
+  static final String SUBSCRIBER = "columnar";
+  static final int BUFFER_BYTES_MAX = 4 << 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(FollowedRegions.class);
+
+  /**
+   * Of a stream, taken in at a time. A read that is further ahead of its deltas goes to the rows.
+   */
+  private static final long SLICE_BYTES = 4 << 20;
+
+  private static final int COUNTS_PER_BUDGET = 64;
+
+  private final NavigableMap<Long, FollowedRegion> regions = new TreeMap<>();
+  private final ColumnarConfig config;
+  private final ChangeStreams streams;
+  private final DeltaFeed feed;
+  private final ChunkStore store;
+  private final LongConsumer wakeUp;
+  private long uncountedBytes;
+
+  /**
+   * @param wakeUp has the background worker look at a region soon; never waits
+   */
+  FollowedRegions(
+      ColumnarConfig config,
+      ChangeStreams streams,
+      DeltaFeed feed,
+      ChunkStore store,
+      LongConsumer wakeUp) {
+    this.config = config;
+    this.streams = streams;
+    this.feed = feed;
+    this.store = store;
+    this.wakeUp = wakeUp;
+  }
+
+  synchronized Optional<FollowedRegion> find(long regionId) {
+    return Optional.ofNullable(regions.get(regionId));
+  }
+
+  synchronized boolean follows(FollowedRegion region) {
+    return region.equals(regions.get(region.id));
+  }
+
+  synchronized List<FollowedRegion> all() {
+    return List.copyOf(regions.values());
+  }
+
+  synchronized List<ChunkDirectory> directories() {
+    return regions.values().stream().map(region -> region.directory).toList();
+  }
+
+  synchronized long sum(ToLongFunction<Chunk> measure) {
+    return Budgets.sum(directories(), measure);
+  }
+
+  synchronized int pendingBuilds() {
+    return regions.values().stream().mapToInt(region -> region.demands.size()).sum();
+  }
+
+  /** Follows a region from a position on, without chunks, in the place of what was there. */
+  synchronized FollowedRegion follow(StreamPosition from) {
+    long id = from.regionId();
+    FollowedRegion region =
+        new FollowedRegion(
+            id,
+            streams.subscribe(
+                from, new Subscriber(SUBSCRIBER, BUFFER_BYTES_MAX, () -> wakeUp.accept(id))),
+            new ChunkDirectory(
+                config.chunkRowsMax(),
+                chunk -> {
+                  chunk.parts().forEach(store::discard);
+                  wakeUp.accept(id);
+                }));
+    find(id).ifPresent(this::unfollow);
+    regions.put(id, region);
+    wakeUp.accept(id);
+    return region;
+  }
+
+  /** Drops a region's chunks and ends its stream. Idempotent. */
+  synchronized void unfollow(FollowedRegion region) {
+    region.stream.close();
+    region.directory.clear();
+    regions.remove(region.id, region);
+    wakeUp.accept(region.id);
+  }
+
+  /** Feeds the deltas up to a view of the region; false if its chunks cannot answer for that. */
+  synchronized boolean catchUp(FollowedRegion region, Region viewed, long appliedIndex) {
+    if (region.index() < appliedIndex) {
+      region.stream.reach(appliedIndex);
+      feed(region, appliedIndex);
+    }
+    return follows(region) && region.covers(viewed, appliedIndex);
+  }
+
+  /** Takes in a slice of a region's stream; true if it may have more. */
+  synchronized boolean feed(FollowedRegion region, long upToEntry) {
+    if (region.feeding) {
+      return false;
+    }
+    region.feeding = true;
+    long bytes = 0;
+    try {
+      while (bytes < SLICE_BYTES && region.index() < upToEntry) {
+        Optional<StreamEvent> next = region.stream.poll();
+        if (next.isEmpty()) {
+          break;
+        }
+        if (next.get() instanceof StreamEvent.Applied applied) {
+          bytes += feed.apply(applied, region.directory);
+        } else {
+          reshape(region, next.get());
+        }
+      }
+    } catch (CorruptDataException unreadable) {
+      giveUp(region, unreadable);
+    } catch (RuntimeException failure) {
+      unfollow(region); // its deltas lack part of an entry
+      throw failure;
+    } finally {
+      region.feeding = false;
+    }
+    fed(bytes);
+    return bytes >= SLICE_BYTES;
+  }
+
+  /** Leaves a damaged replica to the row path, whose readers meet the damage and report it. */
+  synchronized void giveUp(FollowedRegion region, CorruptDataException unreadable) {
+    LOG.atWarn()
+        .addKeyValue("region", region.id)
+        .addKeyValue("problem", unreadable.getMessage())
+        .log("column chunks are dropped, since rows cannot be read");
+    unfollow(region);
+  }
+
+  /** To add all deltas up takes a while, so that is done only when they may have grown notably. */
+  private void fed(long bytes) {
+    uncountedBytes += bytes;
+    if (uncountedBytes > config.deltaBytesMax() / COUNTS_PER_BUDGET) {
+      limitDeltas();
+    }
+  }
+
+  synchronized void limitDeltas() {
+    uncountedBytes = 0;
+    Budgets.limitDeltas(directories(), config.deltaBytesMax());
+  }
+
+  private void reshape(FollowedRegion region, StreamEvent event) {
+    if (event instanceof StreamEvent.Snapshot snapshot) {
+      snapshot.data().close();
+      region.directory.clear();
+    } else if (event instanceof StreamEvent.Ingested) {
+      region.directory.clear();
+    } else if (event instanceof StreamEvent.Split split) {
+      split.children().forEach(child -> bequeath(region, child));
+      region.directory.narrowTo(RegionBounds.of(split.region()).range());
+    } else if (event instanceof StreamEvent.Merged merged) {
+      find(merged.source().getId()).ifPresent(source -> absorb(region, source, merged));
+    } else if (event instanceof StreamEvent.Ended ended) {
+      find(ended.mergedInto()).ifPresent(target -> feed(target, Long.MAX_VALUE));
+      unfollow(region);
+    }
+  }
+
+  private void bequeath(FollowedRegion parent, Region child) {
+    if (find(child.getId()).filter(known -> !known.directory.isEmpty()).isEmpty()) {
+      parent.directory.moveTo(
+          follow(StreamPosition.startOf(child)).directory, RegionBounds.of(child).range());
+    }
+  }
+
+  private void absorb(FollowedRegion target, FollowedRegion source, StreamEvent.Merged merged) {
+    feed(source, merged.sourceIndex());
+    if (source.index() == merged.sourceIndex()) {
+      source.directory.moveTo(target.directory, RegionBounds.of(merged.source()).range());
+    }
+    unfollow(source);
+  }
+}

@@ -1,0 +1,344 @@
+package io.arrowraft.server.coprocessor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.coprocessor.engine.ExecutionLimits;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.coprocessor.plan.TableScan;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
+import io.arrowraft.proto.coprocessor.Response;
+import io.arrowraft.server.columnar.ColumnarConfig;
+import io.arrowraft.server.columnar.ColumnarTier;
+import io.arrowraft.server.flow.FlowController;
+import io.arrowraft.server.flow.FlowLimits;
+import io.arrowraft.server.flow.MemoryLedger;
+import io.arrowraft.server.region.RegionSnapshot;
+import io.arrowraft.server.service.CoprocessorFixture;
+import io.arrowraft.server.stream.StreamFixture;
+import io.arrowraft.server.txn.RegionBounds;
+import io.arrowraft.server.txn.ScanBuffers;
+import io.arrowraft.storage.engine.ColumnFamily;
+import io.arrowraft.storage.engine.WriteBatch;
+import io.arrowraft.storage.mvcc.Lock;
+import io.arrowraft.storage.mvcc.LockType;
+import io.arrowraft.storage.mvcc.MvccKeys;
+import io.arrowraft.storage.mvcc.ReadView;
+import io.arrowraft.storage.mvcc.ScanOptions;
+import io.arrowraft.storage.mvcc.Write;
+import io.arrowraft.storage.mvcc.WriteType;
+import io.arrowraft.table.ColumnSource;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.RowWriter;
+import io.arrowraft.table.TableKeys;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
+
+/**
+ * A table in a store with real appliers, streams and cursors, whose background work runs when the
+ * test says so. A row holds a number in column 2, and its negation in column 3.
+ */
+final class ColumnarFixture {
+  static final long TABLE = 42;
+  static final KeyRange ALL = TableKeys.tableRange(TABLE);
+  static final ColumnarConfig SMALL =
+      ColumnarConfig.defaults().withChunkRowsMax(100).withScanRowsMin(32);
+
+  final StreamFixture store = new StreamFixture();
+
+  /** The regions of the table, by their first row. */
+  final NavigableMap<Long, Long> regions = new TreeMap<>(Map.of(Long.MIN_VALUE, 1L));
+
+  private final ColumnarConfig config;
+  private final ScanBuffers buffers = new ScanBuffers(1 << 20, 1);
+  private final MemoryLedger ledger =
+      new FlowController(FlowLimits.defaults(), new ManualLoop(), new SimpleMeterRegistry())
+          .memory();
+  private SimpleMeterRegistry meters;
+  private long nextRegionId = 100;
+  ManualLoop loop;
+  ColumnarTier tier;
+  MvccRowSource.Limits limits = new MvccRowSource.Limits(Long.MAX_VALUE, Long.MAX_VALUE);
+
+  /** Runs once, after the next build has taken its view. */
+  Runnable duringBuild = () -> {};
+
+  /**
+   * @param covered for each end of a range that was said to be answered, how many values had come
+   */
+  record Answer(
+      List<Long> values, Map<Bytes, Integer> covered, Optional<Bytes> locked, long fromChunks) {}
+
+  ColumnarFixture(ColumnarConfig config) {
+    this.config = config;
+    start();
+  }
+
+  /** With rows 0, 10, 20 .. 2990, which hold their numbers since timestamp 20, in chunks. */
+  static ColumnarFixture warm(ColumnarConfig config) {
+    ColumnarFixture table = new ColumnarFixture(config);
+    table.load(300);
+    table.warmUp(scan(2), 30);
+    return table;
+  }
+
+  private void start() {
+    loop = new ManualLoop();
+    meters = new SimpleMeterRegistry();
+    tier =
+        new ColumnarTier(
+            config,
+            new ColumnarTier.Wiring(
+                store.engine, store.streams, loop, loop, loop, this::onBuild, meters));
+    tier.start();
+    loop.advance(Duration.ZERO);
+  }
+
+  private boolean onBuild() {
+    Runnable once = duringBuild;
+    duringBuild = () -> {};
+    once.run();
+    return true;
+  }
+
+  /** Ends the process without a last checkpoint. */
+  void restart() {
+    store.engine.sync();
+    powerCut();
+  }
+
+  /** Loses what was not synced. */
+  void powerCut() {
+    store.crash();
+    start();
+  }
+
+  /** Lets builds end, but not a checkpoint's time come. */
+  void settle() {
+    loop.advance(Duration.ofMillis(100));
+  }
+
+  void checkpoint() {
+    loop.advance(config.checkpointInterval().multipliedBy(3));
+  }
+
+  void warmUp(PlanRequest plan, long readTs) {
+    read(plan, readTs);
+    settle();
+  }
+
+  long meter(String noun, String... tags) {
+    return (long)
+        meters
+            .get("arrowraft_columnar_" + noun)
+            .tags(tags)
+            .meter()
+            .measure()
+            .iterator()
+            .next()
+            .getValue();
+  }
+
+  static Bytes key(long row) {
+    return Bytes.wrap(TableKeys.rowKey(TABLE, row));
+  }
+
+  static byte[] stored(long row, long timestamp) {
+    return MvccKeys.withTimestamp(Memcomparable.encode(key(row)), timestamp);
+  }
+
+  static Bytes value(long number, int padding) {
+    return Bytes.wrap(
+        new RowWriter()
+            .reset()
+            .setLong(2, number)
+            .setLong(3, -number)
+            .setString(4, "x".repeat(padding))
+            .toByteArray());
+  }
+
+  static Write write(WriteType type, long commitTs, Bytes value) {
+    return new Write(type, commitTs - 1, value, false, OptionalLong.empty(), 0, Bytes.EMPTY);
+  }
+
+  static WriteBatch.Put record(long row, long commitTs, Write write) {
+    return new WriteBatch.Put(ColumnFamily.WRITE, stored(row, commitTs), write.encode());
+  }
+
+  static WriteBatch.Put version(long row, long number, long commitTs) {
+    return record(row, commitTs, write(WriteType.PUT, commitTs, value(number, 0)));
+  }
+
+  void apply(long row, WriteBatch.Operation mutation) {
+    store.write(regions.floorEntry(row).getValue(), mutation);
+  }
+
+  void load(int rows) {
+    store.write(
+        1,
+        LongStream.range(0, rows)
+            .mapToObj(i -> version(10 * i, 10 * i, 20))
+            .toArray(WriteBatch.Operation[]::new));
+  }
+
+  void put(long row, long number, long commitTs) {
+    apply(row, version(row, number, commitTs));
+  }
+
+  void putLong(long row, long number, long commitTs, int bytes) {
+    apply(
+        row,
+        new WriteBatch.Put(
+            ColumnFamily.DEFAULT, stored(row, commitTs - 1), value(number, bytes).toByteArray()));
+    apply(row, record(row, commitTs, write(WriteType.PUT, commitTs, null)));
+  }
+
+  void delete(long row, long commitTs) {
+    apply(row, record(row, commitTs, write(WriteType.DELETE, commitTs, null)));
+  }
+
+  /** Removes a version, as garbage collection does. */
+  void collect(long row, long commitTs) {
+    apply(row, new WriteBatch.Delete(ColumnFamily.WRITE, stored(row, commitTs)));
+  }
+
+  void lock(long row, long number, long startTs) {
+    Lock lock = Lock.twoPhase(LockType.PUT, key(0), startTs, 3_000, value(number, 0), 1, 0);
+    apply(
+        row, new WriteBatch.Put(ColumnFamily.LOCK, Memcomparable.encode(key(row)), lock.encode()));
+  }
+
+  /** Of the rows from one up to another in the last region. */
+  void destroy(long from, long to) {
+    store.write(
+        1,
+        new WriteBatch.DeleteRange(
+            ColumnFamily.WRITE, Memcomparable.encode(key(from)), Memcomparable.encode(key(to))));
+  }
+
+  /** Splits the last region. */
+  void split(long row) {
+    store.split(Memcomparable.encode(key(row)), nextRegionId);
+    regions.put(regions.lastKey(), nextRegionId++);
+    regions.put(row, 1L);
+  }
+
+  /** Merges the last two regions. */
+  void merge() {
+    regions.pollLastEntry();
+    store.merge(regions.put(regions.lastKey(), 1L));
+  }
+
+  static PlanRequest scan(long columnId) {
+    return scan(new ScanColumn(columnId, DataType.BIGINT, ColumnSource.VALUE, Optional.empty()));
+  }
+
+  static PlanRequest scan(ScanColumn column) {
+    return PlanRequest.of(Plan.of(new TableScan(TABLE, List.of(column), false)));
+  }
+
+  static PlanRequest scanThen(long columnId, PlanStep step) {
+    return PlanRequest.of(scan(columnId).plan().then(step));
+  }
+
+  /** The distinct values of a column: a plan that takes its rows in any order. */
+  static PlanRequest distinct(long columnId) {
+    return scanThen(
+        columnId,
+        new PlanStep.PartialAggregation(List.of(Expression.column(0, DataType.BIGINT)), List.of()));
+  }
+
+  /** The answer to a scan of column 2, which has to be that of the rows. */
+  Answer checked(long readTs) {
+    return checked(scan(2), ReadView.at(readTs));
+  }
+
+  Answer checked(PlanRequest plan, ReadView view) {
+    Answer answer = read(plan, view, ALL);
+    Answer ofRows = read(plan.withRowsOnly(true), view, ALL);
+    assertThat(ofRows.fromChunks()).isZero();
+    assertThat(answer.values()).isEqualTo(ofRows.values());
+    assertThat(answer.locked()).isEqualTo(ofRows.locked());
+    return answer;
+  }
+
+  Answer read(PlanRequest plan, long readTs) {
+    return read(plan, ReadView.at(readTs), ALL);
+  }
+
+  /** Of all regions. */
+  Answer read(PlanRequest plan, ReadView view, KeyRange... ranges) {
+    List<Long> values = new ArrayList<>();
+    Map<Bytes, Integer> covered = new TreeMap<>();
+    Optional<Bytes> locked = Optional.empty();
+    long fromChunks = 0;
+    for (long regionId : regions.values()) {
+      Answer part = read(store.view(regionId), plan, view, ranges);
+      part.covered().forEach((end, count) -> covered.put(end, values.size() + count));
+      values.addAll(part.values());
+      locked = locked.or(part::locked);
+      fromChunks += part.fromChunks();
+    }
+    return new Answer(values, covered, locked, fromChunks);
+  }
+
+  /** Closes the snapshot. */
+  Answer read(RegionSnapshot snapshot, PlanRequest plan, ReadView view, KeyRange... wanted) {
+    PlanRanges ranges = new PlanRanges(List.of(wanted));
+    ScanOptions options = ScanOptions.forward(view).withReverse(plan.plan().scan().descending());
+    try (snapshot;
+        PlanMemory memory = new PlanMemory(ledger.open());
+        BufferAllocator allocator = new RootAllocator()) {
+      MvccRowSource source =
+          new MvccRowSource(
+              snapshot.data(),
+              RegionBounds.of(snapshot.region()).range(),
+              ranges,
+              options,
+              buffers,
+              memory,
+              limits);
+      tier.read(plan, snapshot, view, memory).ifPresent(source::useChunks);
+      try (PlanCursor cursor =
+          new EnginePlanCursor(plan, ranges, source, allocator, ExecutionLimits.DEFAULT, memory)) {
+        return drain(cursor);
+      }
+    }
+  }
+
+  private static Answer drain(PlanCursor cursor) {
+    List<Long> values = new ArrayList<>();
+    Map<Bytes, Integer> covered = new TreeMap<>();
+    while (true) {
+      PlanCursor.Piece piece = cursor.next();
+      if (piece instanceof PlanCursor.Piece.Batch batch) {
+        values.addAll(
+            CoprocessorFixture.values(
+                List.of(Response.newBuilder().setData(batch.data()).build())));
+      } else if (piece instanceof PlanCursor.Piece.Settled settled) {
+        covered.put(Bytes.wrap(settled.covered().getEnd().toByteArray()), values.size());
+      } else if (piece instanceof PlanCursor.Piece.Locked locked) {
+        return new Answer(
+            values, covered, Optional.of(locked.lock().key()), cursor.cost().rowsFromChunks());
+      } else if (piece instanceof PlanCursor.Piece.End end) {
+        covered.put(Bytes.wrap(end.covered().getEnd().toByteArray()), values.size());
+        return new Answer(values, covered, Optional.empty(), cursor.cost().rowsFromChunks());
+      }
+    }
+  }
+}

@@ -1,0 +1,227 @@
+package io.arrowraft.server.coprocessor;
+
+import static io.arrowraft.server.coprocessor.ColumnarFixture.ALL;
+import static io.arrowraft.server.coprocessor.ColumnarFixture.SMALL;
+import static io.arrowraft.server.coprocessor.ColumnarFixture.TABLE;
+import static io.arrowraft.server.coprocessor.ColumnarFixture.distinct;
+import static io.arrowraft.server.coprocessor.ColumnarFixture.key;
+import static io.arrowraft.server.coprocessor.ColumnarFixture.record;
+import static io.arrowraft.server.coprocessor.ColumnarFixture.scan;
+import static io.arrowraft.server.coprocessor.ColumnarFixture.scanThen;
+import static io.arrowraft.server.coprocessor.ColumnarFixture.value;
+import static io.arrowraft.server.coprocessor.ColumnarFixture.write;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.coprocessor.plan.TableScan;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.server.coprocessor.ColumnarFixture.Answer;
+import io.arrowraft.server.region.RegionSnapshot;
+import io.arrowraft.storage.mvcc.ReadView;
+import io.arrowraft.storage.mvcc.WriteType;
+import io.arrowraft.table.ColumnSource;
+import io.arrowraft.table.DataType;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Plans over chunks and deltas answer as the rows do. */
+class ColumnarReadTest {
+  private final ColumnarFixture table = ColumnarFixture.warm(SMALL);
+
+  @Test
+  void changesComeInKeyOrderAndAtTheirTimestamps() {
+    table.put(10, 11, 40);
+    table.delete(20, 50);
+    table.put(25, 25, 60);
+    table.put(10, 12, 70);
+
+    assertThat(table.checked(39).values()).startsWith(0L, 10L, 20L, 30L);
+    assertThat(table.checked(50).values()).startsWith(0L, 11L, 30L);
+    assertThat(table.checked(70).values()).startsWith(0L, 12L, 25L, 30L);
+    assertThat(table.checked(45).fromChunks()).isEqualTo(300);
+    assertThat(table.checked(scanThen(2, new PlanStep.Limit(3)), ReadView.at(70)).values())
+        .containsExactly(0L, 12L, 25L);
+  }
+
+  @Test
+  void aReadBelowTheHorizonIsAnsweredByRows() {
+    assertThat(table.checked(19).values()).isEmpty();
+    assertThat(table.checked(20).fromChunks()).isEqualTo(300);
+  }
+
+  @Test
+  void aRecordThatIsRewrittenInPlaceIsNotTheNewestVersion() {
+    table.put(10, 11, 40);
+    table.put(10, 12, 50);
+    table.apply(
+        10, record(10, 40, write(WriteType.PUT, 40, value(11, 0)).withOverlappedRollback(50)));
+
+    assertThat(table.checked(60).values()).startsWith(0L, 12L);
+  }
+
+  @Test
+  void aFencedRecordWhoseSuccessorWasCollectedDoesNotComeToLife() {
+    table.apply(
+        15, record(15, 40, write(WriteType.PUT, 40, value(15, 0)).withOverlappedRollback(50)));
+    assertThat(table.checked(60).values()).doesNotContain(15L);
+
+    table.restart();
+    table.warmUp(scan(2), 60);
+    assertThat(table.checked(60).fromChunks()).isEqualTo(300);
+  }
+
+  @Test
+  void commitsBelowTheHorizonStillArrive() {
+    table.put(15, 15, 18);
+    table.put(20, 21, 18);
+
+    assertThat(table.checked(30).values()).startsWith(0L, 10L, 15L, 20L);
+    assertThat(table.checked(30).fromChunks()).isEqualTo(301);
+  }
+
+  @Test
+  void longValuesCameWithThePrewrite() {
+    table.putLong(10, 11, 40, 1_000);
+    table.putLong(20, 21, 40, 100_000);
+
+    assertThat(table.checked(40).values()).startsWith(0L, 11L, 21L);
+    assertThat(table.meter("delta_bytes")).isBetween(1_000L, 2_000L);
+  }
+
+  @Test
+  void theViewIsTakenFirstAndTheDeltaMayBeBehindOrAheadOfIt() {
+    table.put(10, 11, 40);
+    RegionSnapshot earlier = table.store.view(1);
+    table.put(10, 12, 50);
+
+    assertThat(table.checked(60).values()).startsWith(0L, 12L);
+    Answer ofEarlier = table.read(earlier, scan(2), ReadView.at(60), ALL);
+    assertThat(ofEarlier.values()).startsWith(0L, 11L);
+    assertThat(ofEarlier.fromChunks()).isEqualTo(300);
+  }
+
+  @Test
+  void aLockStopsThePlanWhereItStandsOrIsReadThrough() {
+    table.lock(1505, 7, 40);
+
+    assertThat(table.checked(39).fromChunks()).isEqualTo(300);
+    Answer blocked = table.checked(50);
+    assertThat(blocked.locked()).contains(key(1505));
+    assertThat(blocked.fromChunks()).isEqualTo(151);
+    ReadView committed = new ReadView(50, ReadView.Isolation.SNAPSHOT, Set.of(), Set.of(40L));
+    Answer through = table.checked(scan(2), committed);
+    assertThat(through.values()).containsSequence(1500L, 7L, 1510L);
+    assertThat(through.fromChunks()).isEqualTo(300);
+
+    LongStream.range(0, 50).forEach(row -> table.lock(10 * row, -1, 40));
+    assertThat(table.checked(scan(2), committed).fromChunks()).isEqualTo(200);
+  }
+
+  @Test
+  void aScanSaysWhatItHasCoveredAtTheEndOfEachChunk() {
+    table.limits = new MvccRowSource.Limits(1, Long.MAX_VALUE);
+    table.put(15, 15, 40);
+
+    Answer answer = table.checked(50);
+    assertThat(answer.covered()).containsKeys(key(1000), key(2000));
+    assertCoverage(answer);
+  }
+
+  @Test
+  void aPageEndsAfterItsRowsAlsoInAnAggregation() {
+    table.limits = new MvccRowSource.Limits(Long.MAX_VALUE, 150);
+    table.put(1015, 1015, 40);
+
+    Answer page = table.checked(distinct(2), ReadView.at(50));
+    assertThat(page.fromChunks()).isEqualTo(150);
+    assertThat(page.covered()).containsOnlyKeys(key(1490));
+  }
+
+  @Test
+  void groupsThatAreHandedOnCoverNoChangeThatIsStillToCome() {
+    ColumnarFixture large = new ColumnarFixture(SMALL.withChunkRowsMax(2_000));
+    large.load(12_000);
+    large.warmUp(scan(2), 30);
+    LongStream.range(0, 12).forEach(i -> large.put(10_000 * i + 5, 10_000 * i + 5, 40));
+
+    Answer answer = large.read(distinct(2).withMemoryLimitBytes(64 << 10), 50);
+    assertThat(answer.fromChunks()).isEqualTo(12_012);
+    assertThat(answer.covered()).hasSizeGreaterThan(2);
+    assertCoverage(answer);
+  }
+
+  /** Where each row holds its number. */
+  private static void assertCoverage(Answer answer) {
+    answer
+        .covered()
+        .forEach(
+            (end, count) -> {
+              assertThat(answer.values().subList(0, count))
+                  .allMatch(row -> key(row).compareTo(end) < 0);
+              assertThat(answer.values().stream().filter(row -> key(row).compareTo(end) < 0))
+                  .hasSize(count);
+            });
+  }
+
+  @Test
+  void whatIsNotOnTheAllowListIsReadAsRows() {
+    PlanRequest descending =
+        PlanRequest.of(Plan.of(new TableScan(TABLE, scan(2).plan().scan().columns(), true)));
+    ReadView committed = new ReadView(30, ReadView.Isolation.READ_COMMITTED, Set.of(), Set.of());
+
+    assertThat(table.read(descending, 30).fromChunks()).isZero();
+    assertThat(table.read(scan(2), committed, ALL).fromChunks()).isZero();
+    assertThat(table.read(scan(2), ReadView.at(30), KeyRange.point(key(10))).fromChunks()).isZero();
+  }
+
+  @Test
+  void aColumnThatIsAddedAfterGarbageCollectionLinesUpWithTheKeys() {
+    for (long row : List.of(0L, 500L, 990L)) {
+      table.delete(row, 40);
+      table.collect(row, 20);
+      table.collect(row, 40);
+    }
+    table.put(505, 505, 40);
+    table.warmUp(scan(3), 50);
+
+    assertThat(table.checked(scan(3), ReadView.at(50)).fromChunks()).isEqualTo(298);
+    assertThat(table.meter("builds_total", "result", "columns")).isEqualTo(3);
+  }
+
+  @Test
+  void eachPlanGetsItsOwnDefaultOfAYoungerColumn() {
+    for (long origin : List.of(7L, 8L)) {
+      PlanRequest plan =
+          scan(
+              new ScanColumn(
+                  9,
+                  DataType.BIGINT,
+                  ColumnSource.VALUE,
+                  Optional.of(Expression.Literal.of(origin))));
+      table.warmUp(plan, 30);
+      assertThat(table.read(plan, 30).values()).containsOnly(origin);
+      assertThat(table.read(plan, 30).fromChunks()).isEqualTo(300);
+    }
+  }
+
+  @Test
+  void aRowThatCannotBeDecodedKeepsOnlyItsChunkWithTheRows() {
+    ColumnarFixture odd = new ColumnarFixture(SMALL);
+    odd.load(300);
+    odd.apply(0, record(0, 25, write(WriteType.PUT, 25, Bytes.ofUtf8("no row"))));
+    KeyRange sound = new KeyRange(key(10), ALL.end());
+    odd.read(scan(2), ReadView.at(30), sound);
+    odd.settle();
+
+    assertThat(odd.read(scan(2), ReadView.at(30), sound).fromChunks()).isEqualTo(200);
+    assertThat(odd.meter("builds_pending")).isZero();
+  }
+}

@@ -1,0 +1,226 @@
+package io.arrowraft.server.coprocessor;
+
+import static io.arrowraft.server.coprocessor.ColumnarFixture.SMALL;
+import static io.arrowraft.server.coprocessor.ColumnarFixture.key;
+import static io.arrowraft.server.coprocessor.ColumnarFixture.scan;
+import static io.arrowraft.server.coprocessor.ColumnarFixture.value;
+import static io.arrowraft.server.coprocessor.ColumnarFixture.version;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.server.coprocessor.ColumnarFixture.Answer;
+import io.arrowraft.storage.engine.ColumnFamily;
+import io.arrowraft.storage.engine.EngineIterator;
+import io.arrowraft.storage.engine.IterateOptions;
+import io.arrowraft.storage.engine.WriteBatch;
+import io.arrowraft.storage.mvcc.ReadView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** How chunks come, follow their regions, keep within their budgets and outlive a restart. */
+class ColumnarUpkeepTest {
+  private ColumnarFixture table = ColumnarFixture.warm(SMALL);
+
+  @Test
+  void lookUpsAndSmallRangesBuildNothingAndCostWritersNothing() {
+    table = new ColumnarFixture(SMALL);
+    table.load(300);
+    table.read(scan(2), ReadView.at(30), new KeyRange(key(0), key(200)));
+    table.read(
+        scan(2),
+        ReadView.at(30),
+        LongStream.range(0, 300)
+            .mapToObj(i -> KeyRange.point(key(10 * i)))
+            .toArray(KeyRange[]::new));
+    table.read(scan(2).withRowsOnly(true), 30);
+    table.put(10, 11, 40);
+    assertThat(table.loop.isIdle()).isTrue();
+
+    assertThat(table.checked(50).fromChunks()).isZero();
+    assertThat(table.meter("builds_pending")).isOne();
+    table.checkpoint();
+    assertThat(table.checked(50).fromChunks()).isEqualTo(300);
+    assertThat(table.loop.isIdle()).isTrue();
+  }
+
+  private void update(int rows, long commitTs) {
+    LongStream.range(0, rows).forEach(i -> table.put(10 * i, commitTs + i, commitTs));
+  }
+
+  @Test
+  void aFoldKeepsWhatIsCommittedMeanwhileAndServesTheQueryThatRuns() {
+    update(11, 40);
+    table.put(200, 201, 60);
+    table.checked(50);
+    table.duringBuild =
+        () -> {
+          table.put(300, 301, 70);
+          table.checked(50);
+        };
+    table.settle();
+
+    assertThat(table.meter("builds_total", "result", "fold")).isOne();
+    assertThat(table.meter("delta_rows")).isEqualTo(2);
+    assertThat(table.checked(50).fromChunks()).isEqualTo(300);
+    assertThat(table.checked(70).values()).contains(201L, 301L);
+    assertThat(table.checked(30).fromChunks()).isLessThan(300);
+  }
+
+  @Test
+  void chunksThatNobodyReadsAreDroppedAndNotFolded() {
+    update(101, 40);
+    table.put(5, 5, 40);
+    table.settle();
+    assertThat(table.meter("chunks")).isEqualTo(2);
+
+    table.loop.advance(Duration.ofDays(3));
+    table.put(2000, 1, 50);
+    table.checkpoint();
+    assertThat(storedKeys()).isEmpty();
+    assertThat(table.store.streams.checkpointsOf("columnar")).isEmpty();
+    table.put(2000, 2, 60);
+    assertThat(table.loop.isIdle()).isTrue();
+  }
+
+  @Test
+  void aSplitCostsTheChunkOnTheBorderAndAMergeNone() {
+    table.put(10, 11, 40);
+    table.split(1500);
+    table.put(20, 21, 50);
+    table.settle();
+    assertThat(table.checked(60).fromChunks()).isEqualTo(200);
+
+    table.settle();
+    table.put(30, 31, 70);
+    table.merge();
+    table.put(40, 41, 80);
+    table.settle();
+    assertThat(table.checked(90).fromChunks()).isEqualTo(300);
+  }
+
+  @Test
+  void whatComesOrGoesBesideTransactionsIsBuiltAnew() {
+    List<Runnable> events =
+        List.of(
+            () -> table.store.ingest(version(15, 15, 20)),
+            () -> table.store.install(version(25, 25, 20)),
+            () -> table.destroy(1200, 1300));
+    for (Runnable event : events) {
+      event.run();
+      Answer first = table.checked(30);
+      assertThat(first.fromChunks()).isLessThan(first.values().size());
+      table.settle();
+      assertThat(table.checked(30).fromChunks()).isEqualTo(first.values().size());
+    }
+  }
+
+  @Test
+  void columnsBeyondTheCacheComeFromTheDisk() {
+    table = ColumnarFixture.warm(SMALL.withCacheBytesMax(0));
+
+    assertThat(table.checked(30).fromChunks()).isEqualTo(300);
+    assertThat(table.meter("loads_total")).isEqualTo(6);
+    assertThat(table.meter("cache_bytes")).isZero();
+  }
+
+  @Test
+  void deltasBeyondTheirBudgetBecomeMarksAndThenTakeTheirChunksAlong() {
+    table = ColumnarFixture.warm(SMALL.withDeltaBytesMax(1_000));
+    table.putLong(10, 11, 40, 2_000);
+    assertThat(table.checked(40).fromChunks()).isEqualTo(300);
+    assertThat(table.meter("delta_bytes")).isBetween(1L, 1_000L);
+
+    update(8, 50);
+    assertThat(table.checked(50).fromChunks()).isEqualTo(200);
+    assertThat(table.meter("delta_bytes")).isZero();
+  }
+
+  @Test
+  void onAFullDiskOnlyChunksThatAreNotInUseMakeRoom() {
+    table = ColumnarFixture.warm(SMALL.withDiskBytesMax(1));
+    table.warmUp(scan(2), 30);
+    assertThat(table.checked(30).fromChunks()).isEqualTo(100);
+    assertThat(table.meter("builds_total", "result", "chunk")).isOne();
+
+    table.loop.advance(Duration.ofHours(1));
+    KeyRange second = new KeyRange(key(1000), key(2000));
+    table.read(scan(2), ReadView.at(30), second);
+    table.settle();
+    assertThat(table.read(scan(2), ReadView.at(30), second).fromChunks()).isEqualTo(100);
+    assertThat(table.meter("chunks")).isOne();
+  }
+
+  @Test
+  void chunksOutliveARestartByTheirMarksAndTheLog() {
+    table.put(10, 11, 40);
+    table.checkpoint();
+    table.put(20, 21, 50);
+    table.restart();
+
+    Answer first = table.checked(60);
+    assertThat(first.values()).startsWith(0L, 11L, 21L);
+    assertThat(first.fromChunks()).isEqualTo(300);
+  }
+
+  @Test
+  void entriesThatComeAgainAfterARestartAreOneChange() {
+    table.checkpoint();
+    table.store.engine.sync();
+    table.put(15, 15, 40);
+    table.checkpoint();
+    table.powerCut();
+    assertThat(table.checked(50).fromChunks()).isEqualTo(300);
+
+    table.put(15, 15, 40);
+    table.put(15, 15, 40);
+    assertThat(table.checked(50).fromChunks()).isEqualTo(301);
+  }
+
+  @Test
+  void withoutTheLogOnlyACleanStopKeepsChunks() {
+    table.put(10, 11, 40);
+    table.tier.stop();
+    table.store.dropLogs();
+    table.restart();
+    assertThat(table.checked(60).fromChunks()).isEqualTo(300);
+
+    table.put(20, 21, 70);
+    table.store.dropLogs();
+    table.restart();
+    assertThat(table.checked(80).fromChunks()).isZero();
+  }
+
+  @Test
+  void whicheverStoredValueIsDamagedIsNoticedAndBuiltAgain() {
+    table.checkpoint();
+    int values = storedKeys().size();
+    assertThat(values).as("a manifest, and keys and a column for each chunk").isEqualTo(7);
+    for (int i = 0; i < values; i++) {
+      byte[] key = storedKeys().get(i);
+      byte[] value = table.store.engine.get(ColumnFamily.COLUMN, key).clone();
+      value[value.length / 2] ^= 1;
+      table.store.engine.write(new WriteBatch().put(ColumnFamily.COLUMN, key, value), false);
+      table.restart();
+
+      assertThat(table.checked(30).fromChunks()).isLessThan(300);
+      assertThat(table.meter("damaged_total")).isOne();
+      table.checkpoint();
+      assertThat(table.checked(30).fromChunks()).isEqualTo(300);
+      assertThat(storedKeys()).hasSize(values);
+    }
+  }
+
+  private List<byte[]> storedKeys() {
+    List<byte[]> keys = new ArrayList<>();
+    try (EngineIterator records =
+        table.store.engine.iterator(ColumnFamily.COLUMN, IterateOptions.all())) {
+      for (boolean more = records.seekToFirst(); more; more = records.next()) {
+        keys.add(records.key());
+      }
+    }
+    return keys;
+  }
+}

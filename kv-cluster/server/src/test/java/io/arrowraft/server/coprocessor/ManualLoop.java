@@ -1,0 +1,69 @@
+package io.arrowraft.server.coprocessor;
+
+import io.arrowraft.runtime.EventLoop;
+import io.arrowraft.runtime.TimeSource;
+import io.arrowraft.runtime.Timer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** A loop and its clock, which move when a test says so. */
+final class ManualLoop implements EventLoop, TimeSource {
+  private final NavigableMap<Long, Deque<Runnable>> due = new TreeMap<>();
+  private long now;
+
+  /** Runs all that is due within a time. */
+  void advance(Duration time) {
+    long end = now + time.toNanos();
+    while (!due.isEmpty() && due.firstKey() <= end) {
+      runNext();
+    }
+    now = end;
+  }
+
+  /** Runs the tasks of the next moment, but none that they add. */
+  void runNext() {
+    if (!due.isEmpty()) {
+      now = due.firstKey();
+      due.remove(now).forEach(Runnable::run);
+    }
+  }
+
+  boolean isIdle() {
+    return due.isEmpty();
+  }
+
+  @Override
+  public Timer schedule(Duration delay, Runnable task) {
+    Deque<Runnable> tasks = due.computeIfAbsent(now + delay.toNanos(), at -> new ArrayDeque<>());
+    tasks.add(task);
+    return () -> tasks.remove(task);
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    schedule(Duration.ZERO, task);
+  }
+
+  @Override
+  public String name() {
+    return "manual";
+  }
+
+  @Override
+  public boolean inLoop() {
+    return true;
+  }
+
+  @Override
+  public long nanos() {
+    return now;
+  }
+
+  @Override
+  public long wallMillis() {
+    return Duration.ofNanos(now).toMillis();
+  }
+}
