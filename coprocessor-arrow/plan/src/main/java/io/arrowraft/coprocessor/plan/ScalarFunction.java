@@ -16,10 +16,10 @@ import io.arrowraft.coprocessor.plan.function.text.CaseMapping;
 import io.arrowraft.coprocessor.plan.function.text.Concat;
 import io.arrowraft.coprocessor.plan.function.text.Like;
 import io.arrowraft.coprocessor.plan.function.text.NumberText;
-import io.arrowraft.coprocessor.plan.function.text.Overlay;
 import io.arrowraft.coprocessor.plan.function.text.Pad;
 import io.arrowraft.coprocessor.plan.function.text.Substring;
 import io.arrowraft.coprocessor.plan.function.text.TextLength;
+import io.arrowraft.coprocessor.plan.function.text.TextOverlay;
 import io.arrowraft.coprocessor.plan.function.text.Translate;
 import io.arrowraft.coprocessor.plan.function.text.Trim;
 import io.arrowraft.coprocessor.plan.function.time.DateAdd;
@@ -144,7 +144,7 @@ public enum ScalarFunction {
   RTRIM(104, new Trim("RTRIM", false, true)),
   LPAD(105, new Pad("LPAD", true)),
   RPAD(106, new Pad("RPAD", false)),
-  OVERLAY(107, new Overlay()),
+  OVERLAY(107, new TextOverlay()),
   TRANSLATE(108, new Translate()),
   LIKE(109, new Like()),
   TEXT_OF(110, new NumberText()),

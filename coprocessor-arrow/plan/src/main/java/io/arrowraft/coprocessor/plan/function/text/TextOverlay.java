@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** OVERLAY(text, replacement, position[, length]). Positions wrap around in 32 bits, as Spark's. */
-public final class Overlay extends RowFunction {
-  public Overlay() {
+public final class TextOverlay extends RowFunction {
+  public TextOverlay() {
     super("OVERLAY");
   }
 
