@@ -203,6 +203,14 @@ public final class ColumnarRead {
     return bytes;
   }
 
+  /** Whether a read of so many rows in so many ranges is a scan, for which chunks are built. */
+  public boolean isWorthChunks(long allRows, int ranges) {
+    ColumnarConfig config = tier.config();
+    return config.diskBytesMax() > 0
+        && allRows >= config.scanRowsMin()
+        && allRows / ranges >= config.rangeRowsMin();
+  }
+
   /**
    * Ends the read. If it was a scan, and not a number of look-ups, what it lacked is built.
    *
@@ -215,8 +223,7 @@ public final class ColumnarRead {
     tier.meters().chunkRows.increment(chunkRows);
     tier.meters().deltaRows.increment(deltaRows);
     tier.meters().storeRows.increment(allRows - rowsRead());
-    ColumnarConfig config = tier.config();
-    if (allRows >= config.scanRowsMin() && allRows / ranges >= config.rangeRowsMin()) {
+    if (isWorthChunks(allRows, ranges)) {
       tier.want(snapshot.region(), appliedIndex(), plan.scan(), view.readTs());
     }
   }

@@ -217,7 +217,9 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     ScanStatistics read = scanner == null ? finished : finished.plus(scanner.statistics());
     long fromChunks = chunks.map(ColumnarRead::rowsRead).orElse(0L);
     long bytes = read.valueBytes() + chunks.map(ColumnarRead::bytesRead).orElse(0L);
-    return new PlanCursor.Cost(rowsRead, read.scannedVersions() + fromChunks, bytes, fromChunks);
+    boolean bound = chunks.filter(each -> each.isWorthChunks(rowsRead, rangeCount)).isPresent();
+    return new PlanCursor.Cost(
+        rowsRead, read.scannedVersions() + fromChunks, bytes, fromChunks, bound);
   }
 
   /** Gives the rows' buffers back, so nobody may look at them any more. */

@@ -51,9 +51,15 @@ interface PlanCursor extends AutoCloseable {
    * @param versionsScanned versions that it looked at
    * @param bytesScanned bytes of the rows
    * @param rowsFromChunks those of the rows that came from column chunks and their deltas
+   * @param boundToReplica whether this replica has or gets chunks for it, which another would lack
    */
-  record Cost(long rowsScanned, long versionsScanned, long bytesScanned, long rowsFromChunks) {
-    static final Cost NONE = new Cost(0, 0, 0, 0);
+  record Cost(
+      long rowsScanned,
+      long versionsScanned,
+      long bytesScanned,
+      long rowsFromChunks,
+      boolean boundToReplica) {
+    static final Cost NONE = new Cost(0, 0, 0, 0, false);
   }
 
   /**

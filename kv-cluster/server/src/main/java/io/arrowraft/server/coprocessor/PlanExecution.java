@@ -219,7 +219,10 @@ final class PlanExecution {
         cursor.close();
       }
     } finally {
-      snapshot.load().onRead(QueryKind.COPROCESSOR, cost.rowsScanned(), cost.bytesScanned());
+      // The cures for a hot region, another leader or a split, would cost it its chunks.
+      if (!cost.boundToReplica()) {
+        snapshot.load().onRead(QueryKind.COPROCESSOR, cost.rowsScanned(), cost.bytesScanned());
+      }
       snapshot.close();
       outside
           .counters()

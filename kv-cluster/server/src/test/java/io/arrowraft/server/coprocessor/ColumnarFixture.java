@@ -73,6 +73,7 @@ final class ColumnarFixture {
   private long nextRegionId = 100;
   ManualLoop loop;
   ColumnarTier tier;
+  PlanCursor.Cost lastCost;
   MvccRowSource.Limits limits = new MvccRowSource.Limits(Long.MAX_VALUE, Long.MAX_VALUE);
 
   /** Runs once, after the next build has taken its view. */
@@ -316,7 +317,9 @@ final class ColumnarFixture {
       tier.read(plan, snapshot, view, memory).ifPresent(source::useChunks);
       try (PlanCursor cursor =
           new EnginePlanCursor(plan, ranges, source, allocator, ExecutionLimits.DEFAULT, memory)) {
-        return drain(cursor);
+        Answer answer = drain(cursor);
+        lastCost = cursor.cost();
+        return answer;
       }
     }
   }

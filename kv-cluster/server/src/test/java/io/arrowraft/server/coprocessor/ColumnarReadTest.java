@@ -52,6 +52,19 @@ class ColumnarReadTest {
   }
 
   @Test
+  void scansAreBoundToTheirReplicaFromTheFirstOnAndLookUpsAreNot() {
+    ColumnarFixture cold = new ColumnarFixture(SMALL);
+    cold.load(300);
+
+    cold.read(ColumnarFixture.scan(2), ReadView.at(30), KeyRange.point(key(10)));
+    assertThat(cold.lastCost.boundToReplica()).isFalse();
+    cold.read(ColumnarFixture.scan(2).withRowsOnly(true), 30);
+    assertThat(cold.lastCost.boundToReplica()).isFalse();
+    cold.read(ColumnarFixture.scan(2), 30);
+    assertThat(cold.lastCost.boundToReplica()).isTrue();
+  }
+
+  @Test
   void aReadBelowTheHorizonIsAnsweredByRows() {
     assertThat(table.checked(19).values()).isEmpty();
     assertThat(table.checked(20).fromChunks()).isEqualTo(300);

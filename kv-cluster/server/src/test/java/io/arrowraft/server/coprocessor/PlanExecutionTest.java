@@ -26,6 +26,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PlanExecutionTest {
   private final InMemoryRegions regions = new InMemoryRegions();
@@ -35,6 +37,7 @@ class PlanExecutionTest {
   private int ends;
   private int closes;
   private int made;
+  private boolean hasChunks;
   private long nanos;
   private long writes;
   private final PlanScheduler scheduler =
@@ -57,6 +60,17 @@ class PlanExecutionTest {
   @AfterEach
   void nothingIsLeftOpen() {
     assertThat(regions.openSnapshots()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,20", "true,0"})
+  void aScanMakesItsRegionHotUnlessAnotherLeaderWouldLackItsChunks(boolean chunks, long keys) {
+    hasChunks = chunks;
+    execution(2).signal();
+    pool.runAll();
+
+    assertThat(sink.completed).isTrue();
+    assertThat(regions.load(TikvFixture.context().getRegionId()).take().keysRead()).isEqualTo(keys);
   }
 
   @Test
@@ -264,7 +278,7 @@ class PlanExecutionTest {
 
     @Override
     public Cost cost() {
-      return new Cost(10L * made, 0, 0, 0);
+      return new Cost(10L * made, 0, 0, 0, hasChunks);
     }
 
     @Override
