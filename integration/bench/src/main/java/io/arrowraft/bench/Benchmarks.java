@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -19,8 +20,11 @@ public final class Benchmarks {
   /** Of one benchmark; the longest take some minutes. */
   private static final Duration BOUND = Duration.ofHours(1);
 
-  /** Runs only by its name: it takes longer than all others together, and hours at scale 10. */
-  private static final String OLAP = "olap";
+  /**
+   * These run only by their names: they take longer than all others together, hours at scale 10.
+   */
+  private static final Map<String, String> WITH_SPARK =
+      new TreeMap<>(Map.of("olap", "OlapBench", "htap", "HtapBench"));
 
   private static final Duration OLAP_BOUND = Duration.ofHours(12);
 
@@ -54,8 +58,8 @@ public final class Benchmarks {
         System.out.println("== " + each.getKey());
         status |= run(each.getValue());
       }
-    } else if (name.equals(OLAP)) {
-      status = olap(Arrays.copyOfRange(args, 1, args.length));
+    } else if (WITH_SPARK.containsKey(name)) {
+      status = withSpark(WITH_SPARK.get(name), Arrays.copyOfRange(args, 1, args.length));
     } else if (benchmarks.containsKey(name)) {
       status = run(benchmarks.get(name), Arrays.copyOfRange(args, 1, args.length));
     } else {
@@ -65,7 +69,7 @@ public final class Benchmarks {
               + "; there are "
               + benchmarks.keySet()
               + ", "
-              + OLAP
+              + WITH_SPARK.keySet()
               + " and "
               + ALL);
       status = 2;
@@ -79,7 +83,8 @@ public final class Benchmarks {
   }
 
   /** From a module of its own, which keeps Spark's libraries away from the other benchmarks. */
-  private static int olap(String... options) throws IOException, InterruptedException {
+  private static int withSpark(String main, String... options)
+      throws IOException, InterruptedException {
     Path built = Forks.here().resolve("../../bench-olap/target").normalize();
     Path dependencies = built.resolve("dependencies.txt");
     if (!Files.exists(dependencies)) {
@@ -90,8 +95,7 @@ public final class Benchmarks {
       return 2;
     }
     String classPath = built.resolve("classes") + ":" + Files.readString(dependencies).strip();
-    return run(
-        Forks.jvm("4g", classPath, "io.arrowraft.bench.olap.OlapBench", options), OLAP_BOUND);
+    return run(Forks.jvm("4g", classPath, "io.arrowraft.bench.olap." + main, options), OLAP_BOUND);
   }
 
   private static int run(ProcessBuilder benchmark, Duration bound)

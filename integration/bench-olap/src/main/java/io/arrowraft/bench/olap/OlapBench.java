@@ -2,6 +2,9 @@ package io.arrowraft.bench.olap;
 
 import io.arrowraft.client.ArrowraftClient;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.tpch.TpchQuery;
+import io.arrowraft.tpch.TpchTables;
+import io.trino.tpch.TpchTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -133,12 +136,26 @@ public final class OlapBench implements Callable<Integer> {
     for (OlapQuery query : comparison.slowest(profiles)) {
       QueryProfile.print(query, columns, testbed.stores());
     }
+    if (systems.contains(SystemName.ROWS)) {
+      printRowScan(testbed);
+    }
     if (plans) {
       chosen.forEach(
           query ->
               System.out.printf("%nPlan of %s%n%s", query.name(), columns.finalPlan(query.sql())));
     }
     return right;
+  }
+
+  /** By the processor time of all four servers, so with what they do beside it. */
+  private void printRowScan(Testbed testbed) {
+    Duration before = testbed.stores().processorTime();
+    testbed.targets().get(SystemName.ROWS).ask(TpchQuery.of(6).sql());
+    Duration used = testbed.stores().processorTime().minus(before);
+    System.out.printf(
+        Locale.ROOT,
+        "%nQ6 from rows: %.2f M rows a second and core (aim: 2).%n",
+        TpchTables.expectedRows(TpchTable.LINE_ITEM, scale) * 1e3 / used.toNanos());
   }
 
   private boolean measureUnderChange(Testbed testbed, List<OlapQuery> chosen, Turns turns)

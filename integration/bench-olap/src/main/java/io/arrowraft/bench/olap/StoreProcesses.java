@@ -44,6 +44,7 @@ final class StoreProcesses implements AutoCloseable {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final ClusterLayout layout;
   private final ClusterSupervisor supervisor;
+  private int stores = STORES;
 
   StoreProcesses(Path directory, int port) {
     layout =
@@ -59,6 +60,22 @@ final class StoreProcesses implements AutoCloseable {
 
   void start() throws IOException, InterruptedException {
     supervisor.start(/* columnar= */ 0);
+  }
+
+  /** The same with a fourth store, which gets a learner of each region. */
+  void startWithColumnarStore() throws IOException, InterruptedException {
+    supervisor.start(/* columnar= */ 1);
+    stores = STORES + 1;
+  }
+
+  /** The samples of a metric of the store that was started last. */
+  List<String> samplesOfLastStore(String metric) throws IOException, InterruptedException {
+    return samples(metric, stores);
+  }
+
+  /** What is in the command of that store's process and of no other. */
+  String markOfLastStore() {
+    return layout.storeData(stores).toString();
   }
 
   void load(double scale) throws IOException {
@@ -101,22 +118,28 @@ final class StoreProcesses implements AutoCloseable {
 
   private List<String> samples(String metric) throws IOException, InterruptedException {
     List<String> samples = new ArrayList<>();
-    for (int store = 1; store <= STORES; store++) {
-      URI page = URI.create("http://" + layout.statusAddress(store) + "/metrics");
-      HttpRequest request = HttpRequest.newBuilder(page).timeout(METRICS_BOUND).build();
-      http.send(request, HttpResponse.BodyHandlers.ofString())
-          .body()
-          .lines()
-          .filter(line -> line.startsWith(metric))
-          .forEach(samples::add);
+    for (int store = 1; store <= stores; store++) {
+      samples.addAll(samples(metric, store));
     }
     return samples;
   }
 
+  private List<String> samples(String metric, int store) throws IOException, InterruptedException {
+    URI page = URI.create("http://" + layout.statusAddress(store) + "/metrics");
+    HttpRequest request = HttpRequest.newBuilder(page).timeout(METRICS_BOUND).build();
+    return http.send(request, HttpResponse.BodyHandlers.ofString())
+        .body()
+        .lines()
+        .filter(line -> line.startsWith(metric))
+        .toList();
+  }
+
+  static double value(String sample) {
+    return Double.parseDouble(sample.substring(sample.lastIndexOf(' ')));
+  }
+
   private static double sum(Stream<String> samples) {
-    return samples
-        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-        .sum();
+    return samples.mapToDouble(StoreProcesses::value).sum();
   }
 
   @Override

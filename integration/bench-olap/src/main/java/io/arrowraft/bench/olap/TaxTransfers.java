@@ -66,19 +66,30 @@ final class TaxTransfers implements AutoCloseable {
   private void transfer() {
     int[] pair = ThreadLocalRandom.current().ints(0, accounts.size()).distinct().limit(2).toArray();
     try {
-      client.transact(
-          transaction -> {
-            add(transaction, accounts.get(pair[0]), AMOUNT.negate());
-            add(transaction, accounts.get(pair[1]), AMOUNT);
-            return null;
-          });
+      transfer(client, lineitem, accounts.get(pair[0]), accounts.get(pair[1]));
       committed.increment();
     } catch (RuntimeException failed) {
       failure.compareAndSet(null, failed);
     }
   }
 
-  private void add(Transaction transaction, List<Object> key, BigDecimal amount) {
+  /** One transaction; rows are named by their keys. */
+  static void transfer(
+      ArrowraftClient client, TableHandle lineitem, List<Object> from, List<Object> to) {
+    client.transact(
+        transaction -> {
+          add(client, lineitem, transaction, from, AMOUNT.negate());
+          add(client, lineitem, transaction, to, AMOUNT);
+          return null;
+        });
+  }
+
+  private static void add(
+      ArrowraftClient client,
+      TableHandle lineitem,
+      Transaction transaction,
+      List<Object> key,
+      BigDecimal amount) {
     Row row = client.await(lineitem.get(transaction, key.toArray())).orElseThrow();
     Row change =
         Row.builder()

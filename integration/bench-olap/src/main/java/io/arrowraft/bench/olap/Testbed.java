@@ -41,6 +41,11 @@ final class Testbed implements AutoCloseable {
     this.port = port;
     this.parquet = data.resolve("parquet");
     this.stores = closedAtTheEnd(new StoreProcesses(data.resolve(RUNNING_CLUSTER), port));
+    this.spark = closedAtTheEnd(session(data.resolve("warehouse"), stores, sparkSettings));
+  }
+
+  /** Spark in this process, with the cluster as its catalog {@code tikv}. */
+  static SparkSession session(Path warehouse, StoreProcesses stores, Map<String, String> settings) {
     SparkSession.Builder builder =
         SparkSession.builder()
             .master("local[" + THREADS + "]")
@@ -50,11 +55,11 @@ final class Testbed implements AutoCloseable {
             .config("spark.driver.bindAddress", "127.0.0.1")
             .config("spark.sql.shuffle.partitions", 2L * THREADS)
             .config("spark.sql.datetime.java8API.enabled", true)
-            .config("spark.sql.warehouse.dir", data.resolve("warehouse").toString())
+            .config("spark.sql.warehouse.dir", warehouse.toString())
             .config("spark.sql.catalog.tikv", "io.arrowraft.spark.TikvCatalog")
             .config("spark.sql.catalog.tikv.pd.addresses", stores.pdAddress());
-    sparkSettings.forEach(builder::config);
-    this.spark = closedAtTheEnd(builder.getOrCreate());
+    settings.forEach(builder::config);
+    return builder.getOrCreate();
   }
 
   static String inCatalog(TpchTable<?> table) {

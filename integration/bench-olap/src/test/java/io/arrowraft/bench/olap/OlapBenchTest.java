@@ -56,6 +56,18 @@ class OlapBenchTest {
     assertThat(OlapQuery.named(List.of("aims"), 1)).hasSize(8);
   }
 
+  @Test
+  void theFrontierIsWhatNoOtherMixBeatsInBothRates() {
+    Frontier.Point queries = new Frontier.Point(0, 4);
+    Frontier.Point both = new Frontier.Point(80, 3);
+    Frontier.Point transactions = new Frontier.Point(100, 0);
+    Frontier frontier =
+        new Frontier(List.of(transactions, new Frontier.Point(50, 3), both, queries));
+
+    assertThat(frontier.best()).containsExactly(queries, both, transactions);
+    assertThat(frontier.svg()).contains("L60 30L412 103L500 320");
+  }
+
   private static Answer answer(Object... column) {
     return new Answer(Arrays.stream(column).map(List::of).toList(), Duration.ZERO);
   }

@@ -1,0 +1,68 @@
+package io.arrowraft.bench.olap;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * A throughput frontier: of all measured mixes, those that no other beats in both rates. Along the
+ * edges of the box neither side disturbs the other; on its diagonal each gains what the other
+ * loses.
+ */
+record Frontier(List<Point> points) {
+  private static final int LEFT = 60;
+  private static final int BOTTOM = 320;
+  private static final int WIDTH = 440;
+  private static final int HEIGHT = 290;
+
+  /** Rates of one mix, each second. */
+  record Point(double transactions, double queries) {
+    boolean beats(Point other) {
+      return !equals(other) && transactions >= other.transactions && queries >= other.queries;
+    }
+  }
+
+  /** From most queries to most transactions. */
+  List<Point> best() {
+    return points.stream()
+        .filter(point -> points.stream().noneMatch(other -> other.beats(point)))
+        .sorted(Comparator.comparingDouble(Point::transactions))
+        .toList();
+  }
+
+  String svg() {
+    List<Point> best = best();
+    Point most = new Point(best.get(best.size() - 1).transactions(), best.get(0).queries());
+    return String.format(
+        Locale.ROOT,
+        """
+        <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 540 360" font-family="sans-serif" font-size="13">
+        <rect width="540" height="360" fill="white"/>
+        <path d="M60 30H500V320Z" fill="none" stroke="gray" stroke-dasharray="4"/>
+        <path d="M60 30V320H500" fill="none" stroke="black"/>
+        <path d="M60 30L%sL500 320" fill="none" stroke="steelblue" stroke-width="2"/>
+        <path d="M%sh0" stroke="steelblue" stroke-width="8" stroke-linecap="round"/>
+        <text x="280" y="348" text-anchor="middle">transactions a second</text>
+        <text transform="translate(25 175) rotate(-90)" text-anchor="middle">queries a second</text>
+        <text x="52" y="336" text-anchor="end">0</text>
+        <text x="500" y="338" text-anchor="middle">%.0f</text>
+        <text x="52" y="35" text-anchor="end">%.1f</text>
+        </svg>
+        """,
+        places(best, most, "L"),
+        places(points, most, "h0M"),
+        most.transactions(),
+        most.queries());
+  }
+
+  private static String places(List<Point> some, Point most, String between) {
+    return some.stream()
+        .map(
+            point ->
+                Math.round(LEFT + WIDTH * point.transactions() / most.transactions())
+                    + " "
+                    + Math.round(BOTTOM - HEIGHT * point.queries() / most.queries()))
+        .collect(Collectors.joining(between));
+  }
+}

@@ -1,0 +1,201 @@
+package io.arrowraft.bench.olap;
+
+import io.arrowraft.tpch.TpchQuery;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.commons.io.FileUtils;
+import org.apache.spark.sql.SparkSession;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * The command of the hybrid benchmark: what analytics on columnar learners cost the transactions,
+ * how fresh they are, and the throughput frontier of HATtrick (Milkai et al., SIGMOD 2022).
+ */
+@Command(
+    name = "htap",
+    showDefaultValues = true,
+    sortOptions = false,
+    description = "Transactions beside Q1 and Q6 on columnar learners.")
+public final class HtapBench implements Callable<Integer> {
+  private static final List<String> QUERIES = List.of(TpchQuery.of(1).sql(), TpchQuery.of(6).sql());
+  private static final String FRESHNESS = "arrowraft_coprocessor_freshness_seconds_bucket";
+  private static final Duration LEARNERS_BOUND = Duration.ofMinutes(20);
+
+  @Option(names = "--scale", description = "Of TPC-H.")
+  private double scale = 0.1;
+
+  @Option(names = "--clients", split = ",", description = "Numbers of transactional clients.")
+  private List<Integer> clients = List.of(1, 4, 16);
+
+  @Option(names = "--analysts", split = ",", description = "Numbers of analytical clients.")
+  private List<Integer> analysts = List.of(1, 2);
+
+  @Option(names = "--warmup", description = "Seconds.")
+  private int warmup = 120;
+
+  @Option(names = "--seconds", description = "Of each measurement.")
+  private int seconds = 10;
+
+  @Option(names = "--rounds", description = "Of the measurement of interference.")
+  private int rounds = 4;
+
+  @Option(names = "--plot", description = "Where the frontier is drawn.")
+  private Path plot = Path.of("frontier.svg");
+
+  @Option(names = "--port", description = "The first of 40 that the servers may take.")
+  private int port = 12479;
+
+  @Option(names = "--help", usageHelp = true, description = "Print this.")
+  boolean help;
+
+  private final AtomicInteger asked = new AtomicInteger();
+  private Tellers tellers;
+  private SqlTarget spark;
+
+  /** What the busy loop computes, so that it is not compiled away. */
+  private final LongAdder noise = new LongAdder();
+
+  private HtapBench() {}
+
+  /** See {@code --help}. */
+  public static void main(String[] args) {
+    System.exit(new CommandLine(new HtapBench()).execute(args));
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    Path data = Files.createTempDirectory("arrowraft-htap");
+    try (StoreProcesses stores = new StoreProcesses(data.resolve("cluster"), port)) {
+      stores.startWithColumnarStore();
+      stores.load(scale);
+      Map<String, String> onLearners =
+          Map.of(
+              "spark.sql.catalog.tikv.replica.read",
+              "learner",
+              "spark.sql.catalog.tikv.timeout.seconds",
+              Long.toString(LEARNERS_BOUND.toSeconds()));
+      try (SparkSession session = Testbed.session(data.resolve("warehouse"), stores, onLearners);
+          Tellers started = new Tellers(stores.pdAddress(), scale)) {
+        tellers = started;
+        spark = SparkTarget.over(session, (own, table) -> own.table(Testbed.inCatalog(table)));
+        return measure(stores) ? 0 : 1;
+      }
+    } finally {
+      FileUtils.deleteDirectory(data.toFile());
+    }
+  }
+
+  private boolean measure(StoreProcesses stores) throws Exception {
+    Answer tax = spark.ask(TaxTransfers.TOTAL.sql());
+    QUERIES.forEach(spark::ask);
+    stores.awaitChunks();
+    int most = clients.get(clients.size() - 1);
+    run(most, 1, this::query, warmup);
+    int processors = Sides.separate(stores.markOfLastStore());
+
+    List<String> before = stores.samplesOfLastStore(FRESHNESS);
+    StoreProcesses.RowsRead read = stores.rowsRead();
+    interference(most, processors);
+    print("Queries read %s of their rows from chunks.", stores.rowsRead().shareOfChunksSince(read));
+    freshness(before, stores.samplesOfLastStore(FRESHNESS));
+    frontier();
+
+    boolean whole = spark.ask(TaxTransfers.TOTAL.sql()).differenceFrom(tax).isEmpty();
+    print(whole ? "The sum of all tax is what it was." : "WRONG: the sum of all tax has moved.");
+    return whole;
+  }
+
+  private void interference(int tellerCount, int processors) throws Exception {
+    print("%nTransactions a second of %d clients%n", tellerCount);
+    print(
+        "| alone | beside a busy loop | beside Q1 and Q6 | queries a second |%n|---|---|---|---|");
+    double control = 0;
+    double hybrid = 0;
+    for (int round = 0; round < rounds; round++) {
+      Frontier.Point alone = run(tellerCount, 0, this::query, seconds);
+      Frontier.Point busy = run(tellerCount, processors, this::spin, seconds);
+      Frontier.Point both = run(tellerCount, processors, this::query, seconds);
+      print(
+          "| %.0f | %.0f | %.0f | %.2f |",
+          alone.transactions(), busy.transactions(), both.transactions(), both.queries());
+      control += busy.transactions();
+      hybrid += both.transactions();
+    }
+    print("%nBeside analytics: %.1f %% of the control (aim: 95 %%).", 100 * hybrid / control);
+  }
+
+  /** From the buckets of the columnar store's histogram, which count what took at most so long. */
+  private static void freshness(List<String> before, List<String> after) {
+    List<String> bounds = new ArrayList<>();
+    List<Double> counts = new ArrayList<>();
+    for (int i = 0; i < after.size(); i++) {
+      if (after.get(i).contains("read=\"replica\"")) {
+        bounds.add(after.get(i).replaceFirst(".*le=\"([^\"]*)\".*", "$1"));
+        counts.add(StoreProcesses.value(after.get(i)) - StoreProcesses.value(before.get(i)));
+      }
+    }
+    double all = counts.get(counts.size() - 1);
+    for (int percentile : List.of(50, 99)) {
+      long below = counts.stream().filter(count -> count < all * percentile / 100).count();
+      print(
+          "Commit to visible, p%d of %.0f reads: at most %s s.",
+          percentile, all, bounds.get((int) below));
+    }
+  }
+
+  private void frontier() throws Exception {
+    print(
+        "%n| transactional clients | analytical clients | transactions a second | queries a second |");
+    print("|---|---|---|---|");
+    List<Frontier.Point> points = new ArrayList<>();
+    for (int analystCount : withNone(analysts)) {
+      for (int tellerCount : analystCount == 0 ? clients : withNone(clients)) {
+        Frontier.Point point = run(tellerCount, analystCount, this::query, seconds);
+        print(
+            "| %d | %d | %.0f | %.2f |",
+            tellerCount, analystCount, point.transactions(), point.queries());
+        points.add(point);
+      }
+    }
+    Files.writeString(plot, new Frontier(points).svg());
+    print("%nThe frontier is in %s.", plot);
+  }
+
+  private static List<Integer> withNone(List<Integer> counts) {
+    List<Integer> all = new ArrayList<>(counts);
+    all.add(0, 0);
+    return all;
+  }
+
+  /** Transactions, and at the same time so many loops of something else. */
+  private Frontier.Point run(int tellerCount, int loops, Runnable other, int duration)
+      throws IOException, InterruptedException {
+    tellers.begin(tellerCount, duration);
+    double others = Loops.perSecond(loops, Duration.ofSeconds(duration), other);
+    return new Frontier.Point(tellers.awaitRate(), others);
+  }
+
+  private void query() {
+    spark.ask(QUERIES.get(asked.getAndIncrement() % QUERIES.size()));
+  }
+
+  private void spin() {
+    noise.add(ThreadLocalRandom.current().longs(100_000).sum());
+  }
+
+  private static void print(String pattern, Object... values) {
+    System.out.println(String.format(Locale.ROOT, pattern, values));
+  }
+}

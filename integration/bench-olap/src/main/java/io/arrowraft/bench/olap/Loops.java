@@ -1,0 +1,46 @@
+package io.arrowraft.bench.olap;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** Clients that each do one thing after the other. */
+final class Loops {
+  private static final Duration LAST_ONE_BOUND = Duration.ofMinutes(5);
+
+  private Loops() {}
+
+  /** How often all of them together do it in a second; throws the first failure. */
+  static double perSecond(int clients, Duration duration, Runnable operation)
+      throws InterruptedException {
+    Callable<Double> client =
+        () -> {
+          long start = System.nanoTime();
+          long done = 0;
+          do {
+            operation.run();
+            done++;
+          } while (System.nanoTime() - start < duration.toNanos());
+          return done * 1e9 / (System.nanoTime() - start);
+        };
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      double rate = 0;
+      long bound = duration.plus(LAST_ONE_BOUND).toSeconds();
+      for (Future<Double> each :
+          threads.invokeAll(Collections.nCopies(clients, client), bound, TimeUnit.SECONDS)) {
+        rate += each.get();
+      }
+      return rate;
+    } catch (ExecutionException failed) {
+      throw new IllegalStateException("a client failed", failed.getCause());
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+}
