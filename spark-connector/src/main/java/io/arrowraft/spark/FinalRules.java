@@ -3,6 +3,7 @@ package io.arrowraft.spark;
 import io.arrowraft.spark.analyze.AnalyzeStrategy;
 import io.arrowraft.spark.optimizer.HeaderAnswerRule;
 import io.arrowraft.spark.optimizer.JoinKeysRule;
+import io.arrowraft.spark.optimizer.PushDownRule;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.ExperimentalMethods;
@@ -30,6 +31,7 @@ final class FinalRules {
         add(methods, new LateSessionRule());
         addAnalyze(methods);
       }
+      add(methods, new PushDownRule());
       add(methods, new HeaderAnswerRule());
       add(methods, new JoinKeysRule());
     }

@@ -4,13 +4,18 @@ import io.arrowraft.spark.scan.TikvScan;
 import java.lang.reflect.Constructor;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.apache.spark.sql.catalyst.expressions.AttributeReference;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.trees.TreeNode;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.Metadata;
 import scala.Option;
 import scala.PartialFunction;
 import scala.collection.immutable.Seq;
@@ -41,6 +46,14 @@ final class Trees {
     return all.stream().map(wanted::semanticEquals).toList().indexOf(true);
   }
 
+  /** An expression for people: its columns without catalog and table. */
+  static String sql(Expression expression) {
+    UnaryOperator<Expression> bare =
+        part ->
+            part instanceof AttributeReference column ? column.withQualifier(seq(List.of())) : part;
+    return expression.transformUp(everywhere(bare)).sql();
+  }
+
   /** A function as {@code transform} wants it. */
   static <T> PartialFunction<T, T> everywhere(UnaryOperator<T> rewrite) {
     return PartialFunction.fromFunction(rewrite::apply);
@@ -67,12 +80,26 @@ final class Trees {
     }
   }
 
-  /** A relation with another scan, whatever other fields this Spark gives it. */
+  /** A relation with another scan. */
   static LogicalPlan withScan(LogicalPlan relation, TikvScan scan) {
-    return relation.makeCopy(
-        IntStream.range(0, relation.productArity())
-            .mapToObj(relation::productElement)
-            .map(field -> field instanceof TikvScan ? scan : field)
+    return copy(relation, Map.of("scan", old -> scan));
+  }
+
+  /** A node with changes to those of the named fields that this Spark gives it. */
+  static LogicalPlan copy(LogicalPlan node, Map<String, UnaryOperator<Object>> changes) {
+    return node.makeCopy(
+        IntStream.range(0, node.productArity())
+            .mapToObj(
+                i ->
+                    changes
+                        .getOrDefault(node.productElementName(i), UnaryOperator.identity())
+                        .apply(node.productElement(i)))
             .toArray());
+  }
+
+  /** A column that no plan has yet. */
+  static AttributeReference attribute(String name, DataType type, boolean nullable) {
+    return new AttributeReference(
+        name, type, nullable, Metadata.empty(), NamedExpression.newExprId(), seq(List.of()));
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Rules for the end of Spark's optimizer, where scans are built and have their timestamp: joins
- * send their keys, and what chunk headers know is answered without a job.
+ * Rules for the end of Spark's optimizer, where scans are built and have their timestamp: what
+ * Spark has not offered is pushed down, joins send their keys, and what chunk headers know is
+ * answered without a job.
  *
  * <p>Invariants:
  *

@@ -3,11 +3,12 @@ package io.arrowraft.spark.pushdown;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.AggregateFunction;
 import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.PlanPrinter;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
-import java.util.ArrayList;
+import io.arrowraft.table.TableSchema;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.apache.spark.sql.connector.expressions.aggregate.AggregateFunc;
 import org.apache.spark.sql.connector.expressions.aggregate.Aggregation;
 import org.apache.spark.sql.connector.expressions.aggregate.Count;
@@ -39,35 +40,41 @@ public record TikvAggregates(
   }
 
   /**
-   * The aggregation, or empty if Spark must do it.
-   *
    * @param floatingSumAllowed whether the user accepts sums of floating-point numbers whose last
    *     bits depend on the order of rows
+   * @throws NotPushable if Spark must aggregate
    */
-  public static Optional<TikvAggregates> of(
+  public static TikvAggregates of(
       Aggregation aggregation, TikvExpressions expressions, boolean floatingSumAllowed) {
-    List<Expression> groupBy = new ArrayList<>();
-    for (org.apache.spark.sql.connector.expressions.Expression key :
-        aggregation.groupByExpressions()) {
-      Optional<Expression> translated =
-          expressions.translate(key).filter(expression -> isGroupKey(expression.type()));
-      if (translated.isEmpty()) {
-        return Optional.empty();
-      }
-      groupBy.add(translated.get());
-    }
-    List<AggregateCall> calls = new ArrayList<>();
-    for (AggregateFunc function : aggregation.aggregateExpressions()) {
-      Optional<AggregateCall> call = call(function, expressions, floatingSumAllowed);
-      if (call.isEmpty()) {
-        return Optional.empty();
-      }
-      calls.add(call.get());
-    }
-    if (calls.stream().anyMatch(call -> mayBeAnAverageThatOverflows(call, calls))) {
-      return Optional.empty();
-    }
-    return Optional.of(new TikvAggregates(groupBy, calls, describe(aggregation)));
+    List<Expression> groupBy =
+        Arrays.stream(aggregation.groupByExpressions())
+            .map(key -> groupKey(expressions.translate(key)))
+            .toList();
+    List<AggregateCall> calls =
+        Arrays.stream(aggregation.aggregateExpressions())
+            .map(function -> call(function, expressions, floatingSumAllowed))
+            .toList();
+    NotPushable.unless(
+        calls.stream().noneMatch(call -> mayBeAnAverageThatOverflows(call, calls)),
+        "it may be an average whose sum overflows");
+    return new TikvAggregates(
+        groupBy,
+        calls,
+        describe(
+            List.of(aggregation.aggregateExpressions()),
+            List.of(aggregation.groupByExpressions())));
+  }
+
+  /** One that Spark has no words for, shown with the names of the table's columns. */
+  public static TikvAggregates of(
+      List<Expression> groupBy, List<AggregateCall> calls, TableSchema schema) {
+    List<String> names = schema.columns().stream().map(Column::name).toList();
+    return new TikvAggregates(
+        groupBy,
+        calls,
+        describe(
+            calls.stream().map(call -> PlanPrinter.print(call, names)).toList(),
+            groupBy.stream().map(key -> PlanPrinter.print(key, names)).toList()));
   }
 
   /**
@@ -81,60 +88,59 @@ public record TikvAggregates(
       return false;
     }
     Expression argument = call.argument().orElseThrow();
-    boolean canOverflow =
-        argument.type() instanceof DataType.Decimal decimal
-            ? decimal.precision() + DIGITS_OF_ROW_COUNTS > DataType.DECIMAL_PRECISION_MAX
-            : argument.type().kind() == DataType.Kind.BIGINT;
-    return canOverflow && all.contains(AggregateCall.count(argument));
+    return sumMayOverflow(argument.type()) && all.contains(AggregateCall.count(argument));
   }
 
-  private static String describe(Aggregation aggregation) {
-    String functions = Arrays.toString(aggregation.aggregateExpressions());
-    return aggregation.groupByExpressions().length == 0
-        ? functions
-        : functions + " group by " + Arrays.toString(aggregation.groupByExpressions());
+  /** Whether the type that Spark gives a sum may be too narrow for a table's rows. */
+  public static boolean sumMayOverflow(DataType summand) {
+    return summand instanceof DataType.Decimal decimal
+        ? decimal.precision() + DIGITS_OF_ROW_COUNTS > DataType.DECIMAL_PRECISION_MAX
+        : summand.kind() == DataType.Kind.BIGINT;
+  }
+
+  private static String describe(List<?> calls, List<?> groupBy) {
+    return groupBy.isEmpty() ? calls.toString() : calls + " group by " + groupBy;
   }
 
   /** Floating-point keys would need one form for each of NaN and zero. */
-  private static boolean isGroupKey(DataType type) {
-    return !type.isFloating() && type.kind() != DataType.Kind.JSON;
+  public static Expression groupKey(Expression key) {
+    NotPushable.unless(!key.type().isFloating(), "stores do not group by " + key.type().sql());
+    return key;
   }
 
-  private static Optional<AggregateCall> call(
+  /** An expression whose values stores may add up. */
+  public static Expression summand(Expression value, boolean floatingSumAllowed) {
+    NotPushable.unless(
+        floatingSumAllowed || !value.type().isFloating(),
+        "its last bits depend on the order of rows, which the option pushdown.floating-sum allows");
+    return value;
+  }
+
+  /** An expression of which stores find the least and the greatest value. */
+  public static Expression ordered(Expression value) {
+    NotPushable.unless(
+        value.type().kind() != DataType.Kind.BINARY, "stores do not order " + value.type().sql());
+    return value;
+  }
+
+  private static AggregateCall call(
       AggregateFunc function, TikvExpressions expressions, boolean floatingSumAllowed) {
     if (function instanceof CountStar) {
-      return Optional.of(AggregateCall.countAll());
+      return AggregateCall.countAll();
     }
     if (function instanceof Count count && !count.isDistinct()) {
-      return expressions.translate(count.column()).map(AggregateCall::count);
+      return AggregateCall.count(expressions.translate(count.column()));
     }
     if (function instanceof Sum sum && !sum.isDistinct()) {
-      return expressions
-          .translate(sum.column())
-          .filter(argument -> argument.type().isNumeric())
-          .filter(argument -> floatingSumAllowed || !argument.type().isFloating())
-          .map(AggregateCall::sum);
+      return AggregateCall.sum(summand(expressions.translate(sum.column()), floatingSumAllowed));
     }
     if (function instanceof Min min) {
-      return expressions
-          .translate(min.column())
-          .filter(argument -> isOrdered(argument.type()))
-          .map(AggregateCall::min);
+      return AggregateCall.min(ordered(expressions.translate(min.column())));
     }
     if (function instanceof Max max) {
-      return expressions
-          .translate(max.column())
-          .filter(argument -> isOrdered(argument.type()))
-          .map(AggregateCall::max);
+      return AggregateCall.max(ordered(expressions.translate(max.column())));
     }
-    return Optional.empty();
-  }
-
-  private static boolean isOrdered(DataType type) {
-    return switch (type.kind()) {
-      case BOOLEAN, BINARY, JSON -> false;
-      default -> true;
-    };
+    throw new NotPushable("Spark cannot merge the parts of " + function);
   }
 
   /** What Spark reads: the group keys, then the partial aggregates. */

@@ -6,7 +6,6 @@ import io.arrowraft.table.DataType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.apache.spark.sql.connector.expressions.NullOrdering;
 import org.apache.spark.sql.connector.expressions.SortDirection;
 import org.apache.spark.sql.connector.expressions.SortOrder;
@@ -24,27 +23,27 @@ public record TikvOrder(List<SortKey> keys, String text) {
     keys = List.copyOf(keys);
   }
 
-  /** The order, or empty if Spark must sort. */
-  public static Optional<TikvOrder> of(SortOrder[] orders, TikvExpressions expressions) {
+  /**
+   * @throws NotPushable if Spark must sort
+   */
+  public static TikvOrder of(SortOrder[] orders, TikvExpressions expressions) {
     List<SortKey> keys = new ArrayList<>();
     for (SortOrder order : orders) {
-      Optional<Expression> key =
-          expressions
-              .translate(order.expression())
-              .filter(expression -> isSortable(expression.type()))
-              // Spark evaluates keys of rows that the limit drops, and so do stores; but not of
-              // the same rows.
-              .filter(expression -> !expressions.canFail(expression));
-      if (key.isEmpty()) {
-        return Optional.empty();
-      }
       keys.add(
           new SortKey(
-              key.get(),
+              key(expressions.translate(order.expression()), expressions.calls()),
               order.direction() == SortDirection.DESCENDING,
               order.nullOrdering() == NullOrdering.NULLS_FIRST));
     }
-    return Optional.of(new TikvOrder(keys, Arrays.toString(orders)));
+    return new TikvOrder(keys, Arrays.toString(orders));
+  }
+
+  /** An expression that stores can sort by; {@link NotPushable} for others. */
+  public static Expression key(Expression key, Calls calls) {
+    NotPushable.unless(isSortable(key.type()), "stores do not sort by " + key.type().sql());
+    // Spark evaluates keys of rows that the limit drops, and so do stores; but not of the same
+    // rows.
+    return calls.unfailing(key);
   }
 
   private static boolean isSortable(DataType type) {

@@ -3,6 +3,7 @@ package io.arrowraft.spark.scan;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.KeySet;
 import io.arrowraft.spark.pushdown.JoinKeys;
+import io.arrowraft.spark.pushdown.NotPushable;
 import io.arrowraft.spark.pushdown.TikvExpressions;
 import io.arrowraft.spark.pushdown.TikvFilters;
 import io.arrowraft.table.Column;
@@ -42,8 +43,9 @@ final class RuntimeFilteredBatch implements Batch {
   }
 
   /** The same with what Spark has learned: the keys of a broadcast, the value of a subquery. */
-  RuntimeFilteredBatch and(Predicate[] predicates, TikvExpressions expressions) {
+  RuntimeFilteredBatch and(Predicate[] predicates) {
     ScanSpec spec = unfiltered.spec();
+    TikvExpressions expressions = TikvExpressions.over(spec.schema(), spec.session());
     for (Predicate predicate : predicates) {
       ScanSpec before = spec;
       spec =
@@ -60,7 +62,7 @@ final class RuntimeFilteredBatch implements Batch {
     return predicate.name().equals("IN")
             && arguments[0] instanceof NamedReference
             && Arrays.stream(arguments).skip(1).allMatch(Literal.class::isInstance)
-            && expressions.translate(arguments[0]).orElse(null)
+            && NotPushable.attempt(() -> expressions.translate(arguments[0])).orElse(null)
                 instanceof Expression.ColumnReference column
             && KeySet.takes(column.type())
         ? Optional.of(column.index())

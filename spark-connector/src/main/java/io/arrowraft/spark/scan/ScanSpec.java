@@ -12,6 +12,7 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.pushdown.HiddenColumn;
 import io.arrowraft.spark.pushdown.JoinKeys;
+import io.arrowraft.spark.pushdown.PlanningSession;
 import io.arrowraft.spark.pushdown.ScanPlan;
 import io.arrowraft.spark.pushdown.SparkTypes;
 import io.arrowraft.spark.pushdown.TikvAggregates;

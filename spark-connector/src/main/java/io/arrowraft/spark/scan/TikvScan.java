@@ -2,7 +2,6 @@ package io.arrowraft.spark.scan;
 
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.cluster.QueryTimestamp;
-import io.arrowraft.spark.pushdown.TikvExpressions;
 import io.arrowraft.spark.read.ScanMetric;
 import io.arrowraft.table.TableSchema;
 import java.util.Arrays;
@@ -30,8 +29,8 @@ import org.apache.spark.sql.connector.read.partitioning.UnknownPartitioning;
 import org.apache.spark.sql.types.StructType;
 
 /**
- * A scan whose push-down is settled. Two scans are equal if they read the same at the same
- * timestamp, so that Spark shares the work of those and of no others.
+ * A scan whose push-down is settled. The batches of two scans are equal if they read the same at
+ * the same timestamp, so that Spark shares the work of those and of no others.
  */
 public final class TikvScan
     implements TimestampedScan,
@@ -42,8 +41,8 @@ public final class TikvScan
   private final QueryTimestamp timestamp;
   private final TikvBatch batch;
   private final RuntimeFilteredBatch planned;
-  private final TikvExpressions expressions;
   private final boolean rowLevel;
+  private final List<String> notPushed;
   private final HeaderAnswer answer;
 
   /**
@@ -57,17 +56,18 @@ public final class TikvScan
 
   /**
    * @param rowLevel whether it finds the rows of an UPDATE, DELETE or MERGE
+   * @param notPushed what stays with Spark and why, for EXPLAIN
    */
   TikvScan(
       RuntimeFilteredBatch planned,
       QueryTimestamp timestamp,
-      TikvExpressions expressions,
-      boolean rowLevel) {
+      boolean rowLevel,
+      List<String> notPushed) {
     this.timestamp = timestamp;
     this.batch = planned.unfiltered();
     this.planned = planned;
     this.running = planned;
-    this.expressions = expressions;
+    this.notPushed = List.copyOf(notPushed);
     this.rowLevel = rowLevel;
     this.answer = new HeaderAnswer(batch);
   }
@@ -84,7 +84,20 @@ public final class TikvScan
 
   /** The same scan with these filters in the place of those that it has. */
   public TikvScan filteredBy(List<JoinFilter> filters) {
-    return new TikvScan(new RuntimeFilteredBatch(batch, filters), timestamp, expressions, rowLevel);
+    return new TikvScan(new RuntimeFilteredBatch(batch, filters), timestamp, rowLevel, notPushed);
+  }
+
+  /** The way to push more into this scan. */
+  public ScanRewrite rewrite() {
+    return new ScanRewrite(this, batch.spec(), notPushed);
+  }
+
+  TikvScan rewritten(ScanSpec spec, List<String> reasons) {
+    RuntimeFilteredBatch rewritten =
+        spec.equals(batch.spec())
+            ? planned
+            : new RuntimeFilteredBatch(batch.with(spec), planned.filters());
+    return new TikvScan(rewritten, timestamp, rowLevel, reasons);
   }
 
   public TableSchema schema() {
@@ -122,7 +135,7 @@ public final class TikvScan
 
   @Override
   public void filter(Predicate[] predicates) {
-    RuntimeFilteredBatch filtered = planned.and(predicates, expressions);
+    RuntimeFilteredBatch filtered = planned.and(predicates);
     justFiltered.put(Thread.currentThread(), filtered);
     running = filtered;
   }
@@ -148,6 +161,7 @@ public final class TikvScan
   public String description() {
     return batch.spec().describe()
         + planned.describe()
+        + (notPushed.isEmpty() ? "" : ", not pushed=[" + String.join("; ", notPushed) + "]")
         + batch.path().explanation()
         + ", read timestamp="
         + Timestamps.describe(batch.timestamp())
@@ -177,7 +191,9 @@ public final class TikvScan
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof TikvScan that && planned.equals(that.planned);
+    return other instanceof TikvScan that
+        && planned.equals(that.planned)
+        && notPushed.equals(that.notPushed);
   }
 
   @Override

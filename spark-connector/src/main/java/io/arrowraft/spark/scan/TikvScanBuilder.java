@@ -4,6 +4,8 @@ import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.pushdown.HiddenColumn;
+import io.arrowraft.spark.pushdown.NotPushable;
+import io.arrowraft.spark.pushdown.PlanningSession;
 import io.arrowraft.spark.pushdown.TikvAggregates;
 import io.arrowraft.spark.pushdown.TikvExpressions;
 import io.arrowraft.spark.pushdown.TikvFilters;
@@ -55,7 +57,7 @@ public final class TikvScanBuilder
     PlanningSession session = PlanningSession.current();
     this.cluster = cluster;
     this.timestamp = timestamp;
-    this.expressions = new TikvExpressions(schema, session.allowPrecisionLoss());
+    this.expressions = TikvExpressions.over(schema, session);
     this.spec = ScanSpec.of(schema, options, session);
   }
 
@@ -129,7 +131,8 @@ public final class TikvScanBuilder
     TikvReadOptions options = spec.options();
     return options.pushAggregates()
         && spec.filters().residual().isEmpty()
-        && TikvAggregates.of(aggregation, expressions, options.floatingSum())
+        && NotPushable.attempt(
+                () -> TikvAggregates.of(aggregation, expressions, options.floatingSum()))
             .filter(aggregates -> claims(spec.withAggregates(Optional.of(aggregates))))
             .isPresent();
   }
@@ -143,7 +146,7 @@ public final class TikvScanBuilder
   public boolean pushTopN(SortOrder[] orders, int rows) {
     return takesLimit()
         && !spec.countsRows()
-        && TikvOrder.of(orders, expressions)
+        && NotPushable.attempt(() -> TikvOrder.of(orders, expressions))
             .map(order -> spec.withFirst(order, rows))
             .filter(
                 first -> claims(suitsOneTask(first) ? first.withOffset(OptionalInt.of(0)) : first))
@@ -206,7 +209,7 @@ public final class TikvScanBuilder
     return new TikvScan(
         new RuntimeFilteredBatch(new TikvBatch(cluster, spec, timestamp), List.of()),
         timestamp,
-        expressions,
-        rowLevel);
+        rowLevel,
+        List.of());
   }
 }

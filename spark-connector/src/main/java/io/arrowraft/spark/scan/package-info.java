@@ -5,7 +5,7 @@
  * <pre>
  * TikvScanBuilder       gathers a ScanSpec
  * TikvScan              tells Spark of it: TikvStatistics, KeyOrder, KeyGroups, ScanMetrics
- *                       and the optimizer's rules: JoinSide, HeaderAnswer
+ *                       and the optimizer's rules: ScanRewrite, JoinSide, HeaderAnswer
  * RuntimeFilteredBatch  adds the keys of joins when the query runs: JoinFilter, KeySource
  * TikvBatch             finds the regions and makes tasks of them: TaskSizes
  * </pre>

@@ -46,6 +46,9 @@ class TikvFiltersTest {
   private static final List<String> NAMES =
       SCHEMA.columns().stream().map(column -> column.name()).toList();
 
+  private static final TikvExpressions EXPRESSIONS =
+      TikvExpressions.over(SCHEMA, new PlanningSession("UTC", true, true, true));
+
   private static Expression column(String name) {
     return Expressions.column(name);
   }
@@ -121,7 +124,10 @@ class TikvFiltersTest {
             "CAST(pieces AS BIGINT) = 3"),
         Arguments.of(
             predicate(">", scalar("*", column("price"), money("2.00")), money("1.00")),
-            "price * 2.00 > 1.00"));
+            "price * 2.00 > 1.00"),
+        Arguments.of(
+            predicate("=", scalar("+", scalar("%", column("id"), number(2)), number(1)), number(0)),
+            "id % 2 + 1 = 0"));
   }
 
   @ParameterizedTest
@@ -143,7 +149,7 @@ class TikvFiltersTest {
     return Stream.of(
         // Unknown to stores, or with a meaning of their own.
         predicate("=", scalar("RAND"), new LiteralValue<>(0.5, DataTypes.DoubleType)),
-        predicate("=", scalar("UPPER", column("name")), text("a")),
+        predicate("IS_NULL", scalar("SIN", column("rate"))),
         predicate("LIKE", column("name"), text("a%")),
         // JSON is no string to stores; nested names are no columns.
         predicate("=", column("extra"), text("{}")),
@@ -159,7 +165,9 @@ class TikvFiltersTest {
         predicate("=", column("pieces"), number(3)),
         // May fail on rows that another filter would have kept away.
         predicate("=", scalar("/", column("price"), column("price")), money("1.00")),
-        predicate("=", scalar("%", column("id"), number(2)), number(0)),
+        predicate("=", scalar("%", number(2), column("id")), number(0)),
+        predicate("=", scalar("%", column("id"), number(0)), number(0)),
+        predicate("IS_NULL", scalar("-", column("pieces"))),
         predicate("=", scalar("+", column("id"), number(2)), number(0)),
         // A cast that loses something, or depends on the time zone.
         predicate(
@@ -183,7 +191,7 @@ class TikvFiltersTest {
     Predicate[] all =
         Stream.concat(pushed().map(each -> (Predicate) each.get()[0]), residual())
             .toArray(Predicate[]::new);
-    TikvFilters filters = TikvFilters.of(all, new TikvExpressions(SCHEMA, true));
+    TikvFilters filters = TikvFilters.of(all, EXPRESSIONS);
     assertThat(filters.pushed()).hasSize((int) pushed().count());
     assertThat(filters.residual()).hasSize((int) residual().count());
   }
@@ -196,6 +204,6 @@ class TikvFiltersTest {
   }
 
   private static TikvFilters split(Predicate predicate) {
-    return TikvFilters.of(new Predicate[] {predicate}, new TikvExpressions(SCHEMA, true));
+    return TikvFilters.of(new Predicate[] {predicate}, EXPRESSIONS);
   }
 }

@@ -94,7 +94,10 @@ public final class PlanPrinter {
         .collect(Collectors.joining(separator));
   }
 
-  private static String print(AggregateCall aggregate, List<String> names) {
+  /**
+   * @param names of the input's columns
+   */
+  public static String print(AggregateCall aggregate, List<String> names) {
     return aggregate
         .argument()
         .map(argument -> aggregate.function().symbol() + "(" + print(argument, names) + ")")

@@ -157,7 +157,7 @@ final class FaultCluster implements AutoCloseable {
   /**
    * @param reachedAt host that others are told
    */
-  private ServerNode newStore(Path directory, String reachedAt) {
+  private ServerNode newStore(Path directory, String reachedAt, String... ownWords) {
     int number = stores.size() + 1;
     int port = storePort(number);
     String status =
@@ -173,6 +173,7 @@ final class FaultCluster implements AutoCloseable {
                 "--pd=" + pdAddress(),
                 "--data=" + directory));
     words.addAll(options.storeWords());
+    words.addAll(List.of(ownWords));
     return new ServerNode(
         "store-" + number,
         new ServerNode.Addresses(reachedAt + ":" + port, status),
@@ -265,8 +266,25 @@ final class FaultCluster implements AutoCloseable {
     return addStore(data.resolve("store-" + (stores.size() + 1)), reachedAt);
   }
 
-  private ServerNode addStore(Path directory, String reachedAt) {
-    ServerNode store = newStore(directory, reachedAt);
+  /** The same, for analytics, and the rule that gives it a learner of each region. */
+  ServerNode addColumnarStore() {
+    int number = stores.size() + 1;
+    ServerNode store =
+        addStore(data.resolve("store-" + number), host(number), "--labels=engine=columnar");
+    ctl("columnar", "set", "1");
+    return store;
+  }
+
+  /** Runs {@code arrowraft ctl}, which must end well. */
+  void ctl(String... words) {
+    List<String> command = new ArrayList<>(List.of(LocalCluster.launcher().toString(), "ctl"));
+    command.addAll(List.of(words));
+    command.add("--pd=" + pdAddress());
+    Machine.run(command.toArray(String[]::new));
+  }
+
+  private ServerNode addStore(Path directory, String reachedAt, String... ownWords) {
+    ServerNode store = newStore(directory, reachedAt, ownWords);
     stores.add(store);
     return store.start().awaitReady();
   }

@@ -192,7 +192,7 @@ class SparkAnswersTest extends SparkOverCluster {
     return failure.toString();
   }
 
-  private static String text(Row row) {
+  static String text(Row row) {
     List<String> values = new ArrayList<>();
     for (int i = 0; i < row.length(); i++) {
       Object value = row.get(i);

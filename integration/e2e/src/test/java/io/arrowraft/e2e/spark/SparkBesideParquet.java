@@ -3,12 +3,16 @@ package io.arrowraft.e2e.spark;
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
 import io.arrowraft.client.ArrowraftClient;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.e2e.Bounded;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
+import io.arrowraft.server.columnar.ColumnarConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -24,6 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class SparkBesideParquet extends JavaDataFrameSuiteBase {
   static final String NAMESPACE = "tpc";
 
+  /** A region of fewer rows gets none. */
+  static final int CHUNKS_FROM_ROWS = ColumnarConfig.defaults().scanRowsMin();
+
   @TempDir Path directory;
   private EmbeddedCluster cluster;
   private ArrowraftClient client;
@@ -37,7 +44,10 @@ abstract class SparkBesideParquet extends JavaDataFrameSuiteBase {
   void startCluster() throws IOException {
     runBefore();
     cluster =
-        EmbeddedCluster.start(EmbeddedOptions.defaults(directory.resolve("cluster")).withStores(1));
+        EmbeddedCluster.start(
+            EmbeddedOptions.defaults(directory.resolve("cluster"))
+                .withStores(1)
+                .withColumnar(columnar()));
     client = ArrowraftClient.connect(ClientOptions.of(cluster.pdAddress()));
   }
 
@@ -47,6 +57,23 @@ abstract class SparkBesideParquet extends JavaDataFrameSuiteBase {
     try (EmbeddedCluster stopping = cluster) {
       stopping.check();
     }
+  }
+
+  ColumnarConfig columnar() {
+    return ColumnarConfig.defaults();
+  }
+
+  /** Reads all columns of a table until chunks have them. */
+  static void awaitChunks(SparkSession session, String table) {
+    Bounded.awaitNo(
+        "chunks of " + table,
+        Duration.ofMinutes(2),
+        () -> {
+          Dataset<Row> all = session.table(table);
+          long rows = all.queryExecution().toRdd().count();
+          long fromChunks = total(all, "rowsFromChunks");
+          return fromChunks == rows ? Optional.empty() : Optional.of(fromChunks + " of " + rows);
+        });
   }
 
   ArrowraftClient client() {

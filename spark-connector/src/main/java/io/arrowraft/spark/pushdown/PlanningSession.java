@@ -1,4 +1,4 @@
-package io.arrowraft.spark.scan;
+package io.arrowraft.spark.pushdown;
 
 import org.apache.spark.sql.internal.SQLConf;
 
@@ -8,13 +8,17 @@ import org.apache.spark.sql.internal.SQLConf;
  * @param timeZone id of the session's time zone
  * @param ansi whether overflow and division by zero are errors
  * @param allowPrecisionLoss whether decimal results may lose fractional digits
+ * @param icuCaseMappings whether upper and lower case are ICU's, and not those of a JVM's locale
  */
-record PlanningSession(String timeZone, boolean ansi, boolean allowPrecisionLoss) {
-  static PlanningSession current() {
+public record PlanningSession(
+    String timeZone, boolean ansi, boolean allowPrecisionLoss, boolean icuCaseMappings) {
+
+  public static PlanningSession current() {
     SQLConf conf = SQLConf.get();
     return new PlanningSession(
         conf.sessionLocalTimeZone(),
         conf.ansiEnabled(),
-        conf.decimalOperationsAllowPrecisionLoss());
+        conf.decimalOperationsAllowPrecisionLoss(),
+        (Boolean) conf.getConf(SQLConf.ICU_CASE_MAPPINGS_ENABLED()));
   }
 }

@@ -1,0 +1,223 @@
+package io.arrowraft.e2e.spark;
+
+import io.arrowraft.e2e.spark.RandomTable.Family;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Random queries of a {@link RandomTable} whose answers do not depend on the order of rows. In the
+ * forms below {@code <INT>} is any expression of that family, and {@code <int>} one of its columns.
+ */
+final class RandomQueries {
+  /** What a query asks of the stores, beside a filter. */
+  enum Operator {
+    SELECTION,
+    AGGREGATION,
+    TOP_N,
+    LIMIT
+  }
+
+  /**
+   * @param sql with {@link #TABLE} for the table
+   */
+  record Query(Operator operator, String sql) {}
+
+  /** A function or an operator. */
+  record Form(Family family, String sql) {}
+
+  static final String TABLE = "$table";
+
+  private static final Pattern HOLE = Pattern.compile("<([A-Za-z]+)>");
+
+  private static final Map<Family, String> LITERALS =
+      Map.of(
+          Family.BOOL, "true;false",
+          Family.INT, "0;1;-1;2;7;-3;100;2147483647",
+          Family.LONG, "0L;3L;-1L;9223372036854775807L",
+          Family.MONEY, "0.5;-1.25;10.00",
+          Family.WIDE, "0.000001;12345678901234567890.5",
+          Family.DOUBLE, "0D;-0.0D;2D;0.5D;double('NaN')",
+          Family.TEXT, "'';'a';'b_';' ';'😀';'ß';'Σ'",
+          Family.BYTES, "X'';X'61';X'FF00'",
+          Family.DATE, "DATE'1582-10-10';DATE'2024-03-10'",
+          Family.TIME, "TIMESTAMP'2024-11-03 01:30:00';TIMESTAMP_NTZ'2024-03-10 02:30:00'");
+
+  static final List<Form> FORMS =
+      Stream.of(
+              forms(
+                  Family.BOOL,
+                  """
+                  <INT> < <INT>; <LONG> >= <INT>; <MONEY> > <WIDE>; <DOUBLE> <= <DOUBLE>; <TEXT> = <TEXT>
+                  <TEXT> < <TEXT>; <DATE> > <DATE>; <TIME> < <TIME>; <BYTES> != <BYTES>; <DOUBLE> <=> <DOUBLE>
+                  <BOOL> AND <BOOL>; <BOOL> OR <BOOL>; NOT <BOOL>; <WIDE> IS NULL; <TEXT> IS NOT NULL
+                  <INT> IN (1, 7, NULL); <TEXT> NOT IN ('a', 'ß'); <INT> BETWEEN 3 AND 50; id % 5 = 1
+                  <TEXT> LIKE '%a_%'; <TEXT> LIKE '_%ß%e'; <TEXT> NOT LIKE '%!%%!_c%' ESCAPE '!'
+                  startswith(<TEXT>, 'a'); endswith(<TEXT>, ' '); contains(<TEXT>, '😀')
+                  """),
+              forms(
+                  Family.INT,
+                  """
+                  <INT> + <INT>; <INT> * <INT>; <INT> % 7; <INT> % <INT>; - <INT>; abs(<INT> % 100); ~ <INT>
+                  <INT> & <INT>; <INT> | 8; coalesce(<INT>, <INT>); greatest(<INT>, <INT>); length(<TEXT>)
+                  bit_length(<TEXT>); year(<DATE>); quarter(<DATE>); month(<DATE>); day(<DATE>)
+                  dayofweek(<DATE>); weekday(<DATE>); dayofyear(<DATE>); weekofyear(<DATE>)
+                  extract(YEAROFWEEK FROM <DATE>); datediff(<DATE>, <DATE>); hour(<TIME>); minute(<TIME>)
+                  second(<TIME>); CAST(<MONEY> AS INT); CAST(<LONG> AS SMALLINT); if(<BOOL>, <INT>, <INT>)
+                  """),
+              forms(
+                  Family.LONG,
+                  """
+                  <LONG> - <LONG>; CAST(<INT> AS BIGINT) * <INT>; <LONG> ^ <LONG>; floor(<DOUBLE>)
+                  ceil(<DOUBLE>); crc32(<TEXT>); CAST(<WIDE> AS BIGINT); width_bucket(<DOUBLE>, -5, 5, 9)
+                  """),
+              forms(
+                  Family.MONEY,
+                  """
+                  <money> + <money>; <money> * <money>; <money> - 1; round(<money>, 1); - <MONEY>
+                  CASE WHEN <BOOL> THEN <money> WHEN <BOOL> THEN 0 END; CAST(<int> AS DECIMAL(12, 2))
+                  """),
+              forms(
+                  Family.WIDE,
+                  """
+                  <WIDE> + <MONEY>; <WIDE> * <MONEY>; <MONEY> / 7; <WIDE> / <MONEY>; <WIDE> % 1000.5; - <WIDE>
+                  abs(<WIDE>); floor(<WIDE>); ceil(<MONEY>); round(<WIDE>, 3); least(<WIDE>, <MONEY>)
+                  CAST(<WIDE> AS DECIMAL(20, 2))
+                  """),
+              forms(
+                  Family.DOUBLE,
+                  """
+                  <DOUBLE> + <DOUBLE>; <DOUBLE> * <DOUBLE>; <DOUBLE> / 3; <INT> / <INT>; <DOUBLE> % 2; abs(<DOUBLE>)
+                  sqrt(<DOUBLE>); exp(<DOUBLE>); ln(<DOUBLE>); log2(<DOUBLE>); log10(<DOUBLE>)
+                  log(<DOUBLE>, <DOUBLE>); power(<DOUBLE>, <DOUBLE>); asin(<DOUBLE>); acos(<DOUBLE>); atan(<DOUBLE>)
+                  atan2(<DOUBLE>, <DOUBLE>); atanh(<DOUBLE>); degrees(<DOUBLE>); radians(<DOUBLE>); sign(<DOUBLE>)
+                  CAST(<WIDE> AS DOUBLE); CAST(<LONG> AS FLOAT)
+                  """),
+              forms(
+                  Family.TEXT,
+                  """
+                  upper(<TEXT>); lower(<TEXT>); trim(<TEXT>); ltrim(<TEXT>); rtrim(<TEXT>); <TEXT> || <TEXT>
+                  trim(BOTH <TEXT> FROM <TEXT>); substring(<TEXT>, <INT>); substring(<TEXT>, <INT>, <INT>)
+                  lpad(<TEXT>, 5, <TEXT>); rpad(<TEXT>, 3, '😀-'); overlay(<TEXT>, <TEXT>, 2, <INT>)
+                  translate(<TEXT>, 'aß😀', 'é😀'); md5(<BYTES>); sha1(<TEXT>); sha2(<TEXT>, 224)
+                  CAST(<LONG> AS STRING); CAST(<money> AS STRING); nullif(<TEXT>, 'a')
+                  """),
+              forms(Family.BYTES, "CAST(<TEXT> AS BINARY); coalesce(<BYTES>, <BYTES>)"),
+              forms(
+                  Family.DATE,
+                  """
+                  date_add(<DATE>, <INT> % 400); trunc(<DATE>, 'week'); trunc(<DATE>, 'QUARTER')
+                  CAST(<TIME> AS DATE)
+                  """),
+              forms(
+                  Family.TIME,
+                  """
+                  CAST(<date> AS TIMESTAMP); CAST(<date> AS TIMESTAMP_NTZ); CAST(<TIME> AS TIMESTAMP)
+                  CAST(<TIME> AS TIMESTAMP_NTZ)
+                  """))
+          .flatMap(List::stream)
+          .toList();
+
+  /** Sums are of what cannot overflow on the way, which depends on the order of rows. */
+  static final List<String> AGGREGATES =
+      split(
+          """
+          count(*); count(<WIDE>); count(<TEXT>, <int>); sum(<int>); sum(<LONG> % 1000); sum(<MONEY>); avg(<int>)
+          avg(<money>); min(<TEXT>); max(<WIDE>); min(<TIME>); max(<DATE>); max(<DOUBLE>) + 0D; bit_and(<INT>)
+          bit_or(<LONG>); bit_xor(<LONG>); bool_or(<BOOL>); count_if(<BOOL>); count(DISTINCT <TEXT>)
+          sum(DISTINCT <int>); count(DISTINCT id); sum(<money>) FILTER (WHERE <BOOL>)
+          count(*) FILTER (WHERE <BOOL>); avg(<money>) FILTER (WHERE <BOOL>); approx_count_distinct(<WIDE>)
+          approx_count_distinct(<DOUBLE>, 0.02); approx_count_distinct(<TEXT>) FILTER (WHERE <BOOL>)
+          """);
+
+  private static final List<String> KEYS =
+      split("<BOOL>; <INT>; <LONG>; <MONEY>; <WIDE>; <TEXT>; <DATE>; <TIME>");
+
+  private final RandomTable table;
+  private final RandomGenerator random;
+
+  RandomQueries(RandomTable table, RandomGenerator random) {
+    this.table = table;
+    this.random = random;
+  }
+
+  private static List<Form> forms(Family family, String text) {
+    return split(text).stream().map(sql -> new Form(family, sql)).toList();
+  }
+
+  private static List<String> split(String text) {
+    return Stream.of(text.strip().split("[;\n]")).map(String::strip).toList();
+  }
+
+  /** A query of which each bit of a form's values over columns counts. */
+  Query of(Form form) {
+    String value = filled(form.sql(), 0, /* literals= */ false);
+    return new Query(
+        Operator.AGGREGATION,
+        form.family() == Family.DOUBLE
+            ? "SELECT approx_count_distinct(v, 0.01), count(v), min(v) + 0D, max(v) + 0D FROM (SELECT %s AS v FROM %s)"
+                .formatted(value, TABLE)
+            : "SELECT %s, count(*), sum(id) FROM %s GROUP BY 1".formatted(value, TABLE));
+  }
+
+  Query ofAggregate(String aggregate) {
+    return new Query(
+        Operator.AGGREGATION,
+        "SELECT id % 3, " + filled(aggregate, 0, false) + " FROM " + TABLE + " GROUP BY 1");
+  }
+
+  Query next(Operator operator) {
+    String rows =
+        " FROM "
+            + TABLE
+            + (operator == Operator.SELECTION || random.nextBoolean() ? " WHERE <BOOL>" : "");
+    String aggregates = pick(AGGREGATES) + ", " + pick(AGGREGATES);
+    int limit = pick(List.of(1, 20, 5_000));
+    String order = pick(KEYS.subList(1, KEYS.size())) + pick(List.of("", " DESC", " NULLS LAST"));
+    String sql =
+        switch (operator) {
+          case SELECTION -> "SELECT id, <wide>, <double>, <text>, <time>, <bytes>" + rows;
+          case AGGREGATION ->
+              random.nextBoolean()
+                  ? "SELECT " + aggregates + rows
+                  : "SELECT " + pick(KEYS) + " AS k, " + aggregates + rows + " GROUP BY k";
+          case TOP_N -> "SELECT id, <money>" + rows + " ORDER BY " + order + ", id LIMIT " + limit;
+          case LIMIT -> "SELECT count(*) FROM (SELECT id" + rows + " LIMIT " + limit + ")";
+        };
+    return new Query(operator, filled(sql, 2, /* literals= */ false));
+  }
+
+  /** Only one hole of a form may be a literal, so that Spark does not fold it. */
+  private String filled(String sql, int depth, boolean literals) {
+    boolean[] hasColumn = {false};
+    return HOLE.matcher(sql)
+        .replaceAll(
+            hole -> {
+              Family family = Family.valueOf(hole.group(1).toUpperCase(Locale.ROOT));
+              boolean isAny = family.name().equals(hole.group(1));
+              boolean isLiteral = isAny && literals && hasColumn[0] && random.nextBoolean();
+              hasColumn[0] = true;
+              return Matcher.quoteReplacement(
+                  isLiteral
+                      ? pick(List.of(LITERALS.get(family).split(";")))
+                      : expression(family, isAny ? depth : 0));
+            });
+  }
+
+  private String expression(Family family, int depth) {
+    if (depth == 0 || random.nextInt(4) == 0) {
+      return pick(table.fields().stream().filter(field -> field.family() == family).toList())
+          .name();
+    }
+    Form form = pick(FORMS.stream().filter(each -> each.family() == family).toList());
+    return "(" + filled(form.sql(), depth - 1, /* literals= */ true) + ")";
+  }
+
+  private <T> T pick(List<T> some) {
+    return RandomTable.pick(some, random);
+  }
+}
