@@ -1,9 +1,9 @@
 package io.arrowraft.server.columnar;
 
+import io.arrowraft.coprocessor.columnar.build.BuiltColumns;
 import io.arrowraft.coprocessor.columnar.build.ChunkBuild;
 import io.arrowraft.coprocessor.columnar.build.ColumnBuild;
 import io.arrowraft.coprocessor.columnar.build.VersionSink;
-import io.arrowraft.coprocessor.columnar.chunk.PackedColumn;
 import io.arrowraft.coprocessor.columnar.delta.Change;
 import io.arrowraft.coprocessor.columnar.directory.Budgets;
 import io.arrowraft.coprocessor.columnar.directory.BuildStep;
@@ -168,7 +168,7 @@ final class ChunkBuilds {
             result.delta(),
             view.index(),
             wiring.time().nanos());
-    chunk.addColumns(step.columns(), stored(result.columns()));
+    chunk.addColumns(result.columns().tried(), stored(result.columns()));
     boolean installed = false;
     try {
       installed = install(job, chunk, view, since);
@@ -238,7 +238,7 @@ final class ChunkBuilds {
     synchronized (regions) {
       ChunkDirectory directory = job.region().directory;
       if (directory.holds(chunk) && result.filter(built -> built.fits(chunk.delta())).isPresent()) {
-        chunk.addColumns(step.columns(), parts);
+        chunk.addColumns(result.get().columns().tried(), parts);
         meters.widened.increment();
         return true;
       }
@@ -248,9 +248,9 @@ final class ChunkBuilds {
     }
   }
 
-  private Map<ScanColumn, Part> stored(Map<ScanColumn, PackedColumn> columns) {
+  private Map<ScanColumn, Part> stored(BuiltColumns columns) {
     Map<ScanColumn, Part> parts = new LinkedHashMap<>();
-    columns.forEach((column, packed) -> parts.put(column, store.add(packed)));
+    columns.packed().forEach((column, packed) -> parts.put(column, store.add(packed)));
     return parts;
   }
 

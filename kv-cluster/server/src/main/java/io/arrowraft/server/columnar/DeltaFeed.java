@@ -62,7 +62,9 @@ final class DeltaFeed {
     }
     Change change = changeOf(encoded, write, MvccKeys.timestamp(record.key()), index);
     directory.change(chunk.get(), key, change);
-    return key.length() + change.value().length();
+    // A mark may stand for a value that was fetched and found too long.
+    return key.length()
+        + (change.kind() == Change.Kind.MARK ? VALUE_BYTES_MAX : change.value().length());
   }
 
   private Change changeOf(byte[] encoded, Write write, long commitTs, long index) {

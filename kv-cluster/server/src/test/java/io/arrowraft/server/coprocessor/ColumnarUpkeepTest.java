@@ -7,6 +7,13 @@ import static io.arrowraft.server.coprocessor.ColumnarFixture.value;
 import static io.arrowraft.server.coprocessor.ColumnarFixture.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.coprocessor.plan.AggregateCall;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.server.coprocessor.ColumnarFixture.Answer;
 import io.arrowraft.storage.engine.ColumnFamily;
@@ -14,9 +21,12 @@ import io.arrowraft.storage.engine.EngineIterator;
 import io.arrowraft.storage.engine.IterateOptions;
 import io.arrowraft.storage.engine.WriteBatch;
 import io.arrowraft.storage.mvcc.ReadView;
+import io.arrowraft.table.ColumnSource;
+import io.arrowraft.table.DataType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +54,38 @@ class ColumnarUpkeepTest {
     table.checkpoint();
     assertThat(table.checked(50).fromChunks()).isEqualTo(300);
     assertThat(table.loop.isIdle()).isTrue();
+  }
+
+  /** A column that no row has, so that each gets the default. */
+  private static ScanColumn added(long id, int defaultBytes) {
+    Expression.Literal text = Expression.Literal.of(DataType.STRING, "x".repeat(defaultBytes));
+    return new ScanColumn(id, DataType.STRING, ColumnSource.VALUE, Optional.of(text));
+  }
+
+  private static PlanRequest countOf(List<ScanColumn> columns) {
+    return PlanRequest.of(
+        Plan.of(new TableScan(ColumnarFixture.TABLE, columns, false))
+            .then(new PlanStep.PartialAggregation(List.of(), List.of(AggregateCall.countAll()))));
+  }
+
+  @Test
+  void aColumnThatIsTooLargeToUnpackIsLeftToTheRows() {
+    PlanRequest plan = countOf(List.of(added(7, 1 << 20)));
+    table.warmUp(plan, 30);
+
+    assertThat(table.checked(plan, ReadView.at(30)).fromChunks()).isZero();
+    assertThat(table.meter("builds_pending")).isZero();
+    assertThat(table.checked(30).fromChunks()).isEqualTo(300);
+  }
+
+  @Test
+  void columnsThatAreTooLargeTogetherAreBuiltInTurn() {
+    PlanRequest plan = countOf(List.of(added(7, 250_000), added(8, 250_000), added(9, 250_000)));
+    table.warmUp(plan, 30);
+
+    assertThat(table.meter("builds_total", "result", "columns"))
+        .isEqualTo(2 * table.meter("chunks"));
+    assertThat(table.checked(plan, ReadView.at(30)).fromChunks()).isEqualTo(300);
   }
 
   private void update(int rows, long commitTs) {

@@ -7,7 +7,6 @@ import io.arrowraft.coprocessor.columnar.delta.Delta;
 import io.arrowraft.coprocessor.columnar.directory.BuildStep;
 import io.arrowraft.coprocessor.columnar.directory.Chunk;
 import io.arrowraft.coprocessor.columnar.directory.ChunkHeader;
-import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamps;
@@ -27,8 +26,7 @@ public final class ChunkBuild implements VersionSink {
   private static final int KEYS_MAX = 4 * PackedColumn.ROWS_MAX;
 
   /** All that a chunk is made of. */
-  public record Result(
-      ChunkHeader header, PackedKeys keys, Map<ScanColumn, PackedColumn> columns, Delta delta) {}
+  public record Result(ChunkHeader header, PackedKeys keys, BuiltColumns columns, Delta delta) {}
 
   private final BuildStep.NewChunk step;
   private final long readTs;

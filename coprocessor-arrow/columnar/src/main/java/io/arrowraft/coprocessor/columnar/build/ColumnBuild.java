@@ -1,6 +1,5 @@
 package io.arrowraft.coprocessor.columnar.build;
 
-import io.arrowraft.coprocessor.columnar.chunk.PackedColumn;
 import io.arrowraft.coprocessor.columnar.chunk.PackedKeys;
 import io.arrowraft.coprocessor.columnar.delta.Change;
 import io.arrowraft.coprocessor.columnar.delta.Delta;
@@ -9,7 +8,6 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -21,7 +19,7 @@ public final class ColumnBuild implements VersionSink {
   /**
    * @param padded the keys whose places hold the values of others
    */
-  public record Result(Map<ScanColumn, PackedColumn> columns, List<Bytes> padded) {
+  public record Result(BuiltColumns columns, List<Bytes> padded) {
     /** Whether no read can see the padding. */
     public boolean fits(Delta delta) {
       return padded.stream().allMatch(delta::contains);

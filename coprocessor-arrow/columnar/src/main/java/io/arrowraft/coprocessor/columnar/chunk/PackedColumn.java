@@ -12,9 +12,12 @@ import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -141,16 +144,37 @@ public final class PackedColumn {
    * columns alone.
    */
   public static final class Builder {
+    /** A wide decimal, or the place and length of a text. */
+    private static final int SLOT_BYTES = 16;
+
     private final RowDecoder decoder;
     private final int[] all = IntStream.range(0, RowBatch.ROWS_MAX).toArray();
     private final Vector decoded;
     private final Vector values;
+    private final int defaultBytes;
     private int rows;
 
     private Builder(ScanColumn column) {
+      defaultBytes =
+          column.defaultValue().flatMap(Expression.Literal::value).map(Builder::lengthOf).orElse(0);
       decoder = new RowDecoder(List.of(column));
       decoded = Vector.of(column.type());
       values = Vector.of(column.type());
+    }
+
+    private static int lengthOf(Object value) {
+      if (value instanceof String text) {
+        return text.getBytes(StandardCharsets.UTF_8).length;
+      }
+      return value instanceof Bytes bytes ? bytes.length() : 0;
+    }
+
+    /** About the most memory that its values take after so many more rows of such a stored size. */
+    public long unpackedBytesWith(int moreRows, int storedBytes) {
+      long slots = (long) (rows + moreRows) * SLOT_BYTES;
+      return values instanceof BytesVector text
+          ? slots + text.ownBytes() + storedBytes + (long) moreRows * defaultBytes
+          : slots;
     }
 
     /**

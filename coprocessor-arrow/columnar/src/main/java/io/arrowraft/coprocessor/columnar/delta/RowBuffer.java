@@ -35,7 +35,7 @@ public final class RowBuffer {
     return rows;
   }
 
-  int bytes() {
+  public int bytes() {
     return keyOffsets[rows] + valueOffsets[rows];
   }
 

@@ -82,7 +82,7 @@ public final class Chunk {
   }
 
   /**
-   * @param asked those that were to be built; who is not among {@code built} cannot be decoded
+   * @param asked those that were to be built; who is not among {@code built} is left to the rows
    */
   public void addColumns(Collection<ScanColumn> asked, Map<ScanColumn, Part> built) {
     tried.addAll(asked);
