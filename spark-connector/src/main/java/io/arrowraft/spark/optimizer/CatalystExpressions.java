@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.Abs;
 import org.apache.spark.sql.catalyst.expressions.Add;
+import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Cast;
@@ -20,6 +21,8 @@ import org.apache.spark.sql.catalyst.expressions.GetTimeField;
 import org.apache.spark.sql.catalyst.expressions.Like;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Multiply;
+import org.apache.spark.sql.catalyst.expressions.Not;
+import org.apache.spark.sql.catalyst.expressions.Or;
 import org.apache.spark.sql.catalyst.expressions.PlanExpression;
 import org.apache.spark.sql.catalyst.expressions.Remainder;
 import org.apache.spark.sql.catalyst.expressions.Subtract;
@@ -91,6 +94,13 @@ final class CatalystExpressions {
           List.of(translate(like.left()), translate(like.right()), escape),
           Calls.Mode.ANSI);
     }
+    if (node instanceof And || node instanceof Or) {
+      // Spark's own translation fails where one side is the literal NULL.
+      return calls.of(node instanceof And ? "AND" : "OR", arguments(node), Calls.Mode.ANSI);
+    }
+    if (node instanceof Not) {
+      return calls.of("NOT", arguments(node), Calls.Mode.ANSI);
+    }
     if (node instanceof UnaryMinus minus) {
       return calls.of("-", arguments(node), mode(minus.failOnError()));
     }
@@ -131,6 +141,8 @@ final class CatalystExpressions {
       }
     }
     var alone = node.withNewChildren(Trees.seq(numbered));
+    // Spark would try to fold it for ever.
+    NotPushable.unless(alone instanceof Literal || !alone.foldable(), "its constant has no value");
     return new TikvExpressions(calls, name -> translate(children.get(Integer.parseInt(name))))
         .translate(
             OptionConverters.toJava(new V2ExpressionBuilder(alone, false).build())

@@ -36,7 +36,7 @@ final class RandomQueries {
 
   private static final Map<Family, String> LITERALS =
       Map.of(
-          Family.BOOL, "true;false",
+          Family.BOOL, "true;false;CAST(NULL AS BOOLEAN)",
           Family.INT, "0;1;-1;2;7;-3;100;2147483647",
           Family.LONG, "0L;3L;-1L;9223372036854775807L",
           Family.MONEY, "0.5;-1.25;10.00",

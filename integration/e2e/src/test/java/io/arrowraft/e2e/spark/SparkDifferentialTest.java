@@ -99,6 +99,18 @@ class SparkDifferentialTest extends SparkBesideParquet {
   }
 
   @Test
+  void changedRowsComeInTheOrderThatSparkWasTold() {
+    for (int i = 0; i < 5; i++) {
+      client().await(changeRows());
+    }
+    Dataset<Row> ids = fromColumns.sql("SELECT id FROM " + name() + " SORT BY id").coalesce(1);
+
+    assertThat(ids.collectAsList().stream().map(row -> row.getLong(0)).toList()).isSorted();
+    assertThat(ids.queryExecution().executedPlan().toString()).doesNotContain("Sort ");
+    assertThat(total(ids, "rowsFromChunks")).isPositive();
+  }
+
+  @Test
   @Tag("long")
   void norDoThoseOfTwoHundredQueriesForEachOperatorAndMode() {
     compareUntilEachHas(200);

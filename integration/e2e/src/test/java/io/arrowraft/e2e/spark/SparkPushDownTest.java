@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.execution.ExplainMode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What Spark offers to no source is pushed down all the same, and EXPLAIN says why not. */
 class SparkPushDownTest extends SparkOverCluster {
@@ -148,6 +152,18 @@ class SparkPushDownTest extends SparkOverCluster {
       viewsOfCluster(Map.of());
       assertThat(spark().sql(sql).collectAsList()).isEqualTo(inMemory(sql));
     }
+  }
+
+  @ParameterizedTest
+  @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
+  @ValueSource(
+      strings = {
+        "SELECT count(*) FILTER (WHERE n > 3000000000) FROM edges",
+        "SELECT bool_or(s LIKE '%a_b%' OR NULL) FROM edges",
+        "SELECT sum(if(id >= 0, n, pmod(10, 0))) FROM edges WHERE s LIKE '%a_'"
+      })
+  void whatSparksOwnTranslationChokesOnIsAnswered(String sql) {
+    assertThat(spark().sql(sql).collectAsList()).isEqualTo(inMemory(sql));
   }
 
   private List<Row> inMemory(String sql) {
