@@ -38,6 +38,12 @@ final class RocksConfiguration implements AutoCloseable {
   /** What is written out of them is sorted in at once, with which deletions end. */
   private static final int LOCK_LEVEL0_TRIGGER = 1;
 
+  /**
+   * The level that they are sorted into holds so many, in tables of one each. Otherwise each buffer
+   * would have all locks of a large transaction written again.
+   */
+  private static final int LOCK_BASE_LEVEL_BUFFERS = 2;
+
   /** A table is compacted if half of so many neighbouring records are deletions. */
   private static final long LOCK_DELETIONS_WINDOW = 1_024;
 
@@ -94,8 +100,12 @@ final class RocksConfiguration implements AutoCloseable {
   }
 
   private ColumnFamilyOptions settlingSoon(ColumnFamilyOptions locks, long writeBufferBytes) {
+    long bufferBytes = writeBufferBytes / LOCK_BUFFER_DIVISOR;
     locks
-        .setWriteBufferSize(writeBufferBytes / LOCK_BUFFER_DIVISOR)
+        .setWriteBufferSize(bufferBytes)
+        .setTargetFileSizeBase(bufferBytes)
+        .setMaxBytesForLevelBase(LOCK_BASE_LEVEL_BUFFERS * bufferBytes)
+        .setCompressionType(CompressionType.NO_COMPRESSION)
         .setMaxWriteBufferNumber(WRITE_BUFFERS_MAX * LOCK_BUFFER_DIVISOR)
         .setLevel0FileNumCompactionTrigger(LOCK_LEVEL0_TRIGGER)
         .setLevel0SlowdownWritesTrigger(LEVEL0_SLOWDOWN * LOCK_BUFFER_DIVISOR)

@@ -17,6 +17,7 @@ import io.arrowraft.storage.mvcc.MvccKeys;
 import io.arrowraft.storage.mvcc.MvccReader;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -122,6 +123,41 @@ class DeletedNeighboursTest {
     assertThat(stepsOfLockScan()).isLessThan(LOCKS_TAKEN / 5);
   }
 
+  /** As two tasks of one statement take them, with compactions that keep up. */
+  @Test
+  void theLocksOfALargeTransactionAreNotRewrittenWithEachBuffer() throws RocksDBException {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int part = 0; part < 48; part++) {
+      WriteBatch locks = new WriteBatch();
+      for (int row = 500 * part; row < 500 * (part + 1); row++) {
+        for (int task = 0; task < 2; task++) {
+          byte[] lock = new byte[900];
+          random.nextBytes(lock);
+          locks.put(LOCK, Memcomparable.encode(userKey(task * 1_000_000 + row)), lock);
+        }
+      }
+      engine.write(locks, false);
+      flush(LOCK);
+      long deadline = System.nanoTime() + PATIENCE.toNanos();
+      while (isCompacting() && System.nanoTime() < deadline) {
+        Thread.onSpinWait();
+      }
+    }
+
+    String amplification =
+        engine
+            .db()
+            .getMapProperty(engine.handle(LOCK), "rocksdb.cfstats")
+            .get("compaction.Sum.WriteAmp");
+    assertThat(Double.parseDouble(amplification)).isLessThan(8);
+  }
+
+  private boolean isCompacting() throws RocksDBException {
+    return engine.db().getLongProperty(engine.handle(LOCK), "rocksdb.compaction-pending")
+            + engine.db().getLongProperty("rocksdb.num-running-compactions")
+        > 0;
+  }
+
   private long stepsOfLockScan() throws RocksDBException {
     return steps(
         () -> {
@@ -161,15 +197,15 @@ class DeletedNeighboursTest {
     switch (how) {
       case ONE_BY_ONE -> write(batch -> each(key -> batch.delete(WRITE, key)));
       case ONE_BY_ONE_IN_TABLES -> {
-        flush();
+        flush(WRITE);
         write(batch -> each(key -> batch.delete(WRITE, key)));
-        flush();
+        flush(WRITE);
       }
       case AS_A_RANGE -> write(batch -> batch.deleteRange(WRITE, storedKey(0), storedKey(DELETED)));
       case AS_A_RANGE_IN_TABLES -> {
-        flush();
+        flush(WRITE);
         write(batch -> batch.deleteRange(WRITE, storedKey(0), storedKey(DELETED)));
-        flush();
+        flush(WRITE);
       }
       case TO_THE_END_OF_THE_FAMILY ->
           write(batch -> batch.deleteRange(WRITE, storedKey(0), new byte[0]));
@@ -188,9 +224,9 @@ class DeletedNeighboursTest {
     }
   }
 
-  private void flush() throws RocksDBException {
+  private void flush(ColumnFamily family) throws RocksDBException {
     try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
-      engine.db().flush(waiting, engine.handle(WRITE));
+      engine.db().flush(waiting, engine.handle(family));
     }
   }
 
