@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.arrowraft.coprocessor.read.RegionPlan;
 import io.arrowraft.coprocessor.read.RegionShare;
 import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.pushdown.PlanningSession;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableName;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.spark.access.FilteredRows;
 import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.pushdown.PlanningSession;
 import io.arrowraft.spark.statistics.RangeSize;
 import io.arrowraft.spark.statistics.TableStatistics;
 import io.arrowraft.table.DataType;
