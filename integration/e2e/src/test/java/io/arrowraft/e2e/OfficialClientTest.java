@@ -19,6 +19,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.tikv.common.TiConfiguration;
 import org.tikv.common.TiSession;
+import org.tikv.common.exception.RegionException;
+import org.tikv.common.exception.TiClientInternalException;
 import org.tikv.common.util.Pair;
 import org.tikv.kvproto.Kvrpcpb;
 import org.tikv.raw.RawKVClient;
@@ -91,7 +93,7 @@ class OfficialClientTest {
 
       assertThat(reader.get(bytes("txn-007"), between)).isEqualTo(bytes("first-7"));
       assertThat(reader.get(bytes("txn-007"), after)).isEqualTo(bytes("second-7"));
-      assertThat(values(reader.scan(bytes("txn-"), bytes("txn."), between)))
+      assertThat(values(scan(reader, bytes("txn-"), bytes("txn."), between)))
           .containsExactlyElementsOf(first.values());
       assertThat(
               reader.batchGet(
@@ -115,7 +117,7 @@ class OfficialClientTest {
       }
       long now = session.getTimestamp().getVersion();
       assertThat(reader.get(bytes("forgot-013"), now)).isEqualTo(bytes("value-13"));
-      assertThat(values(reader.scan(bytes("forgot-"), bytes("forgot."), now)))
+      assertThat(values(scan(reader, bytes("forgot-"), bytes("forgot."), now)))
           .containsExactlyElementsOf(pairs.values());
     }
   }
@@ -158,7 +160,7 @@ class OfficialClientTest {
         OfficialTransaction.commit(session, Map.of("large-%02d".formatted(i), megabytes));
       }
       long now = session.getTimestamp().getVersion();
-      assertThat(keys(reader.scan(bytes("large-00"), bytes("large-02"), now)))
+      assertThat(keys(scan(reader, bytes("large-00"), bytes("large-02"), now)))
           .containsExactly("large-00", "large-01");
     }
   }
@@ -187,10 +189,10 @@ class OfficialClientTest {
       transactional.ingest(pairs);
 
       long after = session.getTimestamp().getVersion();
-      assertThat(values(transactional.scan(bytes("ingest-txn-"), bytes("ingest-txn."), after)))
+      assertThat(values(scan(transactional, bytes("ingest-txn-"), bytes("ingest-txn."), after)))
           .containsExactlyElementsOf(
               pairs.stream().map(pair -> pair.second.toStringUtf8()).toList());
-      assertThat(transactional.scan(bytes("ingest-txn-"), bytes("ingest-txn."), before)).isEmpty();
+      assertThat(scan(transactional, bytes("ingest-txn-"), bytes("ingest-txn."), before)).isEmpty();
     }
   }
 
@@ -210,14 +212,15 @@ class OfficialClientTest {
                     .filter(still -> !abandoned.hasExpiredAt(session.getTimestamp())));
         // Whoever meets a lock whose time is over rolls its transaction back.
         long now = session.getTimestamp().getVersion();
-        assertThat(values(reader.scan(bytes("abandoned-"), bytes("abandoned."), now)))
+        assertThat(values(scan(reader, bytes("abandoned-"), bytes("abandoned."), now)))
             .containsExactlyElementsOf(pairs("abandoned", "before").values());
         assertThatThrownBy(abandoned::commitPrimary).isInstanceOf(Exception.class);
       }
       OfficialTransaction.commit(session, pairs("abandoned", "after"));
       assertThat(
               values(
-                  reader.scan(
+                  scan(
+                      reader,
                       bytes("abandoned-"),
                       bytes("abandoned."),
                       session.getTimestamp().getVersion())))
@@ -263,7 +266,8 @@ class OfficialClientTest {
           KVClient reader = after.createKVClient()) {
         assertThat(
                 values(
-                    reader.scan(
+                    scan(
+                        reader,
                         bytes("customer/raw-"),
                         bytes("customer/raw."),
                         after.getTimestamp().getVersion())))
@@ -294,6 +298,25 @@ class OfficialClientTest {
   static TiSession session(TiConfiguration configuration) {
     configuration.setTimeout(2_000);
     return TiSession.create(configuration);
+  }
+
+  /**
+   * A scan that meets an election is asked for once more. The client learns the new leader but
+   * keeps its channel to the old one, whose store says that it is another until the client gives
+   * up.
+   */
+  private static List<Kvrpcpb.KvPair> scan(
+      KVClient client, ByteString from, ByteString to, long version) {
+    try {
+      return client.scan(from, to, version);
+    } catch (TiClientInternalException failure) {
+      if (failure.getCause() != null
+          && failure.getCause().getCause() instanceof RegionException refused
+          && refused.getRegionErr().hasStoreNotMatch()) {
+        return client.scan(from, to, version);
+      }
+      throw failure;
+    }
   }
 
   private static List<String> keys(List<Kvrpcpb.KvPair> pairs) {
