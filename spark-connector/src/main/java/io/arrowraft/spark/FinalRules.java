@@ -3,6 +3,7 @@ package io.arrowraft.spark;
 import io.arrowraft.spark.analyze.AnalyzeStrategy;
 import io.arrowraft.spark.optimizer.HeaderAnswerRule;
 import io.arrowraft.spark.optimizer.JoinKeysRule;
+import io.arrowraft.spark.optimizer.NestedPruningRule;
 import io.arrowraft.spark.optimizer.PushDownRule;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,13 +21,14 @@ import scala.jdk.javaapi.CollectionConverters;
 final class FinalRules {
   private FinalRules() {}
 
-  /** Sees to it that a session has each of them once; one timestamp comes before all else. */
+  /** Sees to it that a session has each of them once; one timestamp comes before all that read. */
   static void addTo(SparkSession session) {
     if (!(session instanceof org.apache.spark.sql.classic.SparkSession classic)) {
       return;
     }
     ExperimentalMethods methods = classic.experimental();
     synchronized (methods) {
+      add(methods, new NestedPruningRule());
       if (LateSessionRule.isLate(classic)) {
         add(methods, new LateSessionRule());
         addAnalyze(methods);

@@ -7,7 +7,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.DynamicPruningSubquery;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
@@ -87,6 +86,7 @@ public final class JoinKeysRule extends OptionalRule {
           && target.scan().joinSide().isWorthFiltering()
           && target.attribute().dataType().equals(join.buildKeys().get(key).dataType())
           && !build.isStreaming()
+          && !NestedPruningRule.holdsPruning(build)
           && build.deterministic()
           && Trees.nodes(build, CTERelationRef.class).isEmpty()
           && build.stats().sizeInBytes().doubleValue() <= settings.autoBroadcastJoinThreshold();
@@ -109,11 +109,7 @@ public final class JoinKeysRule extends OptionalRule {
     }
 
     private LogicalPlan withPrunings(LogicalPlan node) {
-      return Trees.scanOf(node)
-          .map(prunings::get)
-          .flatMap(all -> all.stream().reduce(And::new))
-          .<LogicalPlan>map(condition -> new Filter(condition, node))
-          .orElse(node);
+      return Trees.filter(Trees.scanOf(node).map(prunings::get).orElse(List.of()), node);
     }
 
     /**

@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
 import org.apache.spark.sql.catalyst.expressions.BloomFilterMightContain;
@@ -78,7 +76,7 @@ public final class PushDownRule extends OptionalRule {
   private static LogicalPlan filtered(Filter filter, ScanInput input) {
     ScanRewrite scan = input.scan().rewrite();
     List<Expression> left = new ArrayList<>();
-    List<Expression> conditions = conjuncts(filter.condition()).toList();
+    List<Expression> conditions = Trees.conjuncts(filter.condition());
     for (Expression condition : conditions) {
       if (condition instanceof DynamicPruning || condition instanceof BloomFilterMightContain) {
         left.add(condition); // Spark's own, which nobody has asked for
@@ -92,18 +90,7 @@ public final class PushDownRule extends OptionalRule {
       }
     }
     LogicalPlan rows = input.over(scan.build());
-    return left.equals(conditions)
-        ? withChild(filter, rows)
-        : left.stream()
-            .reduce(And::new)
-            .<LogicalPlan>map(all -> new Filter(all, rows))
-            .orElse(rows);
-  }
-
-  private static Stream<Expression> conjuncts(Expression condition) {
-    return condition instanceof And both
-        ? Stream.concat(conjuncts(both.left()), conjuncts(both.right()))
-        : Stream.of(condition);
+    return left.equals(conditions) ? withChild(filter, rows) : Trees.filter(left, rows);
   }
 
   /** Stores need not send the columns that only a pushed filter had needed. */

@@ -8,9 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.AttributeReference;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.trees.TreeNode;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
@@ -44,6 +47,21 @@ final class Trees {
   /** Where a list has an expression of the same meaning; -1 if nowhere. */
   static int indexOf(Expression wanted, List<? extends Expression> all) {
     return all.stream().map(wanted::semanticEquals).toList().indexOf(true);
+  }
+
+  /** The conditions that all must hold. */
+  static List<Expression> conjuncts(Expression condition) {
+    return condition instanceof And both
+        ? Stream.concat(conjuncts(both.left()).stream(), conjuncts(both.right()).stream()).toList()
+        : List.of(condition);
+  }
+
+  /** The rows that meet all conditions, of which there may be none. */
+  static LogicalPlan filter(List<Expression> conditions, LogicalPlan rows) {
+    return conditions.stream()
+        .reduce(And::new)
+        .<LogicalPlan>map(all -> new Filter(all, rows))
+        .orElse(rows);
   }
 
   /** An expression for people: its columns without catalog and table. */

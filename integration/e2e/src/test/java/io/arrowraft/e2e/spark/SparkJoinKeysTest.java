@@ -62,6 +62,21 @@ class SparkJoinKeysTest extends SparkOverCluster {
     assertThat(metric(lines, "rowsSent")).isBetween(1L, 30L);
   }
 
+  /** As TPC-DS q64: a filter that stays with Spark makes it prune by every join above. */
+  @Test
+  void thePlanOfAChainOfJoinsDoesNotDoubleWithEach() {
+    int joins = 8;
+    StringBuilder chain =
+        new StringBuilder(
+            "SELECT count(*) FROM (SELECT * FROM orders WHERE o_comment RLIKE 'fur+') o");
+    for (int i = 0; i < joins; i++) {
+      chain.append(" JOIN orders o%d ON o%d.o_orderkey = o.o_custkey + %d".formatted(i, i, i));
+    }
+
+    assertThat(checked(chain.toString()).queryExecution().optimizedPlan().subqueriesAll().size())
+        .isBetween(1, joins);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"true", "false"})
   void keysOfTheProgramComeFromItsBroadcast(String adaptive) {
