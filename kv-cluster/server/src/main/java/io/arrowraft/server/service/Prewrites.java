@@ -22,6 +22,12 @@ import java.util.List;
 
 /** Reads prewrite requests. */
 final class Prewrites {
+  /**
+   * What the locks of a flush give as their transaction's size, which nobody knows. Whoever meets
+   * one then resolves all in its region, and not one key after the other.
+   */
+  private static final long PIPELINED_TXN_SIZE = Integer.MAX_VALUE;
+
   private Prewrites() {}
 
   /** Whether the client would like a commit that the store times. */
@@ -71,7 +77,7 @@ final class Prewrites {
             Bytes.wrap(gate.key(request.getPrimaryKey())),
             request.getStartTs(),
             request.getLockTtl(),
-            0,
+            PIPELINED_TXN_SIZE,
             request.getMinCommitTs(),
             false,
             assertionLevel(request.getAssertionLevel())),

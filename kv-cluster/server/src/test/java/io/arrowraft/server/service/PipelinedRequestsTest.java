@@ -32,6 +32,15 @@ class PipelinedRequestsTest {
     store.close();
   }
 
+  /** Clients resolve the locks of a transaction of fewer than 16 keys one by one. */
+  @Test
+  void flushedLocksAreThoseOfALargeTransaction() {
+    flush(1, put("a", "1"));
+
+    assertThat(store.get("a", START + 5).getError().getLocked().getTxnSize())
+        .isGreaterThan(1 << 20);
+  }
+
   @Test
   void laterFlushesReplaceEarlierOnesAndTheTransactionReadsItsOwn() {
     assertThat(flush(1, put("a", LONG), put("b", "1")).getErrorsList()).isEmpty();
