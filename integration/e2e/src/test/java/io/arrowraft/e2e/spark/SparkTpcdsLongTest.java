@@ -32,6 +32,9 @@ class SparkTpcdsLongTest extends SparkBesideParquet {
   /** The last digits of a sum of doubles depend on the order of its rows. */
   private static final MathContext DIGITS_OF_DOUBLES = new MathContext(10);
 
+  /** At so small a scale, on Parquet too. */
+  private static final List<String> DIVIDE_BY_ZERO = List.of("q12", "q90");
+
   private int asked;
   private int notEmpty;
   private int fromChunks;
@@ -50,9 +53,14 @@ class SparkTpcdsLongTest extends SparkBesideParquet {
             name ->
                 DynamicTest.dynamicTest(
                     name,
-                    () ->
-                        compare(
-                            name, cluster.sql(queries.get(name)), parquet.sql(queries.get(name)))));
+                    () -> {
+                      for (SparkSession session : List.of(cluster, parquet)) {
+                        session
+                            .conf()
+                            .set("spark.sql.ansi.enabled", !DIVIDE_BY_ZERO.contains(name));
+                      }
+                      compare(name, cluster.sql(queries.get(name)), parquet.sql(queries.get(name)));
+                    }));
   }
 
   @AfterEach
