@@ -1,6 +1,8 @@
 package io.arrowraft.simulation.workload.table;
 
 import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.error.ArrowraftException;
+import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.table.Row;
 import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.client.table.TableHandle;
@@ -18,6 +20,7 @@ import io.arrowraft.coprocessor.read.ReadRequest;
 import io.arrowraft.coprocessor.read.TableReader;
 import io.arrowraft.coprocessor.read.TableReaders;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.Violation;
 import io.arrowraft.simulation.workload.Remembered;
 import io.arrowraft.simulation.workload.Workload;
@@ -167,6 +170,13 @@ public final class ColumnarWorkload implements Workload {
     return client
         .tables()
         .schema(client.snapshotAt(at), table)
+        // It may be younger than the timestamp.
+        .exceptionallyCompose(
+            failure ->
+                Async.cause(failure) instanceof ArrowraftException refused
+                        && refused.code() == ErrorCode.UNKNOWN_TABLE
+                    ? client.tables().schema(client.snapshotAt(at), TableName.parse(TABLE))
+                    : CompletableFuture.failedFuture(failure))
         .thenApply(schema -> plan(schema, random))
         .thenCompose(plan -> readers.run(client, tableReaders -> compare(tableReaders, plan, at)))
         .exceptionallyCompose(
