@@ -16,6 +16,8 @@ record MergedMoments() implements AggregateFunction<double[], InternalRow> {
   private static final int COUNT = 0;
   private static final int MEAN = 1;
   private static final int SQUARES = 2;
+  private static final StructType BUFFER =
+      StructType.fromDDL("n DOUBLE NOT NULL, avg DOUBLE NOT NULL, m2 DOUBLE NOT NULL");
 
   @Override
   public String name() {
@@ -29,7 +31,7 @@ record MergedMoments() implements AggregateFunction<double[], InternalRow> {
 
   @Override
   public DataType resultType() {
-    return StructType.fromDDL("n DOUBLE NOT NULL, avg DOUBLE NOT NULL, m2 DOUBLE NOT NULL");
+    return BUFFER;
   }
 
   @Override

@@ -35,9 +35,11 @@ public final class NestedPruningRule extends OptionalRule {
                     !(each instanceof DynamicPruningSubquery pruning
                         && holdsPruning(pruning.plan())))
             .toList();
-    boolean isOurs =
-        Trees.list(filter.collectLeaves()).stream()
-            .allMatch(leaf -> Trees.scanOf(leaf).isPresent());
-    return kept.size() < all.size() && isOurs ? Trees.filter(kept, filter.child()) : filter;
+    return kept.size() < all.size() && isOurs(filter) ? Trees.filter(kept, filter.child()) : filter;
+  }
+
+  private static boolean isOurs(LogicalPlan plan) {
+    return Trees.list(plan.collectLeaves()).stream()
+        .allMatch(leaf -> Trees.scanOf(leaf).isPresent());
   }
 }

@@ -70,8 +70,7 @@ public final class Calls {
       case "*" -> inMode(arithmetic(ScalarFunction.MULTIPLY, arguments), mode);
       case "/" -> inMode(arithmetic(ScalarFunction.DIVIDE, arguments), mode);
       case "%" -> inMode(arithmetic(ScalarFunction.REMAINDER, arguments), mode);
-      // Stores have no ABS that wraps around, which is as good as a mode that no plan has.
-      case "ABS" -> inMode(rowFunction(name, arguments), mode == Mode.ANSI ? mode : Mode.TRY);
+      case "ABS" -> absolute(rowFunction(name, arguments), mode);
       case "ROUND" -> round(arguments.get(0), arguments.get(1));
       case "UPPER", "LOWER" -> caseMapping(name, arguments.get(0));
       case "COALESCE", "GREATEST", "LEAST" -> rowFunction(name, unfailing(arguments));
@@ -107,8 +106,17 @@ public final class Calls {
   }
 
   private Expression inMode(Expression.Call call, Mode mode) {
+    return mode == (session.ansi() ? Mode.ANSI : Mode.LEGACY) ? call : withoutOverflow(call);
+  }
+
+  /** Stores have no ABS that wraps around. */
+  private Expression absolute(Expression.Call call, Mode mode) {
+    return mode == Mode.ANSI ? inMode(call, mode) : withoutOverflow(call);
+  }
+
+  private Expression withoutOverflow(Expression.Call call) {
     NotPushable.unless(
-        mode == (session.ansi() ? Mode.ANSI : Mode.LEGACY) || !overflows.mayOccurIn(call),
+        !overflows.mayOccurIn(call),
         "stores would treat an overflow or a division by zero otherwise");
     return call;
   }

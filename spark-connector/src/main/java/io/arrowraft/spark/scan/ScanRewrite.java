@@ -79,8 +79,7 @@ public final class ScanRewrite {
   }
 
   private void claim(ScanSpec pushed) {
-    NotPushable.unless(
-        pushed.withEveryColumnProjected().isRunnable(), "it is too large for a plan");
+    NotPushable.unless(pushed.canBeClaimed(), "it is too large for a plan");
     spec = pushed;
   }
 }

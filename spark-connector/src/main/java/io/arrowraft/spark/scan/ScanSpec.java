@@ -131,14 +131,14 @@ record ScanSpec(
   }
 
   /**
-   * The longest plan that this can become: Spark names its columns last, when nothing can be taken
-   * back any more.
+   * Whether stores take the longest plan that this can become: Spark names its columns last, when
+   * nothing can be taken back any more.
    */
-  ScanSpec withEveryColumnProjected() {
+  boolean canBeClaimed() {
     List<Integer> all = new ArrayList<>(of(schema, options, session).outputs());
     HiddenColumn.of(schema).forEach(hidden -> all.add(hidden.position()));
     Collections.reverse(all);
-    return withOutputs(all);
+    return withOutputs(all).isRunnable();
   }
 
   /** Whether stores take its plan; why not is logged. */

@@ -66,7 +66,7 @@ public final class TikvScanBuilder
    * made here, so what the validation of plans refuses is never claimed.
    */
   private boolean claims(ScanSpec pushed) {
-    if (!pushed.withEveryColumnProjected().isRunnable()) {
+    if (!pushed.canBeClaimed()) {
       return false;
     }
     spec = pushed;
