@@ -76,36 +76,46 @@ def lineitem(spark: SparkSession, copies: int, folder: str) -> DataFrame:
     return spark.read.parquet(folder)
 
 
-def measure(spark: SparkSession, postgres: servers.Postgres, rows: DataFrame, rounds: int) -> None:
+def measure(
+    spark: SparkSession, postgres: servers.Postgres, rows: DataFrame, share: float, rounds: int
+) -> None:
     """Both take turns; round 0 warms up. What was written is summed up after each statement."""
-    count, pieces = rows.agg(F.count("*"), F.sum("l_quantity").cast("long")).first()
-    changed = rows.withColumn("l_quantity", (rows.l_quantity + 1).cast("decimal(15,2)"))
+    count, pieces, last = rows.agg(
+        F.count("*"), F.sum("l_quantity").cast("long"), F.max("l_orderkey")
+    ).first()
+    changed = rows.where(rows.l_orderkey <= last * share)
+    changed = changed.withColumn("l_quantity", (rows.l_quantity + 1).cast("decimal(15,2)"))
+    written = {"insert": count, "upsert": changed.count()}
     rates = defaultdict(list)
     for number in range(rounds + 1):
         name = f"lineitem{number}"
         for table in (ClusterTable(spark, name, rows), PostgresTable(postgres, name, rows)):
-            steps = ((table.insert, rows, pieces), (table.upsert, changed, pieces + count))
+            after = pieces + written["upsert"]
+            steps = ((table.insert, rows, pieces), (table.upsert, changed, after))
             for write, source, total in steps:
                 start = time.perf_counter()
                 write(source)
-                rate = count / (time.perf_counter() - start)
+                rate = written[write.__name__] / (time.perf_counter() - start)
                 if (found := table.totals()) != (count, total):
                     raise SystemExit(f"{table.name} has {found}, not {(count, total)}")
                 print(f"round {number}: {table.name} {write.__name__} {rate:,.0f} rows/s", flush=True)
                 rates[table.name, write.__name__].append(rate)
-    for way in ("insert", "upsert"):
+    for way, size in written.items():
         ours = statistics.median(rates[ClusterTable.name, way][1:])
         peer = statistics.median(rates[PostgresTable.name, way][1:])
-        print(f"{way} of {count:,} rows: {ours:,.0f}/s, PostgreSQL {peer:,.0f}/s: {ours / peer:.2f}x")
+        print(f"{way} of {size:,} rows: {ours:,.0f}/s, PostgreSQL {peer:,.0f}/s: {ours / peer:.2f}x")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--copies", type=int, default=10, help="of 60,175 rows")
+    parser.add_argument("--upserted", type=float, default=1.0, help="the share of the rows, up to 1")
     parser.add_argument("--stores", type=int, default=3, help="1 for one replica, as PostgreSQL has")
     parser.add_argument("--rounds", type=int, default=3, help="after the one that warms up")
     parser.add_argument("--jdbc", type=Path, default="/usr/share/java/postgresql.jar")
     options = parser.parse_args()
+    if not 0 < options.upserted <= 1:
+        parser.error(f"--upserted is {options.upserted}: give a share above 0 and up to 1")
     if not options.jdbc.exists():
         parser.error(f"there is no {options.jdbc}: name PostgreSQL's JDBC driver by --jdbc")
     with (
@@ -116,7 +126,8 @@ def main() -> None:
             address, config={"spark.jars": options.jdbc, "spark.driver.memory": "3g"}
         ) as spark,
     ):
-        measure(spark, postgres, lineitem(spark, options.copies, folder), options.rounds)
+        rows = lineitem(spark, options.copies, folder)
+        measure(spark, postgres, rows, options.upserted, options.rounds)
 
 
 if __name__ == "__main__":

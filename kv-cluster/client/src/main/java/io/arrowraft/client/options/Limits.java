@@ -7,7 +7,8 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  *
  * @param keyBytesMax longest key
  * @param valueBytesMax longest value; less than a Raft entry holds
- * @param batchBytesMax keys and values of one write request to one region
+ * @param batchBytesMax keys and values of one write request to one region; a distributed
+ *     transaction takes 128 KiB if this is less
  * @param batchKeysMax keys of one request to one region
  * @param scanRowsPerRequest rows that a scan asks a region for at a time
  * @param scanRowsMax rows that one scan returns before it hands back a continuation

@@ -23,11 +23,15 @@ import java.util.function.Function;
 public final class Transactions {
   private static final long LONGEST_WAIT_MILLIS = 200;
 
+  /** A request costs the stores as much as some dozens of rows, so many rows go in larger ones. */
+  private static final int DISTRIBUTED_BATCH_BYTES = 128 << 10;
+
   private final RegionCalls calls;
   private final LockResolver resolver;
   private final BackgroundWork background;
   private final TransactionMeters meters;
   private final CommitShape defaultShape;
+  private final CommitShape distributedShape;
   private final ContentionQueue turns;
 
   /** Locks of pessimistic transactions that nobody has finished, in the order of their begin. */
@@ -44,6 +48,9 @@ public final class Transactions {
     this.turns = new ContentionQueue(calls.loop());
     Limits limits = calls.options().limits();
     this.defaultShape = new CommitShape(limits.batchBytesMax(), limits.batchKeysMax());
+    this.distributedShape =
+        new CommitShape(
+            Math.max(limits.batchBytesMax(), DISTRIBUTED_BATCH_BYTES), limits.batchKeysMax());
   }
 
   /** A transaction that starts now. */
@@ -79,7 +86,7 @@ public final class Transactions {
   public CompletableFuture<DistributedTransaction> beginDistributed(
       Timestamp start, int shares, List<KeyRange> ranges) {
     return DistributedTransaction.begin(
-        this, defaultShape, new DistributedState(start.value(), shares, ranges));
+        this, distributedShape, new DistributedState(start.value(), shares, ranges));
   }
 
   /**
@@ -88,7 +95,7 @@ public final class Transactions {
    * @param state from {@link DistributedTransaction#state}
    */
   public CompletableFuture<DistributedTransaction> joinDistributed(byte[] state) {
-    return DistributedTransaction.join(this, defaultShape, DistributedState.decode(state));
+    return DistributedTransaction.join(this, distributedShape, DistributedState.decode(state));
   }
 
   /** The data as of {@code timestamp}, which may lie in the past. */

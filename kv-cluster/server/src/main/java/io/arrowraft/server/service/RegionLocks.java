@@ -41,7 +41,7 @@ import java.util.concurrent.ConcurrentMap;
  * use by any thread.
  */
 final class RegionLocks {
-  private static final int LOCKS_PER_PAGE = 256;
+  private static final int LOCKS_PER_PAGE = 1_024;
 
   /** Of one region's locks; what is not settled by then is for the next who asks. */
   private static final Duration BOUND = Duration.ofSeconds(30);

@@ -4,51 +4,54 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.runtime.Invariant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
- * Serialises commands whose keys meet. Keys fall into slots by hash; each slot has a queue whose
- * head holds it, together with those right behind it if they may all share it. A command joins the
- * queues of its slots in ascending order and stops where it does not hold one, so that two commands
- * never wait for each other, and commands on one key run in the order in which they came.
+ * Serialises commands whose keys meet. Each key that is wanted has a queue whose head holds it,
+ * together with those right behind it if they may all share it. A command joins the queues of its
+ * keys in ascending order and stops where it does not hold one, so that two commands never wait for
+ * each other, and commands on one key run in the order in which they came.
+ *
+ * <p>Keys are not hashed to a fixed number of slots: commands of a thousand keys would then all
+ * wait for each other, and small ones behind them.
  *
  * <p>Owned by the scheduler's loop; not safe for other threads.
  */
 final class Latches {
 
-  private static final int[] NO_SLOTS = {};
-
   /** A command's place in the queues. */
   static final class Ticket {
-    private final int[] slots;
+    private final List<Bytes> keys;
     private final boolean shares;
     private final Runnable granted;
-    // Slots [0, joined) have this ticket in their queue; it holds all of them but perhaps the last.
+    // Keys [0, joined) have this ticket in their queue; it holds all of them but perhaps the last.
     private int joined;
     private boolean waiting;
 
-    private Ticket(int[] slots, boolean shares, Runnable granted) {
-      this.slots = slots;
+    private Ticket(List<Bytes> keys, boolean shares, Runnable granted) {
+      this.keys = keys;
       this.shares = shares;
       this.granted = granted;
     }
 
-    private boolean waitsAt(int slot) {
-      return waiting && slots[joined - 1] == slot;
+    private boolean waitsAt(Bytes key) {
+      return waiting && keys.get(joined - 1).equals(key);
     }
 
     /** Whether it is for no key, so that nobody has to wait for it. */
     boolean isEmpty() {
-      return slots.length == 0;
+      return keys.isEmpty();
     }
   }
 
-  /** Those who have joined a slot, in order. */
+  /** Those who have joined a key's queue, in order. */
   private static final class Queue {
     private final ArrayDeque<Ticket> tickets = new ArrayDeque<>(2);
     private int alone;
 
-    /** Whether the newcomer holds the slot at once. */
+    /** Whether the newcomer holds the key at once. */
     boolean join(Ticket ticket) {
       tickets.addLast(ticket);
       alone += ticket.shares ? 0 : 1;
@@ -60,15 +63,15 @@ final class Latches {
       return tickets.remove(ticket);
     }
 
-    /** Adds those who wait here although they hold the slot by now. */
-    void addGranted(int slot, List<Grant> granted) {
+    /** Adds those who wait here although they hold the key by now. */
+    void addGranted(Bytes key, List<Grant> granted) {
       Ticket first = tickets.peekFirst();
       for (Ticket ticket : tickets) {
         if (!ticket.shares && !ticket.equals(first)) {
           return;
         }
-        if (ticket.waitsAt(slot)) {
-          granted.add(new Grant(ticket, slot));
+        if (ticket.waitsAt(key)) {
+          granted.add(new Grant(ticket, key));
         }
         if (!ticket.shares) {
           return;
@@ -77,24 +80,9 @@ final class Latches {
     }
   }
 
-  private record Grant(Ticket ticket, int slot) {}
+  private record Grant(Ticket ticket, Bytes key) {}
 
-  private final List<Queue> slots;
-  private final int mask;
-
-  /**
-   * @param slotCount a power of two
-   */
-  Latches(int slotCount) {
-    if (slotCount < 1 || Integer.bitCount(slotCount) != 1) {
-      throw new IllegalArgumentException("latch slots must be a power of two: " + slotCount);
-    }
-    this.mask = slotCount - 1;
-    this.slots = new ArrayList<>(slotCount);
-    for (int i = 0; i < slotCount; i++) {
-      slots.add(null);
-    }
-  }
+  private final Map<Bytes, Queue> queues = new HashMap<>();
 
   /**
    * A ticket for {@code keys}, which joins no queue yet. Callable from any thread.
@@ -111,12 +99,8 @@ final class Latches {
    * @param shares whether others that share may hold the same keys
    */
   Ticket ticket(List<Bytes> keys, boolean shares, Runnable granted) {
-    if (keys.isEmpty()) {
-      return new Ticket(NO_SLOTS, shares, granted);
-    }
-    int[] wanted =
-        keys.stream().mapToInt(key -> spread(key.hashCode()) & mask).sorted().distinct().toArray();
-    return new Ticket(wanted, shares, granted);
+    List<Bytes> inOrder = keys.size() < 2 ? keys : keys.stream().sorted().distinct().toList();
+    return new Ticket(inOrder, shares, granted);
   }
 
   /** Joins the queues; {@code true} if the ticket holds everything at once. */
@@ -125,24 +109,24 @@ final class Latches {
     return advance(ticket);
   }
 
-  /** Leaves all queues, whether the ticket holds its slots or waits, and lets others go on. */
+  /** Leaves all queues, whether the ticket holds its keys or waits, and lets others go on. */
   void release(Ticket ticket) {
     List<Grant> next = new ArrayList<>();
     for (int i = 0; i < ticket.joined; i++) {
-      int slot = ticket.slots[i];
-      Queue queue = slots.get(slot);
-      Invariant.check(queue.leave(ticket), "ticket is missing from its queue", "slot", slot);
+      Bytes key = ticket.keys.get(i);
+      Queue queue = queues.get(key);
+      Invariant.check(queue.leave(ticket), "ticket is missing from its queue", "key", key);
       if (queue.tickets.isEmpty()) {
-        slots.set(slot, null);
+        queues.remove(key);
       } else {
-        queue.addGranted(slot, next);
+        queue.addGranted(key, next);
       }
     }
     ticket.joined = 0;
     ticket.waiting = false;
     for (Grant grant : next) {
       // Whoever went on just now may have let this one go on as well.
-      if (grant.ticket().waitsAt(grant.slot()) && advance(grant.ticket())) {
+      if (grant.ticket().waitsAt(grant.key()) && advance(grant.ticket())) {
         grant.ticket().granted.run();
       }
     }
@@ -150,16 +134,12 @@ final class Latches {
 
   private boolean advance(Ticket ticket) {
     if (ticket.waiting) {
-      // It waited in the last queue that it joined and holds that slot now.
+      // It waited in the last queue that it joined and holds that key now.
       ticket.waiting = false;
     }
-    while (ticket.joined < ticket.slots.length) {
-      int slot = ticket.slots[ticket.joined];
-      Queue queue = slots.get(slot);
-      if (queue == null) {
-        queue = new Queue();
-        slots.set(slot, queue);
-      }
+    while (ticket.joined < ticket.keys.size()) {
+      Bytes key = ticket.keys.get(ticket.joined);
+      Queue queue = queues.computeIfAbsent(key, absent -> new Queue());
       ticket.joined++;
       if (!queue.join(ticket)) {
         ticket.waiting = true;
@@ -167,10 +147,5 @@ final class Latches {
       }
     }
     return true;
-  }
-
-  private static int spread(int hash) {
-    int mixed = hash * 0x9E3779B9;
-    return mixed ^ (mixed >>> 16);
   }
 }

@@ -9,11 +9,9 @@ import java.util.Objects;
  * @param pendingCommandsMax commands that wait or run
  * @param pendingBytesMax bytes of the commands that wait or run; a single command may exceed it
  *     when nothing else is pending
- * @param latchSlots slots that keys are hashed to, a power of two
  * @param flow when commands are slowed down and refused for the sake of the engine
  */
-public record SchedulerLimits(
-    int pendingCommandsMax, long pendingBytesMax, int latchSlots, FlowLimits flow) {
+public record SchedulerLimits(int pendingCommandsMax, long pendingBytesMax, FlowLimits flow) {
   public SchedulerLimits {
     Objects.requireNonNull(flow, "flow");
     if (pendingCommandsMax < 1 || pendingBytesMax < 1) {
@@ -23,20 +21,17 @@ public record SchedulerLimits(
               + ", pendingBytesMax="
               + pendingBytesMax);
     }
-    if (latchSlots < 1 || Integer.bitCount(latchSlots) != 1) {
-      throw new IllegalArgumentException("latchSlots must be a power of two: " + latchSlots);
-    }
   }
 
-  public SchedulerLimits(int pendingCommandsMax, long pendingBytesMax, int latchSlots) {
-    this(pendingCommandsMax, pendingBytesMax, latchSlots, FlowLimits.defaults());
+  public SchedulerLimits(int pendingCommandsMax, long pendingBytesMax) {
+    this(pendingCommandsMax, pendingBytesMax, FlowLimits.defaults());
   }
 
   public static SchedulerLimits defaults() {
-    return new SchedulerLimits(10_000, 100L << 20, 1 << 16);
+    return new SchedulerLimits(10_000, 100L << 20);
   }
 
   public SchedulerLimits withFlow(FlowLimits other) {
-    return new SchedulerLimits(pendingCommandsMax, pendingBytesMax, latchSlots, other);
+    return new SchedulerLimits(pendingCommandsMax, pendingBytesMax, other);
   }
 }

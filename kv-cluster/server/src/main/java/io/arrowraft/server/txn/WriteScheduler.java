@@ -65,7 +65,7 @@ public final class WriteScheduler {
   private final TimeSource time;
   private final SchedulerLimits limits;
   private final FlowController flow;
-  private final Latches latches;
+  private final Latches latches = new Latches();
   private final Mailbox<PendingWrite<?>> inbox;
   private final AtomicLong pendingBytes = new AtomicLong();
   private final AtomicLong pendingCommands = new AtomicLong();
@@ -89,7 +89,6 @@ public final class WriteScheduler {
     this.time = time;
     this.limits = limits;
     this.flow = new FlowController(limits.flow(), time, meters);
-    this.latches = new Latches(limits.latchSlots());
     this.inbox = new Mailbox<>(loop, limits.pendingCommandsMax(), BATCH_MAX, this::admit);
     this.refused =
         Counter.builder("arrowraft_server_scheduler_refused_commands_total").register(meters);

@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class LatchesTest {
-  private final Latches latches = new Latches(256);
+  private final Latches latches = new Latches();
   private final List<String> granted = new ArrayList<>();
 
   @Test
@@ -38,6 +39,17 @@ class LatchesTest {
   void commandsOnOtherKeysDoNotWait() {
     assertThat(latches.acquire(ticket("a", "a"))).isTrue();
     assertThat(latches.acquire(ticket("b", "b"))).isTrue();
+  }
+
+  @Test
+  void commandsOfManyKeysWaitForNobodyWhoHasOthers() {
+    for (int command = 0; command < 100; command++) {
+      String[] keys =
+          IntStream.range(1_000 * command, 1_000 * (command + 1))
+              .mapToObj(row -> "row" + row)
+              .toArray(String[]::new);
+      assertThat(latches.acquire(ticket("large", keys))).as("command " + command).isTrue();
+    }
   }
 
   @Test
@@ -80,8 +92,7 @@ class LatchesTest {
   @Property(tries = 200)
   void neverTwoHoldersOfOneKeyAndEverybodyGetsATurn(@ForAll @IntRange(max = 100_000) int seed) {
     Random random = new Random(seed);
-    // Few slots, so that keys collide as well.
-    Latches few = new Latches(8);
+    Latches own = new Latches();
     Map<Integer, Set<String>> holders = new LinkedHashMap<>();
     Set<Integer> sharing = new LinkedHashSet<>();
     List<Integer> turns = new ArrayList<>();
@@ -108,17 +119,17 @@ class LatchesTest {
             holders.put(id, keys);
             turns.add(id);
           };
-      Latches.Ticket ticket = few.ticket(keys.stream().map(Bytes::ofUtf8).toList(), shares, run);
+      Latches.Ticket ticket = own.ticket(keys.stream().map(Bytes::ofUtf8).toList(), shares, run);
       tickets.put(id, ticket);
-      if (few.acquire(ticket)) {
+      if (own.acquire(ticket)) {
         run.run();
       }
       if (random.nextBoolean()) {
-        releaseOne(few, holders, tickets, random);
+        releaseOne(own, holders, tickets, random);
       }
     }
     while (!holders.isEmpty()) {
-      releaseOne(few, holders, tickets, random);
+      releaseOne(own, holders, tickets, random);
     }
     assertThat(turns).hasSize(commands).doesNotHaveDuplicates();
   }

@@ -167,7 +167,7 @@ class WriteSchedulerTest {
 
   @Test
   void moreCommandsThanTheBoundAreRefusedAsBusy() {
-    scheduler = scheduler(new SchedulerLimits(2, 1 << 20, 16));
+    scheduler = scheduler(new SchedulerLimits(2, 1 << 20));
     regions.holdWrites();
     CompletableFuture<Long> first = submit(new Increment("k"));
     CompletableFuture<Long> second = submit(new Increment("k"));

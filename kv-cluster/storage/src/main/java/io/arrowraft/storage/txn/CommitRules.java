@@ -27,8 +27,15 @@ final class CommitRules {
       checkCommitted(reader, key, startTs, commitTs);
       return false;
     }
+    commitLock(changes, key, lock, commitTs);
+    return key.equals(lock.primary());
+  }
+
+  /** Commits the lock that a key has. */
+  static void commitLock(Changes changes, Bytes key, Lock lock, long commitTs) throws Abort {
     if (Timestamps.isAfter(lock.minCommitTs(), commitTs)) {
-      throw new Abort(new TxnError.CommitTsExpired(startTs, commitTs, key, lock.minCommitTs()));
+      throw new Abort(
+          new TxnError.CommitTsExpired(lock.startTs(), commitTs, key, lock.minCommitTs()));
     }
     if (!lock.isPessimistic()) {
       boolean overlaps = lock.rollbackTs().contains(commitTs);
@@ -37,7 +44,6 @@ final class CommitRules {
     // A pessimistic lock that is left when its transaction commits was never written through: it
     // goes without a record.
     changes.unlock(key);
-    return key.equals(lock.primary());
   }
 
   /** Rule 31: with the lock gone, the records tell whether the commit has happened. */
