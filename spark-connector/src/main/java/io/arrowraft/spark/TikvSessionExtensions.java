@@ -22,6 +22,8 @@ public final class TikvSessionExtensions
     extensions.injectPlanNormalizationRule(new NewRule());
     // Hints are resolved before a transaction loads its tables again.
     extensions.injectHintResolutionRule(session -> new PastRelationsRule());
+    // The last place before Spark pushes anything down.
+    extensions.injectPreCBORule(session -> new LogicalOperandsRule());
     extensions.injectPlannerStrategy(session -> new AnalyzeStrategy());
     return BoxedUnit.UNIT;
   }

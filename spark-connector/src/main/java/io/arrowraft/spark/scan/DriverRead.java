@@ -2,19 +2,17 @@ package io.arrowraft.spark.scan;
 
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.spark.error.TikvException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.arrowraft.spark.read.TikvColumnarReader;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.read.InputPartition;
-import org.apache.spark.sql.connector.read.PartitionReader;
-import org.apache.spark.sql.connector.read.PartitionReaderFactory;
-import org.apache.spark.sql.vectorized.ColumnarBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,12 +21,15 @@ final class DriverRead {
   /** Reads of more regions are work for executors. */
   static final int REGIONS_MAX = 128;
 
+  /** Stores work for so many tasks at a time; the driver takes their rows in order. */
+  private static final int OPEN_TASKS_MAX = 4;
+
   private static final Logger LOG = LoggerFactory.getLogger(DriverRead.class);
 
   private DriverRead() {}
 
   /**
-   * Runs the tasks of a scan one after the other.
+   * Runs the tasks of a scan.
    *
    * @param within after which no further batch is waited for; and the longest such wait
    * @param copy takes from a row what shall outlive it
@@ -39,26 +40,33 @@ final class DriverRead {
       TikvBatch scan, long rowsMax, Duration within, Function<InternalRow, T> copy) {
     long started = SystemTime.INSTANCE.nanos();
     BooleanSupplier late = () -> SystemTime.INSTANCE.nanos() - started > within.toNanos();
-    PartitionReaderFactory readers = scan.readers(scan.spec().options().withTimeout(within));
+    TikvReaderFactory readers = scan.readers(scan.spec().options().withTimeout(within));
     List<T> rows = new ArrayList<>();
-    for (InputPartition task : scan.planInputPartitions()) {
-      try (PartitionReader<ColumnarBatch> reader = readers.createColumnarReader(task)) {
-        while (rows.size() <= rowsMax && !late.getAsBoolean() && reader.next()) {
-          reader.get().rowIterator().forEachRemaining(row -> rows.add(copy.apply(row)));
+    Queue<InputPartition> tasks = new ArrayDeque<>(List.of(scan.planInputPartitions()));
+    Queue<TikvColumnarReader> open = new ArrayDeque<>();
+    try {
+      while (!open.isEmpty() || !tasks.isEmpty()) {
+        while (open.size() < OPEN_TASKS_MAX && !tasks.isEmpty()) {
+          open.add(readers.createColumnarReader(tasks.remove()));
         }
-      } catch (IOException failure) {
-        throw new UncheckedIOException(failure);
-      } catch (RuntimeException failure) {
-        if (!(failure instanceof TikvException) || Thread.currentThread().isInterrupted()) {
-          throw failure;
+        try (TikvColumnarReader reader = open.remove()) {
+          while (rows.size() <= rowsMax && !late.getAsBoolean() && reader.next()) {
+            reader.get().rowIterator().forEachRemaining(row -> rows.add(copy.apply(row)));
+          }
         }
-        return givenUp(scan, failure.getMessage());
+        if (rows.size() > rowsMax || late.getAsBoolean()) {
+          return givenUp(scan, "more than " + (rows.size() > rowsMax ? rowsMax + " rows" : within));
+        }
       }
-      if (rows.size() > rowsMax || late.getAsBoolean()) {
-        return givenUp(scan, "more than " + (rows.size() > rowsMax ? rowsMax + " rows" : within));
+      return Optional.of(rows);
+    } catch (RuntimeException failure) {
+      if (!(failure instanceof TikvException) || Thread.currentThread().isInterrupted()) {
+        throw failure;
       }
+      return givenUp(scan, failure.getMessage());
+    } finally {
+      open.forEach(TikvColumnarReader::close);
     }
-    return Optional.of(rows);
   }
 
   private static <T> Optional<T> givenUp(TikvBatch scan, String reason) {

@@ -7,7 +7,6 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReader;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
-import org.apache.spark.sql.vectorized.ColumnarBatch;
 
 /** Makes the readers of tasks, on executors; columnar ones only. */
 record TikvReaderFactory(BatchSource source) implements PartitionReaderFactory {
@@ -17,7 +16,7 @@ record TikvReaderFactory(BatchSource source) implements PartitionReaderFactory {
   }
 
   @Override
-  public PartitionReader<ColumnarBatch> createColumnarReader(InputPartition partition) {
+  public TikvColumnarReader createColumnarReader(InputPartition partition) {
     return new TikvColumnarReader(source, ((TikvInputPartition) partition).task());
   }
 

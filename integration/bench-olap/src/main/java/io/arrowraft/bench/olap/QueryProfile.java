@@ -37,8 +37,10 @@ final class QueryProfile {
   static void print(OlapQuery query, SqlTarget target, StoreProcesses stores) throws IOException {
     Path file = Files.createTempFile("arrowraft-olap", ".jfr");
     try (Recording recording = new Recording()) {
-      recording.enable(SAMPLE).withPeriod(SAMPLE_PERIOD);
       recording.start();
+      // The recorder's start throws compiled code away, which makes the next run a cold one.
+      target.ask(query.sql());
+      recording.enable(SAMPLE).withPeriod(SAMPLE_PERIOD);
       Clocks before = Clocks.read(stores);
       Timings runs = new Timings();
       while (runs.total().compareTo(LENGTH_MIN) < 0) {

@@ -52,6 +52,21 @@ class SparkPushDownTest extends SparkOverCluster {
         .contains("not pushed=[", reason);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT count(n > 0 OR NULL) FROM edges",
+        "SELECT count(*), n > 0 AND NULL FROM edges GROUP BY 2",
+        "SELECT max(NOT CAST(n AS BOOLEAN)) FROM edges",
+        "SELECT id FROM edges WHERE (n > 0 OR NULL) IS NULL",
+        "SELECT id FROM edges ORDER BY n > 0 AND NULL, id LIMIT 5"
+      })
+  void operandsOnWhichSparksOwnTranslationFailsAreAnswered(String sql) {
+    List<Row> answer = spark().sql(sql).collectAsList();
+
+    assertThat(answer).containsExactlyInAnyOrderElementsOf(inMemory(sql));
+  }
+
   @Test
   void optionsHoldForWhatIsPushedLate() {
     viewsOfCluster(PUSH_NOTHING);
