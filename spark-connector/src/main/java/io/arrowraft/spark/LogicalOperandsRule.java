@@ -38,13 +38,12 @@ final class LogicalOperandsRule extends Rule<LogicalPlan> {
   }
 
   private static LogicalPlan tagged(LogicalPlan node) {
-    return (LogicalPlan)
-        node.transformExpressionsUp(
-            PartialFunction.fromFunction(
-                part ->
-                    part instanceof And || part instanceof Or || part instanceof Not
-                        ? part.mapChildren(LogicalOperandsRule::taggedOperand)
-                        : part));
+    return node.transformExpressionsUp(
+        PartialFunction.fromFunction(
+            part ->
+                part instanceof And || part instanceof Or || part instanceof Not
+                    ? part.mapChildren(LogicalOperandsRule::taggedOperand)
+                    : part));
   }
 
   private static Expression taggedOperand(Expression operand) {
