@@ -4,11 +4,9 @@ import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.read.TikvColumnarReader;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -20,9 +18,6 @@ import org.slf4j.LoggerFactory;
 final class DriverRead {
   /** Reads of more regions are work for executors. */
   static final int REGIONS_MAX = 128;
-
-  /** Stores work for so many tasks at a time; the driver takes their rows in order. */
-  private static final int OPEN_TASKS_MAX = 4;
 
   private static final Logger LOG = LoggerFactory.getLogger(DriverRead.class);
 
@@ -42,14 +37,9 @@ final class DriverRead {
     BooleanSupplier late = () -> SystemTime.INSTANCE.nanos() - started > within.toNanos();
     TikvReaderFactory readers = scan.readers(scan.spec().options().withTimeout(within));
     List<T> rows = new ArrayList<>();
-    Queue<InputPartition> tasks = new ArrayDeque<>(List.of(scan.planInputPartitions()));
-    Queue<TikvColumnarReader> open = new ArrayDeque<>();
     try {
-      while (!open.isEmpty() || !tasks.isEmpty()) {
-        while (open.size() < OPEN_TASKS_MAX && !tasks.isEmpty()) {
-          open.add(readers.createColumnarReader(tasks.remove()));
-        }
-        try (TikvColumnarReader reader = open.remove()) {
+      for (InputPartition task : scan.planInputPartitions()) {
+        try (TikvColumnarReader reader = readers.createColumnarReader(task)) {
           while (rows.size() <= rowsMax && !late.getAsBoolean() && reader.next()) {
             reader.get().rowIterator().forEachRemaining(row -> rows.add(copy.apply(row)));
           }
@@ -64,8 +54,6 @@ final class DriverRead {
         throw failure;
       }
       return givenUp(scan, failure.getMessage());
-    } finally {
-      open.forEach(TikvColumnarReader::close);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.arrowraft.coprocessor.read;
 
 import io.arrowraft.client.coprocessor.RegionRanges;
+import io.arrowraft.client.txn.PassableLocks;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import java.util.ArrayDeque;
@@ -18,6 +19,7 @@ final class RegionRead implements AutoCloseable {
   private List<KeyRange> left;
   private long heldBytes;
   private RegionStream stream;
+  private PassableLocks passed = PassableLocks.NONE;
 
   RegionRead(RegionRanges target) {
     this.target = target;
@@ -41,8 +43,14 @@ final class RegionRead implements AutoCloseable {
     return stream;
   }
 
-  void opened(RegionStream opened) {
+  /** The locks that its stream was to pass: the reader may know of more by now. */
+  PassableLocks passed() {
+    return passed;
+  }
+
+  void opened(RegionStream opened, PassableLocks passing) {
     stream = opened;
+    passed = passing;
   }
 
   /** Takes the buffer over; returns how much is held back now. */

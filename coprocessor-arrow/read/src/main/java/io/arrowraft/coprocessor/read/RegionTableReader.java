@@ -7,6 +7,7 @@ import io.arrowraft.client.coprocessor.CoprocessorSession;
 import io.arrowraft.client.coprocessor.Interruption;
 import io.arrowraft.client.coprocessor.RegionRanges;
 import io.arrowraft.client.coprocessor.ReplicaRouting;
+import io.arrowraft.client.txn.PassableLocks;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.read.ReadFailedException.Code;
@@ -24,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.memory.BufferAllocator;
@@ -80,7 +80,7 @@ final class RegionTableReader implements TableReader {
             PlanRequest.REQUEST_TYPE,
             Bytes.wrap(PlanCodec.encode(read.plan())),
             read.timestamp(),
-            Set.of(),
+            PassableLocks.NONE,
             read.routing());
     this.session = await(calls.session(limits.retryTimeout()));
     for (RegionRanges target : await(calls.regionsOf(read.ranges(), read.routing(), session))) {
@@ -115,7 +115,7 @@ final class RegionTableReader implements TableReader {
       RegionRead region = upcoming.next();
       if (!region.isOpen()) {
         RegionStream stream = new RegionStream();
-        region.opened(stream);
+        region.opened(stream, request.passable());
         stream.start(
             calls.stream(method, region.target(), request, limits.streamTimeout(), stream),
             limits.prefetchBatches());
@@ -220,8 +220,9 @@ final class RegionTableReader implements TableReader {
       readOneAtATime();
     }
     long started = time.nanos();
+    CoprocessorRequest asked = request.withPassable(region.passed());
     Resumption resumption =
-        await(calls.recover(region.target(), region.left(), request, interruption, session));
+        await(calls.recover(region.target(), region.left(), asked, interruption, session));
     counters.waited(time.nanos() - started);
     request = resumption.request();
     regions.remove();

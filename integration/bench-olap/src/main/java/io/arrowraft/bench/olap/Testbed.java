@@ -74,7 +74,6 @@ final class Testbed implements AutoCloseable {
     targets.put(
         SystemName.PARQUET,
         SparkTarget.over(spark, (session, table) -> TpchParquet.read(session, table, parquet)));
-    changedRows().writeCopy();
     if (others.contains(SystemName.POSTGRES)) {
       startPostgres();
     }
@@ -130,7 +129,8 @@ final class Testbed implements AutoCloseable {
   }
 
   /** The systems that have the {@link #changedRows}. */
-  Map<SystemName, SqlTarget> changedTargets() {
+  Map<SystemName, SqlTarget> changedTargets() throws Exception {
+    changedRows().writeCopy();
     Map<SystemName, SqlTarget> changed = targets();
     changed.keySet().retainAll(EnumSet.of(SystemName.COLUMNS, SystemName.ROWS));
     changed.put(SystemName.PARQUET, SparkTarget.over(spark, changedRows()::read));

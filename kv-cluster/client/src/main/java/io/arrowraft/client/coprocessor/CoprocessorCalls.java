@@ -129,17 +129,18 @@ public final class CoprocessorCalls {
 
   private Request message(RegionRanges target, CoprocessorRequest request, Duration timeout) {
     Region region = target.region();
+    Context context =
+        Context.newBuilder()
+            .setRegionId(region.id())
+            .setRegionEpoch(region.epoch())
+            .setPeer(target.peer())
+            .setReplicaRead(target.replicaRead())
+            .setPriority(Wire.of(calls.options().priority()))
+            .setMaxExecutionDurationMs(timeout.toMillis())
+            .build();
     Request.Builder message =
         Request.newBuilder()
-            .setContext(
-                Context.newBuilder()
-                    .setRegionId(region.id())
-                    .setRegionEpoch(region.epoch())
-                    .setPeer(target.peer())
-                    .setReplicaRead(target.replicaRead())
-                    .setPriority(Wire.of(calls.options().priority()))
-                    .setMaxExecutionDurationMs(timeout.toMillis())
-                    .addAllResolvedLocks(request.resolvedLocks()))
+            .setContext(request.passable().addTo(context))
             .setTp(request.type())
             .setFreshnessBoundMs(request.routing().freshnessBound().toMillis())
             .setData(Wire.of(request.plan()))
@@ -157,7 +158,7 @@ public final class CoprocessorCalls {
    * Deals with what interrupted a stream and tells where to go on.
    *
    * @param left what of the target's ranges is still to be read
-   * @param request what was asked for
+   * @param request what was asked for, with the locks that the interrupted stream was to pass
    * @return whom to ask next and with which request; fails once the session's deadline has passed,
    *     or with what cannot be mended
    */
@@ -172,7 +173,8 @@ public final class CoprocessorCalls {
           session.begin(calls::backoffWithin);
           return mend(target, request, interruption, session)
               .thenCompose(mended -> cut(left, request.routing(), session.backoff()))
-              .thenApply(targets -> new Resumption(targets, request.passing(session.passable())));
+              .thenApply(
+                  targets -> new Resumption(targets, request.withPassable(session.passable())));
         });
   }
 
@@ -189,8 +191,13 @@ public final class CoprocessorCalls {
       return calls.afterRegionError(target.region(), failed.error(), session.backoff());
     }
     if (interruption instanceof Interruption.Locked locked) {
-      return resolver.clearForRead(
-          locked.locks(), request.readTimestamp().value(), session.passable(), session.backoff());
+      return resolver
+          .clearForRead(
+              locked.locks(),
+              request.readTimestamp().value(),
+              request.passable(),
+              session.backoff())
+          .thenAccept(session::mayPass);
     }
     Interruption.StreamBroken broken = (Interruption.StreamBroken) interruption;
     if (broken.failure().outcomeUnknown()

@@ -1,9 +1,9 @@
 package io.arrowraft.client.coprocessor;
 
+import io.arrowraft.client.txn.PassableLocks;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * Coprocessor request to a region.
@@ -11,31 +11,22 @@ import java.util.Set;
  * @param type kind of request, which tells the store what {@code plan} is
  * @param plan opaque here
  * @param readTimestamp what was committed after it is not seen
- * @param resolvedLocks start timestamps whose locks the read may pass, from {@link
- *     CoprocessorCalls#recover}
+ * @param passable whose locks the read may pass, from {@link CoprocessorCalls#recover}
  * @param routing which replicas are asked
  */
 public record CoprocessorRequest(
-    int type,
-    Bytes plan,
-    Timestamp readTimestamp,
-    Set<Long> resolvedLocks,
-    ReplicaRouting routing) {
+    int type, Bytes plan, Timestamp readTimestamp, PassableLocks passable, ReplicaRouting routing) {
   public CoprocessorRequest {
     Objects.requireNonNull(plan, "plan");
     Objects.requireNonNull(readTimestamp, "readTimestamp");
-    resolvedLocks =
-        java.util.Collections.unmodifiableSet(new java.util.LinkedHashSet<>(resolvedLocks));
+    Objects.requireNonNull(passable, "passable");
   }
 
   public CoprocessorRequest withRouting(ReplicaRouting other) {
-    return new CoprocessorRequest(type, plan, readTimestamp, resolvedLocks, other);
+    return new CoprocessorRequest(type, plan, readTimestamp, passable, other);
   }
 
-  /** The same with more locks that may be passed. */
-  public CoprocessorRequest passing(Set<Long> moreLocks) {
-    Set<Long> all = new java.util.LinkedHashSet<>(resolvedLocks);
-    all.addAll(moreLocks);
-    return new CoprocessorRequest(type, plan, readTimestamp, all, routing);
+  public CoprocessorRequest withPassable(PassableLocks other) {
+    return new CoprocessorRequest(type, plan, readTimestamp, other, routing);
   }
 }

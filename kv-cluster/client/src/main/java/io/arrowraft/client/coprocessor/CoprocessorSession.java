@@ -1,9 +1,8 @@
 package io.arrowraft.client.coprocessor;
 
 import io.arrowraft.client.retry.Backoff;
+import io.arrowraft.client.txn.PassableLocks;
 import java.time.Duration;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -13,7 +12,7 @@ public final class CoprocessorSession {
   private final Duration timeout;
   private volatile boolean progressed;
   private Backoff backoff;
-  private final Set<Long> passable = new LinkedHashSet<>();
+  private PassableLocks passable = PassableLocks.NONE;
 
   CoprocessorSession(Backoff backoff, Duration timeout) {
     this.backoff = backoff;
@@ -37,7 +36,11 @@ public final class CoprocessorSession {
     }
   }
 
-  Set<Long> passable() {
+  void mayPass(PassableLocks more) {
+    passable = passable.and(more);
+  }
+
+  PassableLocks passable() {
     return passable;
   }
 }

@@ -21,16 +21,13 @@ import io.arrowraft.proto.history.Change;
 import io.arrowraft.proto.history.HistoryGrpc;
 import io.arrowraft.proto.history.ScanChangesRequest;
 import io.arrowraft.proto.history.ScanChangesResponse;
-import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.kvrpcpb.KeyError;
 import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -49,9 +46,7 @@ final class ChangeReads {
   private final LockResolver resolver;
   private final Backoff backoff;
 
-  /** Owners whose locks may be passed. */
-  private final Set<Long> passable = new LinkedHashSet<>();
-
+  private PassableLocks passable = PassableLocks.NONE;
   private int requests;
 
   ChangeReads(RegionCalls calls, LockResolver resolver, Backoff backoff) {
@@ -105,7 +100,7 @@ final class ChangeReads {
             SCAN_CHANGES,
             context ->
                 ScanChangesRequest.newBuilder()
-                    .setContext(passing(context))
+                    .setContext(passable.addTo(context))
                     .setStartKey(Wire.of(range.start()))
                     .setEndKey(Wire.of(end))
                     .setAfterVersion(range.after().value())
@@ -152,7 +147,9 @@ final class ChangeReads {
       }
       locks.add(error.getLocked());
     }
-    return resolver.clearForRead(locks, range.upTo().value(), passable, backoff);
+    return resolver
+        .clearForRead(locks, range.upTo().value(), passable, backoff)
+        .thenAccept(more -> passable = passable.and(more));
   }
 
   private static ArrowraftException failure(KeyError error, ChangeRange range) {
@@ -164,9 +161,5 @@ final class ChangeReads {
                 + " are no longer complete: garbage collection has passed up to "
                 + Timestamps.describe(error.getSafePointPassed().getSafePoint()))
         : KeyErrors.failure(error, range.upTo().value());
-  }
-
-  private Context passing(Context context) {
-    return passable.isEmpty() ? context : context.toBuilder().addAllResolvedLocks(passable).build();
   }
 }

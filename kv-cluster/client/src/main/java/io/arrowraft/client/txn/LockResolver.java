@@ -1,11 +1,8 @@
 package io.arrowraft.client.txn;
 
 import io.arrowraft.client.keyvalue.Wire;
-import io.arrowraft.client.region.BatchShape;
 import io.arrowraft.client.region.KeySpace;
-import io.arrowraft.client.region.RegionBatch;
 import io.arrowraft.client.region.RegionCalls;
-import io.arrowraft.client.region.RegionOutcome;
 import io.arrowraft.client.retry.Backoff;
 import io.arrowraft.client.retry.BackoffKind;
 import io.arrowraft.keys.Bytes;
@@ -15,35 +12,35 @@ import io.arrowraft.proto.kvrpcpb.CheckTxnStatusRequest;
 import io.arrowraft.proto.kvrpcpb.CheckTxnStatusResponse;
 import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.proto.kvrpcpb.Op;
-import io.arrowraft.proto.kvrpcpb.ResolveLockRequest;
-import io.arrowraft.proto.kvrpcpb.ResolveLockResponse;
 import io.micrometer.core.instrument.Counter;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Clears locks that other transactions have left: asks their primary keys how they ended and ends
  * the locks likewise. A transaction whose lock has not expired is left alone, but a reader pushes
- * it past its own timestamp.
+ * it past its own timestamp. Nor does a reader wait for the many locks of a large transaction that
+ * has ended: it passes them, and they are cleared behind it. Confined to the client's loop.
  */
 public final class LockResolver {
-  /** From so many keys on, all locks of a transaction in a region are resolved at once. */
-  private static final long LARGE_TRANSACTION_KEYS = 16;
+  /**
+   * From so many keys on, to clear a transaction's locks takes longer than a reader should wait.
+   */
+  private static final long LARGE_TRANSACTION_KEYS = 1024;
 
   private final RegionCalls calls;
+  private final LockCleanup cleanup;
   private final Map<Long, TransactionStatus.Final> ended;
   private final Counter resolved;
 
   public LockResolver(RegionCalls calls) {
     this.calls = calls;
+    this.cleanup = new LockCleanup(calls);
     int most = calls.options().limits().statusesCachedMax();
     this.ended =
         new LinkedHashMap<>(16, 0.75f, true) {
@@ -61,23 +58,26 @@ public final class LockResolver {
   /**
    * For a reader: clears or pushes what can be, waits if an owner must be waited for.
    *
-   * @param passable start timestamps whose locks later requests may pass; added to
+   * @param passed what the request that met the locks was to pass
+   * @return what else the reader may pass from now on
    */
-  public CompletableFuture<Void> clearForRead(
-      List<LockInfo> locks, long readTs, Set<Long> passable, Backoff backoff) {
-    return resolve(locks, readTs, backoff)
+  public CompletableFuture<PassableLocks> clearForRead(
+      List<LockInfo> locks, long readTs, PassableLocks passed, Backoff backoff) {
+    return resolve(locks, readTs, passed, backoff)
         .thenCompose(
             resolution -> {
-              boolean progress = passable.addAll(resolution.passable());
-              return resolution.mustWait() && !progress
-                  ? backoff.pause(BackoffKind.LOCK, resolution.alive())
-                  : backoff.requireTimeLeft(BackoffKind.LOCK, describe(locks));
+              boolean progress = !passed.and(resolution.passable()).equals(passed);
+              CompletableFuture<Void> ready =
+                  resolution.mustWait() && !progress
+                      ? backoff.pause(BackoffKind.LOCK, resolution.alive())
+                      : backoff.requireTimeLeft(BackoffKind.LOCK, describe(locks));
+              return ready.thenApply(now -> resolution.passable());
             });
   }
 
   /** For a writer: clears what can be, waits if an owner must be waited for. */
   CompletableFuture<Void> clearForWrite(List<LockInfo> locks, Backoff backoff) {
-    return resolve(locks, 0, backoff)
+    return resolve(locks, 0, PassableLocks.NONE, backoff)
         .thenCompose(
             resolution ->
                 resolution.mustWait()
@@ -85,19 +85,22 @@ public final class LockResolver {
                     : backoff.requireTimeLeft(BackoffKind.LOCK, describe(locks)));
   }
 
+  /**
+   * @param callerTs 0 for a writer
+   */
   private CompletableFuture<LockResolution> resolve(
-      List<LockInfo> locks, long callerTs, Backoff backoff) {
+      List<LockInfo> locks, long callerTs, PassableLocks passed, Backoff backoff) {
     Map<Owned, List<LockInfo>> byOwner = new LinkedHashMap<>();
     for (LockInfo lock : locks) {
       byOwner.computeIfAbsent(Owned.of(lock), owner -> new ArrayList<>()).add(lock);
     }
-    Set<Long> passable = new LinkedHashSet<>();
-    List<String> alive = new ArrayList<>();
-    CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+    CompletableFuture<LockResolution> all =
+        CompletableFuture.completedFuture(LockResolution.CLEARED);
     for (List<LockInfo> ofOwner : byOwner.values()) {
-      done = done.thenCompose(before -> end(ofOwner, callerTs, passable, alive, backoff));
+      all =
+          all.thenCompose(before -> end(ofOwner, callerTs, passed, backoff).thenApply(before::and));
     }
-    return done.thenApply(all -> new LockResolution(passable, String.join("; ", alive)));
+    return all;
   }
 
   /** Locks of one transaction and kind. */
@@ -111,30 +114,46 @@ public final class LockResolver {
     return lock.getLockType() == Op.PessimisticLock;
   }
 
-  private CompletableFuture<Void> end(
-      List<LockInfo> locks,
-      long callerTs,
-      Set<Long> passable,
-      List<String> alive,
-      Backoff backoff) {
+  private CompletableFuture<LockResolution> end(
+      List<LockInfo> locks, long callerTs, PassableLocks passed, Backoff backoff) {
     LockInfo lock = locks.get(0);
     return status(lock, callerTs, backoff)
         .thenCompose(
             status -> {
               boolean over = status instanceof TransactionStatus.Final;
               if (isPessimistic(lock) && (over || status instanceof TransactionStatus.Unlocked)) {
-                return unlock(locks, backoff); // it was never prewritten here
+                // It was never prewritten here.
+                return unlock(locks, backoff).thenApply(gone -> LockResolution.CLEARED);
               }
-              if (over) {
-                return resolveLocks(locks, (TransactionStatus.Final) status, backoff);
+              if (status instanceof TransactionStatus.Final fate) {
+                return settleOrPass(locks, fate, callerTs, passed, backoff);
               }
-              if (status instanceof TransactionStatus.Alive living && living.pushed()) {
-                passable.add(lock.getLockVersion());
-              } else {
-                alive.add(describe(locks));
-              }
-              return CompletableFuture.completedFuture(null);
+              return CompletableFuture.completedFuture(
+                  status instanceof TransactionStatus.Alive living && living.pushed()
+                      ? LockResolution.passing(PassableLocks.ofResolved(lock.getLockVersion()))
+                      : LockResolution.waitingFor(describe(locks)));
             });
+  }
+
+  private CompletableFuture<LockResolution> settleOrPass(
+      List<LockInfo> locks,
+      TransactionStatus.Final fate,
+      long callerTs,
+      PassableLocks passed,
+      Backoff backoff) {
+    long startTs = locks.get(0).getLockVersion();
+    boolean large = locks.get(0).getTxnSize() >= LARGE_TRANSACTION_KEYS;
+    // A store reads through no lock for who asks when a version was committed.
+    if (callerTs == 0 || !large || passed.contains(startTs)) {
+      return cleanup.now(locks, fate, backoff).thenApply(gone -> LockResolution.CLEARED);
+    }
+    cleanup.later(locks, fate);
+    boolean visible =
+        fate instanceof TransactionStatus.Committed
+            && !Timestamps.isAfter(fate.commitVersion(), callerTs);
+    return CompletableFuture.completedFuture(
+        LockResolution.passing(
+            visible ? PassableLocks.ofCommitted(startTs) : PassableLocks.ofResolved(startTs)));
   }
 
   private CompletableFuture<Void> unlock(List<LockInfo> locks, Backoff backoff) {
@@ -224,7 +243,8 @@ public final class LockResolver {
                 fate.isEmpty()
                     ? ask(lock, callerTs, now, true, backoff)
                         .thenApply(forced -> interpret(lock, forced))
-                    : resolveLocks(List.of(primary), fate.get(), backoff)
+                    : cleanup
+                        .now(List.of(primary), fate.get(), backoff)
                         .thenApply(resolvedPrimary -> fate.get()));
   }
 
@@ -275,53 +295,6 @@ public final class LockResolver {
       case TTLExpirePessimisticRollback, LockNotExistDoNothing -> new TransactionStatus.Unlocked();
       case MinCommitTSPushed, UNRECOGNIZED -> new TransactionStatus.Alive(false);
     };
-  }
-
-  private CompletableFuture<Void> resolveLocks(
-      List<LockInfo> locks, TransactionStatus.Final fate, Backoff backoff) {
-    List<LockInfo> ordered =
-        locks.stream().sorted(Comparator.comparing(lock -> Wire.of(lock.getKey()))).toList();
-    BatchShape<LockInfo> shape =
-        new BatchShape<>(
-            KeySpace.TRANSACTIONAL,
-            lock -> Wire.of(lock.getKey()),
-            lock -> lock.getKey().size(),
-            calls.options().limits().batchBytesMax(),
-            calls.options().limits().batchKeysMax());
-    return calls.forEachRegion(
-        ordered, shape, (batch, branch) -> resolveBatch(batch, fate, branch), backoff);
-  }
-
-  private CompletableFuture<List<LockInfo>> resolveBatch(
-      RegionBatch<LockInfo> batch, TransactionStatus.Final fate, Backoff backoff) {
-    LockInfo first = batch.items().get(0);
-    boolean wholeRegion = first.getTxnSize() >= LARGE_TRANSACTION_KEYS;
-    return calls
-        .send(
-            batch.region(),
-            TxnRequests.resolveLock(
-                context -> {
-                  ResolveLockRequest.Builder request =
-                      ResolveLockRequest.newBuilder()
-                          .setContext(context)
-                          .setStartVersion(first.getLockVersion())
-                          .setCommitVersion(fate.commitVersion());
-                  if (!wholeRegion) {
-                    batch.items().forEach(lock -> request.addKeys(lock.getKey()));
-                  }
-                  return request.build();
-                }),
-            backoff)
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof RegionOutcome.Answer<ResolveLockResponse> answer) {
-                if (answer.response().hasError()) {
-                  throw KeyErrors.failure(answer.response().getError(), first.getLockVersion());
-                }
-                return List.of();
-              }
-              return batch.items();
-            });
   }
 
   /** For tests: how a transaction ended, if that is remembered. */

@@ -39,10 +39,8 @@ final class SnapshotReads {
   private final LockResolver resolver;
   private final long readTs;
 
-  /** Owners whose locks this snapshot may pass. */
-  private final Set<Long> passable = new LinkedHashSet<>();
-
   private final RegionScan scans;
+  private PassableLocks passable = PassableLocks.NONE;
 
   SnapshotReads(RegionCalls calls, LockResolver resolver, long readTs) {
     this.calls = calls;
@@ -52,6 +50,7 @@ final class SnapshotReads {
   }
 
   CompletableFuture<Optional<Bytes>> get(Bytes key, Backoff backoff) {
+    PassableLocks passed = passable;
     return calls
         .callByKey(
             KeySpace.TRANSACTIONAL,
@@ -59,7 +58,7 @@ final class SnapshotReads {
             TxnRequests.get(
                 context ->
                     GetRequest.newBuilder()
-                        .setContext(passing(context))
+                        .setContext(passed.addTo(context))
                         .setKey(Wire.of(key))
                         .setVersion(readTs)
                         .build()),
@@ -67,7 +66,7 @@ final class SnapshotReads {
         .thenCompose(
             response -> {
               if (response.hasError()) {
-                return clear(List.of(response.getError()), backoff)
+                return clear(List.of(response.getError()), passed, backoff)
                     .thenCompose(cleared -> get(key, backoff));
               }
               return CompletableFuture.completedFuture(
@@ -92,13 +91,14 @@ final class SnapshotReads {
 
   private CompletableFuture<List<Bytes>> batchGet(
       RegionBatch<Bytes> batch, Map<Bytes, Bytes> found, Backoff backoff) {
+    PassableLocks passed = passable;
     return calls
         .send(
             batch.region(),
             TxnRequests.batchGet(
                 context ->
                     BatchGetRequest.newBuilder()
-                        .setContext(passing(context))
+                        .setContext(passed.addTo(context))
                         .addAllKeys(batch.items().stream().map(Wire::of).toList())
                         .setVersion(readTs)
                         .build()),
@@ -111,7 +111,7 @@ final class SnapshotReads {
                     : CompletableFuture.<List<Bytes>>failedFuture(Async.cause(failure));
               }
               return outcome instanceof RegionOutcome.Answer<BatchGetResponse> answer
-                  ? taken(batch, answer.response(), found, backoff)
+                  ? taken(batch, answer.response(), passed, found, backoff)
                   : CompletableFuture.completedFuture(batch.items());
             })
         .thenCompose(Function.identity());
@@ -137,6 +137,7 @@ final class SnapshotReads {
   private CompletableFuture<List<Bytes>> taken(
       RegionBatch<Bytes> batch,
       BatchGetResponse response,
+      PassableLocks passed,
       Map<Bytes, Bytes> found,
       Backoff backoff) {
     List<KeyError> errors = new ArrayList<>();
@@ -157,7 +158,7 @@ final class SnapshotReads {
       return CompletableFuture.completedFuture(List.of());
     }
     List<Bytes> again = batch.items().stream().filter(left::contains).toList();
-    return clear(errors, backoff)
+    return clear(errors, passed, backoff)
         .thenCompose(cleared -> batchGet(new RegionBatch<>(batch.region(), again), found, backoff));
   }
 
@@ -167,8 +168,12 @@ final class SnapshotReads {
 
   private CompletableFuture<RegionOutcome<List<KeyValue>>> scanPage(
       Region region, ScanRange range, int rows, Backoff backoff) {
+    PassableLocks passed = passable;
     return calls
-        .send(region, TxnRequests.scan(context -> scanMessage(context, range, rows)), backoff)
+        .send(
+            region,
+            TxnRequests.scan(context -> scanMessage(passed.addTo(context), range, rows)),
+            backoff)
         .thenCompose(
             outcome -> {
               if (!(outcome instanceof RegionOutcome.Answer<ScanResponse> answer)) {
@@ -184,7 +189,7 @@ final class SnapshotReads {
               // What lies before the first lock could be kept; to read it again is as right.
               return errors.isEmpty()
                   ? CompletableFuture.completedFuture(outcome.map(SnapshotReads::pairs))
-                  : clear(errors, backoff)
+                  : clear(errors, passed, backoff)
                       .thenCompose(cleared -> scanPage(region, range, rows, backoff));
             });
   }
@@ -192,7 +197,7 @@ final class SnapshotReads {
   /** On the wire a descending scan starts from its upper bound. */
   private ScanRequest scanMessage(Context context, ScanRange range, int rows) {
     return ScanRequest.newBuilder()
-        .setContext(passing(context))
+        .setContext(context)
         .setStartKey(Wire.of(range.descending() ? range.end() : range.start()))
         .setEndKey(Wire.of(range.descending() ? range.start() : range.end()))
         .setReverse(range.descending())
@@ -208,7 +213,8 @@ final class SnapshotReads {
         .toList();
   }
 
-  private CompletableFuture<Void> clear(List<KeyError> errors, Backoff backoff) {
+  private CompletableFuture<Void> clear(
+      List<KeyError> errors, PassableLocks passed, Backoff backoff) {
     List<LockInfo> locks = new ArrayList<>();
     for (KeyError error : errors) {
       if (!error.hasLocked()) {
@@ -216,11 +222,9 @@ final class SnapshotReads {
       }
       locks.add(error.getLocked());
     }
-    return resolver.clearForRead(locks, readTs, passable, backoff);
-  }
-
-  private Context passing(Context context) {
-    return passable.isEmpty() ? context : context.toBuilder().addAllResolvedLocks(passable).build();
+    return resolver
+        .clearForRead(locks, readTs, passed, backoff)
+        .thenAccept(more -> passable = passable.and(more));
   }
 
   private static Bytes keyOf(KvPair pair) {

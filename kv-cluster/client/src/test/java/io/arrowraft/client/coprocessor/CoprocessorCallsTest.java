@@ -8,6 +8,7 @@ import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.client.fake.FakeCluster;
 import io.arrowraft.client.fake.VirtualWorld;
 import io.arrowraft.client.region.KeySpace;
+import io.arrowraft.client.txn.PassableLocks;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.coprocessor.Response;
@@ -22,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -106,13 +106,13 @@ class CoprocessorCallsTest {
             7,
             Bytes.ofUtf8("plan"),
             world.await(client.timestamp()),
-            Set.of(),
+            PassableLocks.NONE,
             ReplicaRouting.LEADER);
     CoprocessorCalls.Resumption resumption =
         world.await(
             calls.recover(
                 target, target.ranges(), asked, new Interruption.Locked(List.of(lock)), session()));
-    assertThat(resumption.request().resolvedLocks()).containsExactly(lock.getLockVersion());
+    assertThat(resumption.request().passable().resolved()).containsExactly(lock.getLockVersion());
     assertThat(cluster.locks()).isEqualTo(1);
   }
 
@@ -154,7 +154,11 @@ class CoprocessorCallsTest {
 
   private CoprocessorRequest request() {
     return new CoprocessorRequest(
-        7, Bytes.ofUtf8("plan"), world.await(client.timestamp()), Set.of(), ReplicaRouting.LEADER);
+        7,
+        Bytes.ofUtf8("plan"),
+        world.await(client.timestamp()),
+        PassableLocks.NONE,
+        ReplicaRouting.LEADER);
   }
 
   private static KeyRange range(String start, String end) {

@@ -22,6 +22,7 @@ import io.arrowraft.proto.kvrpcpb.CheckTxnStatusResponse;
 import io.arrowraft.proto.kvrpcpb.CommitRequest;
 import io.arrowraft.proto.kvrpcpb.CommitResponse;
 import io.arrowraft.proto.kvrpcpb.CommitTsExpired;
+import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.kvrpcpb.FlushRequest;
 import io.arrowraft.proto.kvrpcpb.FlushResponse;
 import io.arrowraft.proto.kvrpcpb.KeyError;
@@ -105,7 +106,7 @@ final class NaiveMvcc {
   }
 
   /** The pair at {@code ts}, a pair with an error if a lock is in the way, or nothing. */
-  Optional<KvPair> read(Bytes key, long ts, List<Long> resolved) {
+  Optional<KvPair> read(Bytes key, long ts, Context context) {
     maxRead = Math.max(maxRead, ts);
     Cell cell = cells.get(key);
     if (cell == null) {
@@ -116,7 +117,12 @@ final class NaiveMvcc {
         && cell.lock.info.getLockType() != Op.PessimisticLock
         && cell.lock.info.getLockVersion() <= ts
         && !(cell.lock.info.getUseAsyncCommit() && cell.lock.info.getMinCommitTs() > ts)
-        && !resolved.contains(cell.lock.info.getLockVersion())) {
+        && !context.getResolvedLocksList().contains(cell.lock.info.getLockVersion())) {
+      if (context.getCommittedLocksList().contains(cell.lock.info.getLockVersion())) {
+        return Optional.of(
+                KvPair.newBuilder().setKey(Wire.of(key)).setValue(cell.lock.value).build())
+            .filter(pair -> cell.lock.info.getLockType() != Op.Del);
+      }
       return Optional.of(
           KvPair.newBuilder()
               .setKey(Wire.of(key))
@@ -127,14 +133,14 @@ final class NaiveMvcc {
         .map(value -> KvPair.newBuilder().setKey(Wire.of(key)).setValue(value).build());
   }
 
-  List<KvPair> scan(ScanRange range, int limit, long ts, List<Long> resolved) {
+  List<KvPair> scan(ScanRange range, int limit, long ts, Context context) {
     List<KvPair> pairs = new ArrayList<>();
     NavigableMap<Bytes, Cell> inside = inside(range);
     for (Bytes key : (range.descending() ? inside.descendingMap() : inside).keySet()) {
       if (pairs.size() == limit) {
         break;
       }
-      read(key, ts, resolved).ifPresent(pairs::add);
+      read(key, ts, context).ifPresent(pairs::add);
     }
     return pairs;
   }
@@ -152,7 +158,10 @@ final class NaiveMvcc {
             .build();
       }
       Optional<KvPair> read =
-          read(entry.getKey(), request.getVersion(), request.getContext().getResolvedLocksList());
+          read(
+              entry.getKey(),
+              request.getVersion(),
+              request.getContext().toBuilder().clearCommittedLocks().build());
       if (read.isPresent() && read.get().hasError()) {
         return response.addErrors(read.get().getError()).build();
       }

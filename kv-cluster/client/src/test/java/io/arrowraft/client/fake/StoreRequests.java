@@ -97,10 +97,7 @@ final class StoreRequests {
 
   private Message get(GetRequest request) {
     Optional<KvPair> pair =
-        mvcc.read(
-            Wire.of(request.getKey()),
-            request.getVersion(),
-            request.getContext().getResolvedLocksList());
+        mvcc.read(Wire.of(request.getKey()), request.getVersion(), request.getContext());
     GetResponse.Builder response = GetResponse.newBuilder();
     if (pair.isEmpty()) {
       return response.setNotFound(true).build();
@@ -113,7 +110,7 @@ final class StoreRequests {
   private Message batchGet(BatchGetRequest request) {
     BatchGetResponse.Builder response = BatchGetResponse.newBuilder();
     for (ByteString key : request.getKeysList()) {
-      mvcc.read(Wire.of(key), request.getVersion(), request.getContext().getResolvedLocksList())
+      mvcc.read(Wire.of(key), request.getVersion(), request.getContext())
           .ifPresent(response::addPairs);
     }
     return response.build();
@@ -128,11 +125,7 @@ final class StoreRequests {
             request.getEndKey(),
             request.getReverse());
     ScanResponse.Builder response = ScanResponse.newBuilder();
-    mvcc.scan(
-            range,
-            request.getLimit(),
-            request.getVersion(),
-            request.getContext().getResolvedLocksList())
+    mvcc.scan(range, request.getLimit(), request.getVersion(), request.getContext())
         .forEach(pair -> response.addPairs(request.getKeyOnly() ? withoutValue(pair) : pair));
     return response.build();
   }

@@ -33,6 +33,7 @@ import io.arrowraft.server.txn.ScanBuffers;
 import io.arrowraft.storage.mvcc.LockedKey;
 import io.arrowraft.storage.mvcc.ReadView;
 import io.arrowraft.storage.mvcc.ScanOptions;
+import io.arrowraft.table.ColumnSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -327,10 +328,14 @@ public final class CoprocessorEndpoint implements AutoCloseable {
                             + request.getContext().getIsolationLevel()
                             + " is not served; use SI or RC"));
     try {
+      PlanRequest plan = PlanCodec.decode(request.getData().toByteArray());
+      boolean asksWhen =
+          plan.plan().scan().columns().stream()
+              .anyMatch(column -> column.source() == ColumnSource.Metadata.COMMIT_TS);
       return new Job(
-          PlanCodec.decode(request.getData().toByteArray()),
+          plan,
           ranges,
-          view,
+          asksWhen ? view.withoutAccessLocks() : view,
           new PlanMemory(wiring.flow().memory().open()),
           wiring.time().nanos());
     } catch (PlanException refused) {

@@ -11,13 +11,19 @@ import static io.arrowraft.server.service.CoprocessorFixture.values;
 import static io.arrowraft.server.service.CoprocessorFixture.wholeTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.proto.coprocessor.Response;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.server.coprocessor.CoprocessorCounters;
 import io.arrowraft.server.fakes.RecordingStream;
+import io.arrowraft.table.ColumnSource;
+import io.arrowraft.table.DataType;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -109,6 +115,29 @@ class CoprocessorLocksTest {
             .build();
     assertThat(values(table.stream(request, new RecordingStream<>(1_000)).await(1_000)))
         .hasSize(ROWS);
+  }
+
+  @Test
+  void aCommittedLockIsReadThroughUnlessThePlanAsksWhenItWasCommitted() {
+    table.load();
+    table.lockRow(7, 25);
+    TableScan rows = scan(false).scan();
+    ScanColumn when =
+        new ScanColumn(-3, DataType.BIGINT, ColumnSource.Metadata.COMMIT_TS, Optional.empty());
+
+    assertThat(values(knowing25Committed(scan(false))))
+        .hasSize(ROWS)
+        .contains(-1L)
+        .doesNotContain(7L);
+    assertThat(knowing25Committed(Plan.of(new TableScan(rows.tableId(), List.of(when), false))))
+        .last()
+        .matches(Response::hasLocked);
+  }
+
+  private List<Response> knowing25Committed(Plan plan) {
+    Request request =
+        request(plan(plan), 30).toBuilder().setContext(context(1).addCommittedLocks(25)).build();
+    return table.stream(request, new RecordingStream<>(1_000)).await(1_000);
   }
 
   @Test

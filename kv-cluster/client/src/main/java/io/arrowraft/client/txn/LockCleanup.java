@@ -1,0 +1,122 @@
+package io.arrowraft.client.txn;
+
+import io.arrowraft.client.keyvalue.Wire;
+import io.arrowraft.client.region.BatchShape;
+import io.arrowraft.client.region.KeySpace;
+import io.arrowraft.client.region.RegionBatch;
+import io.arrowraft.client.region.RegionCalls;
+import io.arrowraft.client.region.RegionOutcome;
+import io.arrowraft.client.retry.Backoff;
+import io.arrowraft.proto.kvrpcpb.LockInfo;
+import io.arrowraft.proto.kvrpcpb.ResolveLockRequest;
+import io.arrowraft.proto.kvrpcpb.ResolveLockResponse;
+import io.arrowraft.runtime.Async;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Commits or rolls back locks that were met, all of one transaction whose fate is known. Confined
+ * to the client's loop.
+ */
+final class LockCleanup {
+  /** From so many keys on, all locks of a transaction in a region are resolved at once. */
+  private static final long WHOLE_REGION_KEYS = 16;
+
+  /** Beyond so many regions in the background, locks are left to the next who meets them. */
+  private static final int BACKGROUND_REGIONS_MAX = 64;
+
+  private static final Logger LOG = LoggerFactory.getLogger(LockCleanup.class);
+
+  private record InRegion(long startTs, long regionId) {}
+
+  private final RegionCalls calls;
+  private final Set<InRegion> inBackground = new HashSet<>();
+
+  LockCleanup(RegionCalls calls) {
+    this.calls = calls;
+  }
+
+  /** Complete when the locks are gone. */
+  CompletableFuture<Void> now(List<LockInfo> locks, TransactionStatus.Final fate, Backoff backoff) {
+    return byRegion(locks, (batch, branch) -> resolve(batch, fate, branch), backoff);
+  }
+
+  /** Sees to the locks while the caller goes on. If it fails, the next who meets them does. */
+  void later(List<LockInfo> locks, TransactionStatus.Final fate) {
+    calls
+        .background(
+            backoff -> byRegion(locks, (batch, branch) -> once(batch, fate, branch), backoff))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                LOG.debug(
+                    "locks are left to others: transaction={}",
+                    locks.get(0).getLockVersion(),
+                    Async.cause(failure));
+              }
+            });
+  }
+
+  private CompletableFuture<List<LockInfo>> once(
+      RegionBatch<LockInfo> batch, TransactionStatus.Final fate, Backoff backoff) {
+    InRegion work = new InRegion(batch.items().get(0).getLockVersion(), batch.region().id());
+    if (inBackground.size() >= BACKGROUND_REGIONS_MAX || !inBackground.add(work)) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    return resolve(batch, fate, backoff).whenComplete((left, failure) -> inBackground.remove(work));
+  }
+
+  private CompletableFuture<Void> byRegion(
+      List<LockInfo> locks,
+      BiFunction<RegionBatch<LockInfo>, Backoff, CompletableFuture<List<LockInfo>>> action,
+      Backoff backoff) {
+    List<LockInfo> ordered =
+        locks.stream().sorted(Comparator.comparing(lock -> Wire.of(lock.getKey()))).toList();
+    BatchShape<LockInfo> shape =
+        new BatchShape<>(
+            KeySpace.TRANSACTIONAL,
+            lock -> Wire.of(lock.getKey()),
+            lock -> lock.getKey().size(),
+            calls.options().limits().batchBytesMax(),
+            calls.options().limits().batchKeysMax());
+    return calls.forEachRegion(ordered, shape, action::apply, backoff);
+  }
+
+  private CompletableFuture<List<LockInfo>> resolve(
+      RegionBatch<LockInfo> batch, TransactionStatus.Final fate, Backoff backoff) {
+    LockInfo first = batch.items().get(0);
+    boolean wholeRegion = first.getTxnSize() >= WHOLE_REGION_KEYS;
+    return calls
+        .send(
+            batch.region(),
+            TxnRequests.resolveLock(
+                context -> {
+                  ResolveLockRequest.Builder request =
+                      ResolveLockRequest.newBuilder()
+                          .setContext(context)
+                          .setStartVersion(first.getLockVersion())
+                          .setCommitVersion(fate.commitVersion());
+                  if (!wholeRegion) {
+                    batch.items().forEach(lock -> request.addKeys(lock.getKey()));
+                  }
+                  return request.build();
+                }),
+            backoff)
+        .thenApply(
+            outcome -> {
+              if (outcome instanceof RegionOutcome.Answer<ResolveLockResponse> answer) {
+                if (answer.response().hasError()) {
+                  throw KeyErrors.failure(answer.response().getError(), first.getLockVersion());
+                }
+                return List.of();
+              }
+              return batch.items();
+            });
+  }
+}
