@@ -89,7 +89,7 @@ class TikvWriteTest extends JavaDataFrameSuiteBase {
   void textThatIsNotUtf8IsRefused() {
     assertThatThrownBy(
             () -> sql("INSERT INTO " + TABLE + " SELECT 1, CAST(X'C328' AS STRING), NULL"))
-        .hasMessageContaining("INVALID_UTF8_STRING");
+        .hasMessageContainingAll("a value of column ", "X'c328'", "make_valid_utf8");
     assertThat(rows()).isEmpty();
   }
 

@@ -95,7 +95,7 @@ final class CatalystExpressions {
           Calls.Mode.ANSI);
     }
     if (node instanceof And || node instanceof Or) {
-      // Spark's own translation fails where one side is the literal NULL.
+      // Not left to Spark's own translation: see LogicalOperandsRule.
       return calls.of(node instanceof And ? "AND" : "OR", arguments(node), Calls.Mode.ANSI);
     }
     if (node instanceof Not) {

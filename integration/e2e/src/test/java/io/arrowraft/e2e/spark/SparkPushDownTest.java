@@ -56,6 +56,8 @@ class SparkPushDownTest extends SparkOverCluster {
   @ValueSource(
       strings = {
         "SELECT count(n > 0 OR NULL) FROM edges",
+        "SELECT count_if(tiny = 1000), count_if(n = 1.5), count_if(f = 0.1) FROM edges",
+        "SELECT tiny = 1000, max(n <> 1.5) FROM edges GROUP BY 1",
         "SELECT count(*), n > 0 AND NULL FROM edges GROUP BY 2",
         "SELECT max(NOT CAST(n AS BOOLEAN)) FROM edges",
         "SELECT id FROM edges WHERE (n > 0 OR NULL) IS NULL",

@@ -52,15 +52,7 @@ class SparkTpcdsLongTest extends SparkBesideParquet {
         .map(
             name ->
                 DynamicTest.dynamicTest(
-                    name,
-                    () -> {
-                      for (SparkSession session : List.of(cluster, parquet)) {
-                        session
-                            .conf()
-                            .set("spark.sql.ansi.enabled", !DIVIDE_BY_ZERO.contains(name));
-                      }
-                      compare(name, cluster.sql(queries.get(name)), parquet.sql(queries.get(name)));
-                    }));
+                    name, () -> compare(name, queries.get(name), cluster, parquet)));
   }
 
   @AfterEach
@@ -70,9 +62,13 @@ class SparkTpcdsLongTest extends SparkBesideParquet {
         asked, notEmpty, fromChunks);
   }
 
-  private void compare(String name, Dataset<Row> query, Dataset<Row> reference) {
+  private void compare(String name, String sql, SparkSession cluster, SparkSession parquet) {
+    for (SparkSession session : List.of(cluster, parquet)) {
+      session.conf().set("spark.sql.ansi.enabled", !DIVIDE_BY_ZERO.contains(name));
+    }
     asked++;
-    List<Row> expected = reference.collectAsList();
+    Dataset<Row> query = cluster.sql(sql);
+    List<Row> expected = parquet.sql(sql).collectAsList();
     notEmpty += saysSomething(expected) ? 1 : 0;
     assertThat(lines(query.collectAsList())).as(name).isEqualTo(lines(expected));
     fromChunks += total(query, "rowsFromChunks") > 0 ? 1 : 0;
