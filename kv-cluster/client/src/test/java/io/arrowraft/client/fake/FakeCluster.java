@@ -209,7 +209,7 @@ public final class FakeCluster implements RpcClient {
 
   /** Somebody reads a key at a timestamp. */
   public void read(String key, Timestamp at) {
-    requests.mvcc().read(Bytes.ofUtf8(key), at.value(), List.of());
+    requests.mvcc().read(Bytes.ofUtf8(key), at.value(), Context.getDefaultInstance());
   }
 
   /** Leaves a lock of a transaction that lives for another minute. */
