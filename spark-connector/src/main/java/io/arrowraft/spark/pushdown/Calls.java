@@ -3,6 +3,7 @@ package io.arrowraft.spark.pushdown;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.table.DataType;
+import java.math.MathContext;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,9 @@ public final class Calls {
     /** NULL. */
     TRY
   }
+
+  /** Spark negates with Scala's BigDecimal, which keeps so many digits. */
+  private static final int NEGATED_DIGITS = MathContext.DECIMAL128.getPrecision();
 
   private final PlanningSession session;
   private final DecimalTypes decimalTypes;
@@ -64,13 +68,13 @@ public final class Calls {
       case "-" ->
           inMode(
               arguments.size() == 1
-                  ? call(ScalarFunction.NEGATE, arguments, arguments.get(0).type())
+                  ? unrounded(call(ScalarFunction.NEGATE, arguments, arguments.get(0).type()))
                   : arithmetic(ScalarFunction.SUBTRACT, arguments),
               mode);
       case "*" -> inMode(arithmetic(ScalarFunction.MULTIPLY, arguments), mode);
       case "/" -> inMode(arithmetic(ScalarFunction.DIVIDE, arguments), mode);
       case "%" -> inMode(arithmetic(ScalarFunction.REMAINDER, arguments), mode);
-      case "ABS" -> absolute(rowFunction(name, arguments), mode);
+      case "ABS" -> absolute(unrounded(rowFunction(name, arguments)), mode);
       case "ROUND" -> round(arguments.get(0), arguments.get(1));
       case "UPPER", "LOWER" -> caseMapping(name, arguments.get(0));
       case "COALESCE", "GREATEST", "LEAST" -> rowFunction(name, unfailing(arguments));
@@ -112,6 +116,13 @@ public final class Calls {
   /** Stores have no ABS that wraps around. */
   private Expression absolute(Expression.Call call, Mode mode) {
     return mode == Mode.ANSI ? inMode(call, mode) : withoutOverflow(call);
+  }
+
+  private static Expression.Call unrounded(Expression.Call signChange) {
+    NotPushable.unless(
+        !(signChange.type() instanceof DataType.Decimal type && type.precision() > NEGATED_DIGITS),
+        "Spark rounds a decimal to " + NEGATED_DIGITS + " digits when it changes its sign");
+    return signChange;
   }
 
   private Expression withoutOverflow(Expression.Call call) {

@@ -84,8 +84,8 @@ final class RandomQueries {
               forms(
                   Family.WIDE,
                   """
-                  <WIDE> + <MONEY>; <WIDE> * <MONEY>; <MONEY> / 7; <WIDE> / <MONEY>; <WIDE> % 1000.5; - <WIDE>
-                  abs(<WIDE>); floor(<WIDE>); ceil(<MONEY>); round(<WIDE>, 3); least(<WIDE>, <MONEY>)
+                  <WIDE> + <MONEY>; <WIDE> * <MONEY>; <MONEY> / 7; <WIDE> / <MONEY>; <WIDE> % 1000.5; - <MONEY>
+                  abs(<MONEY>); floor(<WIDE>); ceil(<MONEY>); round(<WIDE>, 3); least(<WIDE>, <MONEY>)
                   CAST(<WIDE> AS DECIMAL(20, 2))
                   """),
               forms(

@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.apache.spark.SparkException;
 import org.apache.spark.SparkThrowable;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -24,6 +25,8 @@ import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Generated tables and queries give the same answer whether stores or Spark compute it, while rows
@@ -95,7 +98,7 @@ class SparkDifferentialTest extends SparkBesideParquet {
 
   @Test
   void answersDoNotDependOnWhoComputesThem() {
-    compareUntilEachHas(3);
+    compareUntilEachHas(3, Operator.values());
   }
 
   @Test
@@ -110,15 +113,16 @@ class SparkDifferentialTest extends SparkBesideParquet {
     assertThat(total(ids, "rowsFromChunks")).isPositive();
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource
   @Tag("long")
-  void norDoThoseOfTwoHundredQueriesForEachOperatorAndMode() {
-    compareUntilEachHas(200);
+  void norDoThoseOfTwoHundredQueriesForEachMode(Operator operator) {
+    compareUntilEachHas(200, operator);
   }
 
-  private void compareUntilEachHas(int wanted) {
+  private void compareUntilEachHas(int wanted, Operator... operators) {
     int asked = 0;
-    for (Operator operator : Operator.values()) {
+    for (Operator operator : operators) {
       for (int number = 0; fewest(operator) < wanted && differences.size() < 10; number++) {
         assertThat(number).as("tries to have executed %s", executed).isLessThan(100 + 20 * wanted);
         if (++asked % QUERIES_OF_A_TABLE == 0) {
@@ -237,8 +241,12 @@ class SparkDifferentialTest extends SparkBesideParquet {
   private static List<String> answer(Dataset<Row> query) {
     try {
       return query.collectAsList().stream().map(SparkAnswersTest::text).sorted().toList();
-    } catch (ArithmeticException failure) {
-      assertThat(failure).isInstanceOf(SparkThrowable.class);
+    } catch (Exception failure) {
+      // What fails while the driver merges the first rows of all tasks comes wrapped.
+      Throwable cause = failure instanceof SparkException ? failure.getCause() : failure;
+      if (!(cause instanceof ArithmeticException && cause instanceof SparkThrowable)) {
+        throw failure;
+      }
       return FAILED;
     }
   }

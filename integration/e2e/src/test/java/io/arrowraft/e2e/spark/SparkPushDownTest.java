@@ -37,6 +37,8 @@ class SparkPushDownTest extends SparkOverCluster {
           SELECT * FROM edges WHERE n + 1 > 0            | it may overflow or divide by zero
           SELECT * FROM edges WHERE try_add(n, n) > 0    | stores would treat an overflow
           SELECT * FROM edges WHERE CAST(s AS INT) = 1   | stores do not cast STRING to INT
+          SELECT * FROM edges WHERE abs(wide) > 1        | Spark rounds a decimal to 34 digits
+          SELECT max(-wide) FROM edges                   | Spark rounds a decimal to 34 digits
           SELECT * FROM edges WHERE rand() < 0.5         | it is not deterministic
           SELECT sum(d) FROM edges                       | the option pushdown.floating-sum allows
           SELECT median(n) FROM edges                    | aggregation: stores have no percentile
