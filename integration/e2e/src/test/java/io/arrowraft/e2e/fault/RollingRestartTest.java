@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ class RollingRestartTest {
   @TempDir private Path data;
 
   @Test
+  @Tag("long")
   void noCallerNoticesThatEachStoreIsRestarted() throws Exception {
     try (FaultSession session =
         FaultSession.start(data, FaultCluster.Options.of(Optional.empty(), STORES))) {

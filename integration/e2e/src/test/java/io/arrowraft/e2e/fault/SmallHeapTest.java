@@ -22,6 +22,7 @@ import java.util.stream.LongStream;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ class SmallHeapTest extends JavaDataFrameSuiteBase {
   }
 
   @Test
+  @Tag("long")
   void manyGroupsOfManyQueriesLeaveAStoreAlive() throws Exception {
     FaultCluster.Options options =
         FaultCluster.Options.of(Optional.empty(), 1).withStoreJvm(STORE_JVM);
