@@ -33,6 +33,27 @@ final class SupervisedProcess {
   private boolean stopping;
 
   /**
+   * How an attempt ended.
+   *
+   * @param trouble what kept the process from serving; null if it has served
+   */
+  private record Ending(String trouble, int code) {
+    private static final int UNSTARTED = -1;
+
+    static Ending unstarted(String trouble) {
+      return new Ending(trouble, UNSTARTED);
+    }
+
+    boolean isRemoval() {
+      return code == FatalExit.STORE_REMOVED;
+    }
+
+    boolean isRefusal() {
+      return trouble != null && (code == UNSTARTED || FatalExit.isRefusal(code));
+    }
+  }
+
+  /**
    * @param factory makes the process anew for each attempt
    * @param news what a user should read
    * @param removed called when the process says that it is never to be started again
@@ -93,28 +114,22 @@ final class SupervisedProcess {
     Duration pause = PAUSE_MIN;
     try {
       for (int attempt = 1; ; attempt++) {
-        ServerProcess process = launch();
-        if (process == null) {
-          return;
-        }
-        String trouble = awaitServing(process);
-        int code = process.awaitExit();
+        Ending ending = runOnce();
         if (isStopping()) {
           return;
         }
-        if (code == FatalExit.STORE_REMOVED) {
+        if (ending.isRemoval()) {
           removed.run();
           settled.complete(false);
           return;
         }
-        boolean refused = trouble != null && FatalExit.isRefusal(code) && !settled.isDone();
-        if (refused) {
-          settled.completeExceptionally(new IllegalStateException(trouble));
-        } else if (trouble == null) {
+        if (ending.isRefusal() && !settled.isDone()) {
+          settled.completeExceptionally(new IllegalStateException(ending.trouble()));
+        } else if (ending.trouble() == null) {
           pause = PAUSE_MIN;
-          news.accept("%s ended with code %d; starting it again".formatted(name, code));
+          news.accept("%s ended with code %d; starting it again".formatted(name, ending.code()));
         } else {
-          news.accept("%s; next attempt in %d s".formatted(trouble, pause.toSeconds()));
+          news.accept("%s; next attempt in %d s".formatted(ending.trouble(), pause.toSeconds()));
         }
         if (attempt >= ATTEMPTS_AWAITED) {
           settled.complete(false);
@@ -126,21 +141,34 @@ final class SupervisedProcess {
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-    } catch (IOException failure) {
-      settled.completeExceptionally(failure);
-      news.accept("%s cannot be started: %s".formatted(name, failure.getMessage()));
     } finally {
       settled.complete(false);
     }
+  }
+
+  /** A process that cannot even be made, for want of memory say, is an attempt like any other. */
+  private Ending runOnce() throws InterruptedException {
+    ServerProcess process;
+    try {
+      process = launch();
+    } catch (IOException failure) {
+      return Ending.unstarted("%s cannot be started: %s".formatted(name, failure.getMessage()));
+    }
+    if (process == null) {
+      return Ending.unstarted(name + " is being stopped");
+    }
+    String trouble = awaitServing(process);
+    return new Ending(trouble, process.awaitExit());
   }
 
   private synchronized ServerProcess launch() throws IOException {
     if (stopping) {
       return null;
     }
-    current = factory.get();
-    current.start();
-    return current;
+    ServerProcess process = factory.get();
+    process.start();
+    current = process;
+    return process;
   }
 
   /** Nothing once the process serves; else what kept it from that, and the process has ended. */

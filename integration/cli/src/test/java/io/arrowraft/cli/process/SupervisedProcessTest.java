@@ -1,0 +1,86 @@
+package io.arrowraft.cli.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Attempts that fail before there is a process. */
+class SupervisedProcessTest {
+  private static final long BOUND_SECONDS = 60;
+
+  private final BlockingQueue<String> news = new LinkedBlockingQueue<>();
+  private final AtomicInteger attempts = new AtomicInteger();
+  @TempDir private Path data;
+  private Path notADirectory;
+
+  @BeforeEach
+  void obstruct() throws IOException {
+    notADirectory = Files.createFile(data.resolve("file"));
+  }
+
+  /** A store whose next process was killed while it was being made stayed down for good. */
+  @Test
+  void aProcessThatCannotBeMadeOnceIsTriedAgain() throws InterruptedException {
+    SupervisedProcess process = supervise(2);
+    try {
+      assertThat(next()).startsWith("store-1: pid");
+      assertThat(next()).startsWith("store-1 ended with code 0");
+      assertThat(next()).startsWith("store-1 cannot be started").contains("next attempt in 2 s");
+      assertThat(next()).startsWith("store-1: pid");
+    } finally {
+      process.stop();
+      process.awaitEnd(Duration.ZERO, false);
+    }
+  }
+
+  @Test
+  void aFirstStartThatMakesNoProcessIsRefusedAndCanBeStopped() throws InterruptedException {
+    SupervisedProcess process = supervise(1);
+
+    assertThatThrownBy(() -> process.settled().get(BOUND_SECONDS, TimeUnit.SECONDS))
+        .hasMessageContainingAll("store-1 cannot be started", notADirectory.toString());
+    process.endWithCluster();
+    process.awaitEnd(Duration.ZERO, true);
+  }
+
+  /** All other attempts make a JVM, which says that it serves and ends. */
+  private SupervisedProcess supervise(int failingAttempt) {
+    SupervisedProcess process =
+        new SupervisedProcess(
+            "store-1",
+            () ->
+                new ServerProcess(
+                    "store-1",
+                    List.of("-cp", System.getProperty("java.class.path"), Brief.class.getName()),
+                    List.of(),
+                    attempts.incrementAndGet() == failingAttempt ? notADirectory : data),
+            news::add,
+            () -> {});
+    process.start();
+    return process;
+  }
+
+  static final class Brief {
+    private Brief() {}
+
+    public static void main(String[] ignored) {
+      System.out.println(ServerProcess.READY);
+    }
+  }
+
+  private String next() throws InterruptedException {
+    return news.poll(BOUND_SECONDS, TimeUnit.SECONDS);
+  }
+}
