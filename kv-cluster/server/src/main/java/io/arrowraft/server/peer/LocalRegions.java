@@ -8,7 +8,6 @@ import io.arrowraft.proto.store.StoreIdent;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.server.consistency.RegionHasher;
 import io.arrowraft.server.region.CollectStep;
-import io.arrowraft.server.region.ReadGuard;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
@@ -78,11 +77,6 @@ final class LocalRegions implements RegionStore {
   @Override
   public void damaged(long regionId, String reason) {
     context.damaged().reportHere(regionId, reason);
-  }
-
-  @Override
-  public void guardReads(ReadGuard guard) {
-    context.readGuard().set(guard);
   }
 
   @Override

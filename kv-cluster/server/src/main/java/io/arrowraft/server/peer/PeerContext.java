@@ -38,7 +38,7 @@ record PeerContext(
     WorkerPool workers,
     StoreMeters meters,
     StoreTraffic traffic,
-    AtomicReference<ReadGuard> readGuard,
+    ReadGuard readGuard,
     DamagedReplicas damaged,
     HeldSafePoint safePoint,
     RegionDirectory directory)

@@ -71,7 +71,7 @@ final class RegionStateMachine implements StateMachine<Proposal>, GroupMember {
 
   @Override
   public Optional<byte[]> blocksRead(byte[] question) {
-    return peer.context().readGuard().get().check(question);
+    return peer.context().readGuard().check(question);
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.arrowraft.server.consistency.ConsistencyReport;
 import io.arrowraft.server.consistency.ReplicaHash;
 import io.arrowraft.server.flow.MemoryClaim;
 import io.arrowraft.server.heartbeat.StoreStatistics;
+import io.arrowraft.server.region.ReadGuard;
 import io.arrowraft.server.region.RegionObservers;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.replica.StoreMeters;
@@ -104,12 +105,14 @@ public final class StoreRegions {
    * @param others asks the replicas of other stores
    * @param snapshotMemory opens a claim for a snapshot that is sent; empty if nobody counts memory.
    *     Not asked before the start
+   * @param readGuard asked before other replicas of regions led here are read
    */
   public record Links(
       PdClient pd,
       Function<StoreUnreachable, PeerTransport> transport,
       OtherReplicas others,
-      Supplier<Optional<MemoryClaim>> snapshotMemory) {}
+      Supplier<Optional<MemoryClaim>> snapshotMemory,
+      ReadGuard readGuard) {}
 
   public StoreRegions(
       Environment environment,
@@ -139,7 +142,7 @@ public final class StoreRegions {
             workers,
             new StoreMeters(environment.meters()),
             new StoreTraffic(),
-            new AtomicReference<>(question -> Optional.empty()),
+            links.readGuard(),
             new DamagedReplicas(directory, storage.data(), environment.meters()),
             HeldSafePoint.of(storage.data()),
             directory);

@@ -66,9 +66,6 @@ public interface RegionStore {
     return failure;
   }
 
-  /** Sets who is asked before other replicas of regions led here are read; before the start. */
-  void guardReads(ReadGuard guard);
-
   /**
    * Replicates {@code mutations} and completes once they are applied on this store, visible to
    * later snapshots.

@@ -25,7 +25,6 @@ import io.arrowraft.server.stream.ChangeStreams;
 import io.arrowraft.server.stream.TimestampResolver;
 import io.arrowraft.server.txn.MaxTsLimit;
 import io.arrowraft.server.txn.MemoryLocks;
-import io.arrowraft.server.txn.ReplicaReads;
 import io.arrowraft.server.txn.ScanBuffers;
 import io.arrowraft.server.txn.SnapshotReads;
 import io.arrowraft.server.txn.TimestampSync;
@@ -50,13 +49,18 @@ public final class StoreServices implements AutoCloseable {
   private final FlowController flow;
   private final TxnCommands commands;
   private final BatchStreams batchStreams = new BatchStreams();
-  private final MemoryLocks memoryLocks = new MemoryLocks();
+  private final MemoryLocks memoryLocks;
   private final MaxTsLimit maxTsLimit;
   private final RecentChanges recentChanges;
   private final TimestampResolver resolver;
 
-  /** The regions that are served, the streams of what they apply, and the engine of their data. */
-  public record Served(RegionStore regions, ChangeStreams streams, Engine engine) {}
+  /**
+   * The regions that are served, the streams of what they apply, and the engine of their data.
+   *
+   * @param memoryLocks the same that the regions' leaders look at for readers of other replicas
+   */
+  public record Served(
+      RegionStore regions, ChangeStreams streams, Engine engine, MemoryLocks memoryLocks) {}
 
   /**
    * @param timestamps asks the placement driver for a new timestamp
@@ -77,7 +81,7 @@ public final class StoreServices implements AutoCloseable {
               ? extends CompletionStage<UnsafeDestroyRangeResponse>>
           elsewhere) {
     RegionStore regions = served.regions();
-    regions.guardReads(new ReplicaReads(memoryLocks));
+    this.memoryLocks = served.memoryLocks();
     TimeSource time = environment.time();
     EventLoop schedulerLoop = environment.loops().newLoop("scheduler");
     WorkerPool readers =

@@ -36,6 +36,8 @@ import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.service.StoreServices;
 import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.server.stream.ChangeStreams;
+import io.arrowraft.server.txn.MemoryLocks;
+import io.arrowraft.server.txn.ReplicaReads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,6 +166,7 @@ public final class StoreNode implements AutoCloseable {
   private CompletableFuture<Store> assemble(StoreIdent ident) {
     storeId = ident.getStoreId();
     StoreAddressBook addresses = new StoreAddressBook(pd, environment.time());
+    MemoryLocks memoryLocks = new MemoryLocks();
     regions =
         new StoreRegions(
             environment,
@@ -184,7 +187,8 @@ public final class StoreNode implements AutoCloseable {
                             new StoreAddressBook(pd, environment.time()),
                             unreachable),
                 new RemoteReplicas(client, addresses),
-                () -> Optional.of(services.flow().memory().open())));
+                () -> Optional.of(services.flow().memory().open()),
+                new ReplicaReads(memoryLocks)));
     observers.forEach(regions.regions().observers()::register);
     WaitWatch waits = new WaitWatch(transportLoop, environment.time());
     regions.regions().observers().register(waits);
@@ -193,7 +197,7 @@ public final class StoreNode implements AutoCloseable {
     services =
         new StoreServices(
             environment,
-            new StoreServices.Served(regions.regions(), streams, storage.data()),
+            new StoreServices.Served(regions.regions(), streams, storage.data(), memoryLocks),
             config.services(),
             () -> pd.timestamp().thenApply(Timestamp::value),
             () -> pd.gcSafePoint().thenApply(Timestamp::value),

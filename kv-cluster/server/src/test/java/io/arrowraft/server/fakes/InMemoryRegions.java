@@ -8,7 +8,6 @@ import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.RegionEpoch;
 import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.server.region.CollectStep;
-import io.arrowraft.server.region.ReadGuard;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
@@ -165,9 +164,6 @@ public final class InMemoryRegions implements RegionStore {
   public List<Long> damaged() {
     return damaged;
   }
-
-  @Override
-  public void guardReads(ReadGuard guard) {}
 
   private synchronized void closed() {
     openSnapshots--;

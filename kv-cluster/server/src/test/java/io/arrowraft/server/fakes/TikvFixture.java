@@ -24,6 +24,7 @@ import io.arrowraft.server.region.RegionEvent;
 import io.arrowraft.server.service.ServiceConfig;
 import io.arrowraft.server.service.StoreServices;
 import io.arrowraft.server.stream.ChangeStreams;
+import io.arrowraft.server.txn.MemoryLocks;
 import io.arrowraft.storage.memory.MemoryEngine;
 import io.arrowraft.storage.raftlog.RaftLogEngine;
 import io.grpc.MethodDescriptor;
@@ -65,7 +66,7 @@ public final class TikvFixture implements AutoCloseable {
                 threads,
                 (component, cause) -> fault.set(cause),
                 new SimpleMeterRegistry()),
-            new StoreServices.Served(regions, streams, regions.engine()),
+            new StoreServices.Served(regions, streams, regions.engine(), new MemoryLocks()),
             config,
             () ->
                 placementStopped

@@ -101,7 +101,11 @@ class DiskDamageTest {
                 new RaftLogEngine(
                     log, loops.newLoop("raft-log"), (component, cause) -> fault.set(cause))),
             new StoreRegions.Links(
-                new TestPd().client(), unreachable -> new Alone(), nobody(), Optional::empty));
+                new TestPd().client(),
+                unreachable -> new Alone(),
+                nobody(),
+                Optional::empty,
+                question -> Optional.empty()));
 
     private void start() {
       get(regions.start());

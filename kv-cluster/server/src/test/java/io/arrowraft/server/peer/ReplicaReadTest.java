@@ -19,10 +19,8 @@ import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.LockType;
 import io.arrowraft.storage.mvcc.ReadView;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -32,14 +30,8 @@ class ReplicaReadTest {
   private static final Bytes KEY = Bytes.ofUtf8("k");
 
   private final TestCluster cluster = TestCluster.started(1, RegionConfig.defaults());
-  private final TreeMap<Long, MemoryLocks> locks = new TreeMap<>();
 
   ReplicaReadTest() {
-    for (TestCluster.Node node : cluster.nodes.values()) {
-      MemoryLocks ofStore = new MemoryLocks();
-      locks.put(node.id, ofStore);
-      node.regions().guardReads(new ReplicaReads(ofStore));
-    }
     // Until the followers know their leader.
     cluster.leaderOf(1);
     cluster.world.run(Duration.ofSeconds(1));
@@ -49,7 +41,7 @@ class ReplicaReadTest {
   void memoryLockOfTheLeaderBlocksAReadOfAFollower() {
     TestCluster.Node leader = cluster.leaderOf(1);
     try (MemoryLocks.Held held =
-        locks.get(leader.id).hold(KEY, seen -> lock(90, Math.max(95, seen + 1)))) {
+        leader.memoryLocks.hold(KEY, seen -> lock(90, Math.max(95, seen + 1)))) {
       LockInfo met = blocked(read(follower(), keys(ReadView.at(100))));
 
       assertThat(met.getLockVersion()).isEqualTo(held.lock().startTs());
@@ -73,7 +65,7 @@ class ReplicaReadTest {
 
     finish(read(follower(), keys(ReadView.at(777))));
 
-    assertThat(locks.get(leader.id).maxTimestamp()).isEqualTo(777);
+    assertThat(leader.memoryLocks.maxTimestamp()).isEqualTo(777);
   }
 
   @Test
@@ -83,7 +75,7 @@ class ReplicaReadTest {
     TestCluster.Node leader = cluster.leaderOf(1);
     for (int round = 0; round < 30; round++) {
       MemoryLocks.Held held =
-          locks.get(leader.id).hold(KEY, seen -> lock(90, Math.max(95, seen + 1)));
+          leader.memoryLocks.hold(KEY, seen -> lock(90, Math.max(95, seen + 1)));
       String value = "v" + round;
       cluster.put(leader, 1, "k", value).whenComplete((none, failure) -> held.close());
       RegionSnapshot snapshot = null;
@@ -104,18 +96,10 @@ class ReplicaReadTest {
   @Test
   void readerAtTheLeaderItselfIsNotAskedTwice() {
     TestCluster.Node leader = cluster.leaderOf(1);
-    List<String> asked = new ArrayList<>();
-    leader
-        .regions()
-        .guardReads(
-            question -> {
-              asked.add("asked");
-              return java.util.Optional.empty();
-            });
 
     finish(read(leader, keys(ReadView.at(5))));
 
-    assertThat(asked).isEmpty();
+    assertThat(leader.memoryLocks.maxTimestamp()).as("a question would have raised it").isZero();
   }
 
   /**

@@ -19,6 +19,8 @@ import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.region.RegionView;
 import io.arrowraft.server.snapshot.SnapshotRanges;
+import io.arrowraft.server.txn.MemoryLocks;
+import io.arrowraft.server.txn.ReplicaReads;
 import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.WriteBatch;
@@ -70,6 +72,7 @@ public final class TestCluster {
     private CorruptDataException.Damage damage;
     public TestWorld.Life life;
     public StoreRegions store;
+    MemoryLocks memoryLocks;
 
     private Node(long id, TestLogs logs) {
       this.id = id;
@@ -151,6 +154,7 @@ public final class TestCluster {
     if (node.damage != null) {
       node.disk.damage(node.damage.family(), node.damage.start(), node.damage.end());
     }
+    node.memoryLocks = new MemoryLocks();
     node.store =
         new StoreRegions(
             world.environment(node.life),
@@ -163,7 +167,8 @@ public final class TestCluster {
                 pd.client(),
                 unreachable -> new Wire(node.id, unreachable),
                 new Answers(node.id),
-                Optional::empty));
+                Optional::empty,
+                new ReplicaReads(node.memoryLocks)));
     node.regions().observers().register(node.events::add);
   }
 
