@@ -174,7 +174,10 @@ public final class CoprocessorCalls {
           return mend(target, request, interruption, session)
               .thenCompose(mended -> cut(left, request.routing(), session.backoff()))
               .thenApply(
-                  targets -> new Resumption(targets, request.withPassable(session.passable())));
+                  targets ->
+                      new Resumption(
+                          targets,
+                          request.withPassable(request.passable().and(session.passable()))));
         });
   }
 

@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.function.Function;
 
 /**
- * The retries of one read: until when they may go on, and the locks it may pass. One per reader.
+ * The retries of one read: until when they may go on, and the locks that any of its streams has
+ * found it may pass. One per reader.
  */
 public final class CoprocessorSession {
   private final Duration timeout;

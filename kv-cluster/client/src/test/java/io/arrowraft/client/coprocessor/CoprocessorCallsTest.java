@@ -114,6 +114,14 @@ class CoprocessorCallsTest {
                 target, target.ranges(), asked, new Interruption.Locked(List.of(lock)), session()));
     assertThat(resumption.request().passable().resolved()).containsExactly(lock.getLockVersion());
     assertThat(cluster.locks()).isEqualTo(1);
+
+    Interruption lost =
+        new Interruption.StreamBroken(new RpcException(RpcStatus.UNAVAILABLE, "gone"));
+    CoprocessorRequest passing = resumption.request();
+    assertThat(
+            world.await(calls.recover(target, target.ranges(), passing, lost, session())).request())
+        .as("whatever the session knows")
+        .isEqualTo(passing);
   }
 
   @Test
