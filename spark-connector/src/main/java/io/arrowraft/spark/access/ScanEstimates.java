@@ -2,6 +2,7 @@ package io.arrowraft.spark.access;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.read.RegionShare;
+import io.arrowraft.spark.cluster.RowSizes;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.pushdown.KeySelection;
 import io.arrowraft.spark.pushdown.TikvKeyRanges;
@@ -88,7 +89,7 @@ public final class ScanEstimates {
     if (keys.points()) {
       return RangeSize.reported(regions).withRows(keys.ranges().size());
     }
-    RangeSize size = cluster.statistics().size(regions);
+    RangeSize size = RowSizes.of(cluster, schema, regions);
     return isWholeTable() ? kept().scaledTo(size) : size;
   }
 

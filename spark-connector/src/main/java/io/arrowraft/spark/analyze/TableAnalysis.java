@@ -1,6 +1,7 @@
 package io.arrowraft.spark.analyze;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.spark.cluster.RowSizes;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.pushdown.KeyDatums;
@@ -124,7 +125,8 @@ final class TableAnalysis {
 
   private void run(List<Column> columns) {
     RangeSize reported =
-        cluster.statistics().size(cluster.regions(List.of(TableKeys.tableRange(schema.tableId()))));
+        RowSizes.of(
+            cluster, schema, cluster.regions(List.of(TableKeys.tableRange(schema.tableId()))));
     long count = rows.count();
     Map<Long, ColumnDistribution> found = new TreeMap<>();
     for (int from = 0; count > 0 && from < columns.size(); from += COLUMNS_AT_ONCE) {

@@ -37,6 +37,15 @@ public record RangeSize(long rows, long bytes, boolean counted) {
     return new RangeSize(rows + other.rows, bytes + other.bytes, counted && other.counted);
   }
 
+  /** What is left if there are at most so many rows, and all other keys are index entries. */
+  public RangeSize amongEntries(long rowsMax) {
+    if (rowsMax == 0 || rows <= rowsMax) {
+      return this;
+    }
+    long left = bytes - (rows - rowsMax) * ROW_OVERHEAD_BYTES;
+    return new RangeSize(rowsMax, Math.max(left, withRows(rowsMax).bytes), false);
+  }
+
   /** Another number of rows of the same length. */
   public RangeSize withRows(long others) {
     double rowBytes = rows == 0 ? USUAL_ROW_BYTES : (double) bytes / rows;

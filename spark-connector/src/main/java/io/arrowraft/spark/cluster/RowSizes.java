@@ -1,0 +1,46 @@
+package io.arrowraft.spark.cluster;
+
+import io.arrowraft.coprocessor.read.RegionShare;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.spark.statistics.RangeSize;
+import io.arrowraft.table.SchemaState;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableSchema;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Size of a table's rows without its index entries. The indexes lie just before the rows, and a
+ * region that holds some of both reports them all as keys. But each row has one entry in each
+ * index, wherever that lies.
+ */
+public final class RowSizes {
+  private RowSizes() {}
+
+  /**
+   * @param regions with ranges of the table's rows, in key order
+   */
+  public static RangeSize of(TikvCluster cluster, TableSchema schema, List<RegionShare> regions) {
+    RangeSize size = cluster.statistics().size(regions);
+    List<KeyRange> parts = rowsAndIndexes(schema);
+    if (size.counted() || parts.size() == 1) {
+      return size;
+    }
+    List<RegionShare> ofTable = cluster.regions(parts);
+    long first = regions.get(0).regionId();
+    return ofTable.stream().anyMatch(each -> each.regionId() == first && each.ranges().size() > 1)
+        ? size.amongEntries(RangeSize.reported(ofTable).rows() / parts.size())
+        : size;
+  }
+
+  private static List<KeyRange> rowsAndIndexes(TableSchema schema) {
+    return Stream.concat(
+            Stream.of(TableKeys.tableRange(schema.tableId())),
+            schema.indexes().stream()
+                .filter(index -> index.state() == SchemaState.PUBLIC)
+                .map(index -> TableKeys.indexRange(schema.tableId(), index.id())))
+        .sorted(Comparator.comparing(KeyRange::start))
+        .toList();
+  }
+}
