@@ -13,13 +13,9 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableKeys;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.api.java.UDF1;
@@ -35,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @ExtendWith(RunningCluster.Resolver.class)
 class SparkWriterDeathLongTest {
-  private static final Duration BOUND = Duration.ofMinutes(8);
   private static final int ROWS = 60;
   private static final int HALTED = 137;
 
@@ -44,12 +39,9 @@ class SparkWriterDeathLongTest {
   private ArrowraftClient client;
 
   @BeforeEach
-  void open(RunningCluster running) throws IOException {
+  void open(RunningCluster running) {
     cluster = running;
     client = running.client();
-    SubmittedApplication.referTo(
-        SparkClassPath.elements().toList(),
-        Files.createDirectories(home.resolve("jars")).resolve("all.jar"));
   }
 
   @Test
@@ -120,39 +112,7 @@ class SparkWriterDeathLongTest {
   }
 
   private void run(String work, String master, int exitCode) throws Exception {
-    Path javaHome = Path.of(System.getProperty("java.home"));
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                javaHome.resolve("bin/java").toString(),
-                "-Xmx768m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1"));
-    command.addAll(SparkClassPath.jvmOptions());
-    command.addAll(
-        List.of(
-            "-cp",
-            home.resolve("jars/all.jar").toString(),
-            DyingWriter.class.getName(),
-            work,
-            master,
-            cluster.pdAddress()));
-    Path output = home.resolve("driver.txt");
-    Process driver =
-        SubmittedApplication.atHome(command, home, javaHome)
-            .directory(home.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(driver.waitFor(BOUND.toSeconds(), TimeUnit.SECONDS))
-          .as("the driver ends: %s", Files.readString(output))
-          .isTrue();
-      assertThat(driver.exitValue()).as("%s", Files.readString(output)).isEqualTo(exitCode);
-    } finally {
-      driver.descendants().forEach(ProcessHandle::destroyForcibly);
-      driver.destroyForcibly();
-    }
+    DriverProcess.run(home, DyingWriter.class, exitCode, work, master, cluster.pdAddress());
   }
 
   /**
@@ -166,15 +126,7 @@ class SparkWriterDeathLongTest {
      * @param arguments what to do, Spark's master, the placement driver's address
      */
     public static void main(String[] arguments) throws Exception {
-      SparkSession spark =
-          SparkSession.builder()
-              .master(arguments[1])
-              .config("spark.ui.enabled", "false")
-              .config("spark.executor.memory", "512m")
-              .config("spark.executor.extraJavaOptions", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
-              .config("spark.sql.catalog.c", "io.arrowraft.spark.TikvCatalog")
-              .config("spark.sql.catalog.c.pd.addresses", arguments[2])
-              .getOrCreate();
+      SparkSession spark = DriverProcess.session(arguments[1], arguments[2]).getOrCreate();
       File died = new File("died").getAbsoluteFile();
       UDF1<Long, String> pad =
           id -> {

@@ -1,0 +1,100 @@
+package io.arrowraft.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.e2e.ClientProgram.Outcome;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One version of PySpark in an environment of its own, with the package of {@code
+ * integration/python}.
+ */
+final class PySpark {
+  private static final String DOCUMENTED_ADDRESS = "127.0.0.1:2379";
+  private static final Path HOME = LocalCluster.launcher().getParent();
+  private static final Path PACKAGE = HOME.resolve("integration/python");
+  private static final Path NOTEBOOKS = HOME.resolve("notebooks");
+
+  private final Path folder;
+  private final String python;
+
+  private PySpark(Path folder) {
+    this.folder = folder;
+    this.python = folder.resolve("environment/bin/python").toString();
+  }
+
+  /**
+   * Installs it, or ends the test with a notice if this machine cannot.
+   *
+   * @param version such as 4.2, which stands for its newest patch
+   */
+  static PySpark install(String version) throws IOException {
+    PySpark spark =
+        new PySpark(
+            Files.createDirectories(Path.of("target", "pyspark-" + version).toAbsolutePath()));
+    ClientProgram.require("PySpark", spark.folder, List.of("python3", "-m", "venv", "environment"));
+    ClientProgram.require(
+        "PySpark",
+        spark.folder,
+        List.of(
+            spark.python,
+            "-m",
+            "pip",
+            "install",
+            "--quiet",
+            "--no-compile",
+            PACKAGE + "[test]",
+            "--requirement",
+            NOTEBOOKS.resolve("requirements.txt").toString(),
+            "nbclient",
+            "pyspark==" + version + ".*"));
+    return spark;
+  }
+
+  /**
+   * Runs the package's tests, which must pass, on a cluster with the demo's tables; what they said.
+   */
+  String passTests(LocalCluster cluster) {
+    Outcome tests =
+        ClientProgram.run(
+            folder,
+            List.of(python, "-m", "pytest", "-p", "no:cacheprovider", PACKAGE.toString()),
+            Map.of("ARROWRAFT_PD", cluster.pdAddress(), "PYTHONDONTWRITEBYTECODE", "1"));
+    assertThat(tests.exitCode()).as(tests.output()).isZero();
+    return tests.output();
+  }
+
+  /** Runs each notebook from top to bottom. */
+  void runNotebooks(LocalCluster cluster) throws IOException {
+    List<Path> notebooks = new ArrayList<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(NOTEBOOKS, "*.{ipynb,py,csv}")) {
+      for (Path file : files) {
+        Path copy = folder.resolve(file.getFileName());
+        String committed = Files.readString(file);
+        Files.writeString(copy, committed.replace(DOCUMENTED_ADDRESS, cluster.pdAddress()));
+        if (file.toString().endsWith(".ipynb")) {
+          assertThat(committed)
+              .as("its address and its outputs")
+              .contains(DOCUMENTED_ADDRESS, "image/png");
+          notebooks.add(copy);
+        }
+      }
+    }
+    assertThat(notebooks).isNotEmpty();
+    for (Path notebook : notebooks) {
+      Outcome run =
+          ClientProgram.run(
+              folder,
+              List.of(python, "-m", "jupyter", "execute", "--timeout=600", notebook.toString()),
+              Map.of());
+      assertThat(run.exitCode()).as(run.output()).isZero();
+      assertThat(run.output()).as("errors are one line").doesNotContain("\tat ");
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.arrowraft.e2e.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.spark.sql.SparkSession;
+
+/** A Spark application of a test in a JVM of its own, whose executors see the test's classes. */
+final class DriverProcess {
+  private static final Duration BOUND = Duration.ofMinutes(8);
+  private static final List<String> SHORT_LIVED =
+      List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+
+  private DriverProcess() {}
+
+  /**
+   * Runs a program to its end, which must have the given code.
+   *
+   * @param home becomes Spark's home and the program's working directory
+   */
+  static void run(Path home, Class<?> program, int exitCode, String... arguments)
+      throws IOException, InterruptedException {
+    Path all = Files.createDirectories(home.resolve("jars")).resolve("all.jar");
+    SubmittedApplication.referTo(SparkClassPath.elements().toList(), all);
+    Path javaHome = Path.of(System.getProperty("java.home"));
+    List<String> command = new ArrayList<>();
+    command.addAll(List.of(javaHome.resolve("bin/java").toString(), "-Xmx768m"));
+    command.addAll(SHORT_LIVED);
+    command.addAll(SparkClassPath.jvmOptions());
+    command.addAll(List.of("-cp", all.toString(), program.getName()));
+    command.addAll(List.of(arguments));
+    Path output = home.resolve("driver.txt");
+    Process driver =
+        SubmittedApplication.atHome(command, home, javaHome)
+            .directory(home.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(driver.waitFor(BOUND.toSeconds(), TimeUnit.SECONDS))
+          .as("the driver ends: %s", Files.readString(output))
+          .isTrue();
+      assertThat(driver.exitValue()).as("%s", Files.readString(output)).isEqualTo(exitCode);
+    } finally {
+      driver.descendants().forEach(ProcessHandle::destroyForcibly);
+      driver.destroyForcibly();
+    }
+  }
+
+  /** For the program: a session with the cluster as catalog {@code c}. */
+  static SparkSession.Builder session(String master, String pdAddress) {
+    return SparkSession.builder()
+        .master(master)
+        .config("spark.ui.enabled", "false")
+        .config("spark.executor.memory", "512m")
+        .config("spark.executor.extraJavaOptions", String.join(" ", SHORT_LIVED))
+        .config("spark.sql.catalog.c", "io.arrowraft.spark.TikvCatalog")
+        .config("spark.sql.catalog.c.pd.addresses", pdAddress);
+  }
+}
