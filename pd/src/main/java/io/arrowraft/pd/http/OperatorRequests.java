@@ -219,10 +219,9 @@ final class OperatorRequests {
               .formatted(source.id(), target.id()));
     }
     for (RegionInfo each : List.of(source, target)) {
-      if (each.peers().stream().anyMatch(peer -> peer.getRole() != PeerRole.Voter)
-          || !each.down().isEmpty()) {
+      if (each.inJointState() || !each.down().isEmpty()) {
         throw new IllegalArgumentException(
-            "region %d has peers that are no voters or are down; wait until it is in order"
+            "region %d has peers that are down or are being changed; wait until it is in order"
                 .formatted(each.id()));
       }
     }

@@ -5,8 +5,8 @@ import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
 import io.arrowraft.proto.metapb.Region;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,13 +17,14 @@ final class StepObstacles {
 
   /** Regions merge only where both have their peers; a repair may have moved some since. */
   static Optional<String> notWhere(RegionInfo region, Region planned) {
-    return storesOf(region.peers()).equals(storesOf(planned.getPeersList()))
+    return rolesByStore(region.peers()).equals(rolesByStore(planned.getPeersList()))
         ? Optional.empty()
         : Optional.of("the peers of the region have changed");
   }
 
-  private static Set<Long> storesOf(List<Peer> peers) {
-    return peers.stream().map(Peer::getStoreId).collect(Collectors.toSet());
+  private static Map<Long, PeerRole> rolesByStore(List<Peer> peers) {
+    return peers.stream()
+        .collect(Collectors.toMap(Peer::getStoreId, Peer::getRole, (first, second) -> first));
   }
 
   /** A replica whose store is gone does not get well, and the region is to be repaired first. */

@@ -140,6 +140,24 @@ class SchedulersTest {
         .allMatch(progress -> progress.status() == OperatorStatus.SUCCESS);
   }
 
+  /** With a columnar store, what truncated tables left behind stayed for good. */
+  @Test
+  void regionsWithLearnersBecomeOneWhereverTheirLearnersAre() {
+    ToyCluster cluster = new ToyCluster(6);
+    cluster.addRule("{\"group_id\":\"pd\",\"id\":\"reader\",\"role\":\"learner\",\"count\":1}");
+    cluster.addRegions(9);
+    cluster.run(60);
+
+    cluster.loop.advance(Duration.ofMinutes(61));
+    cluster.run(200);
+
+    assertThat(cluster.tree.all())
+        .singleElement()
+        .satisfies(
+            region ->
+                assertThat(region.peers()).hasSize(4).filteredOn(ToyCluster::isVoter).hasSize(3));
+  }
+
   /** Found by the simulation's seed 210647: for ten minutes nobody replaced the peer. */
   @Test
   void aMergeMakesWayForARepairWhenARegionHasLostAPeer() {

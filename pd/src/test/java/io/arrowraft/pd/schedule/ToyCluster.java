@@ -40,14 +40,10 @@ final class ToyCluster {
   final TreeMap<Long, Long> slowScores = new TreeMap<>();
   final PdState state = new PdState();
   final StoreRegistry stores = new StoreRegistry(state, loop);
+  private final Settings settings = new Settings(state, ScheduleLimits.defaults(), 3);
   final Scheduling scheduling =
       new Scheduling(
-          tree,
-          stores,
-          new Settings(state, ScheduleLimits.defaults(), 3),
-          () -> OptionalLong.of(nextId++),
-          loop,
-          new SplittableRandom(7));
+          tree, stores, settings, () -> OptionalLong.of(nextId++), loop, new SplittableRandom(7));
   final OperatorController controller = scheduling.controller();
   private final TreeSet<Long> lagging = new TreeSet<>();
   int ordersObeyed;
@@ -107,8 +103,12 @@ final class ToyCluster {
   }
 
   /** Adds a scheduler, as a person would. */
-  void schedule(String name, String settings) {
-    state.apply(scheduling.schedulers().add(name, RuleJson.parse(settings)));
+  void schedule(String name, String config) {
+    state.apply(scheduling.schedulers().add(name, RuleJson.parse(config)));
+  }
+
+  void addRule(String rule) {
+    state.apply(settings.changeRules(List.of(RuleJson.rule(RuleJson.parse(rule))), List.of()));
   }
 
   void unschedule(String name) {
@@ -162,6 +162,9 @@ final class ToyCluster {
     if (!target.epoch().equals(named.getRegionEpoch())) {
       throw new AssertionError("a merge was ordered into an old shape of its target");
     }
+    if (!places(source).equals(places(target))) {
+      throw new AssertionError("a merge was ordered of regions whose peers differ");
+    }
     Region.Builder meta = target.meta().toBuilder();
     if (source.endKey().equals(target.startKey())) {
       meta.setStartKey(source.startKey());
@@ -171,6 +174,13 @@ final class ToyCluster {
     meta.getRegionEpochBuilder()
         .setVersion(1 + Math.max(source.epoch().getVersion(), target.epoch().getVersion()));
     report(meta.build(), target.leader().orElseThrow(), target.term());
+  }
+
+  private static List<String> places(RegionInfo region) {
+    return region.peers().stream()
+        .map(peer -> peer.getStoreId() + " " + peer.getRole())
+        .sorted()
+        .toList();
   }
 
   private static Peer leaderAfter(RegionHeartbeatResponse order, Peer before) {

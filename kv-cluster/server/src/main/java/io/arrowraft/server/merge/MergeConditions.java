@@ -1,6 +1,5 @@
 package io.arrowraft.server.merge;
 
-import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.raft.core.Entry;
@@ -8,8 +7,9 @@ import io.arrowraft.raft.core.RaftStatus;
 import io.arrowraft.server.replica.CommandCodec;
 import io.arrowraft.server.state.KeyRanges;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /** Conditions under which two regions may merge. Decisions over values; each answer is why not. */
 final class MergeConditions {
@@ -23,22 +23,23 @@ final class MergeConditions {
     if (!KeyRanges.adjoin(source, target) && !KeyRanges.adjoin(target, source)) {
       return Optional.of("the regions are no neighbours");
     }
-    if (!votersOnly(source) || !votersOnly(target)) {
-      return Optional.of("not all peers are voters");
+    if (isJoint(source) || isJoint(target)) {
+      return Optional.of("a change of peers is under way");
     }
-    return stores(source).equals(stores(target))
+    return rolesByStore(source).equals(rolesByStore(target))
         ? Optional.empty()
-        : Optional.of("the regions are on different stores");
+        : Optional.of("the regions are on different stores, or vote on different ones");
   }
 
-  private static boolean votersOnly(Region region) {
-    return region.getPeersList().stream().allMatch(peer -> peer.getRole() == PeerRole.Voter);
+  private static boolean isJoint(Region region) {
+    return region.getPeersList().stream()
+        .anyMatch(peer -> peer.getRole() != PeerRole.Voter && peer.getRole() != PeerRole.Learner);
   }
 
-  private static TreeSet<Long> stores(Region region) {
-    TreeSet<Long> stores = new TreeSet<>();
-    region.getPeersList().stream().map(Peer::getStoreId).forEach(stores::add);
-    return stores;
+  private static Map<Long, PeerRole> rolesByStore(Region region) {
+    Map<Long, PeerRole> roles = new TreeMap<>();
+    region.getPeersList().forEach(peer -> roles.put(peer.getStoreId(), peer.getRole()));
+    return roles;
   }
 
   /**

@@ -5,13 +5,13 @@
  * replicas that were left behind. A replica is seen through {@code RegionMerges.Mergeable}.
  *
  * <p>A region, the source, becomes part of its neighbour, the target, on all their stores, which
- * are the same. The source's leader proposes {@code PrepareMerge} to its own log; it names the
- * target at its epoch of then. Applied, it moves both parts of the source's epoch, and the source
- * serves nobody. Each store that has applied it and leads the target, or comes to lead it, proposes
- * {@code CommitMerge} to the target's log, with that part of the source's log which not all
- * replicas are known to have. Where that is applied, the source's replica first applies what it
- * lacks and stops; then one batch gives the target the source's range and makes the source a
- * tombstone.
+ * are the same, for voters and for learners. The source's leader proposes {@code PrepareMerge} to
+ * its own log; it names the target at its epoch of then. Applied, it moves both parts of the
+ * source's epoch, and the source serves nobody. Each store that has applied it and leads the
+ * target, or comes to lead it, proposes {@code CommitMerge} to the target's log, with that part of
+ * the source's log which not all replicas are known to have. Where that is applied, the source's
+ * replica first applies what it lacks and stops; then one batch gives the target the source's range
+ * and makes the source a tombstone.
  *
  * <ol>
  *   <li>{@code CommitMerge} applies at the one epoch of the target that {@code PrepareMerge} names,

@@ -45,6 +45,7 @@ class RegionShuffleTest {
   private TestCluster cluster;
   private Random random;
   private final Map<String, Integer> acknowledged = new TreeMap<>();
+  private boolean learnersStay;
   private long nextPeerId = 100_000;
   private static long mergesSeen;
 
@@ -68,6 +69,14 @@ class RegionShuffleTest {
     } catch (RuntimeException | AssertionError failure) {
       throw new AssertionError("fails with -Dshuffle.seed=" + seed, failure);
     }
+  }
+
+  /** As with a columnar store: the learners stay, and are split and merged with their regions. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void nothingIsLostWhileRegionsWithLearnersAreShuffled(long seed) {
+    learnersStay = true;
+    nothingIsLostWhileRegionsAreShuffled(seed);
   }
 
   private void shuffle(long seed) {
@@ -181,6 +190,8 @@ class RegionShuffleTest {
               List<Peer> voters = peers(region, PeerRole.Voter);
               if (learners.isEmpty() && voters.size() == 3) {
                 freeStore(region).ifPresent(store -> addLearner(region, store));
+              } else if (learnersStay) {
+                return;
               } else if (learners.size() == 1 && voters.size() == 3) {
                 if (random.nextInt(2) == 0) {
                   change(region, ConfChangeType.RemoveNode, learners.get(0));

@@ -10,7 +10,6 @@ import io.arrowraft.pd.schedule.ClusterView;
 import io.arrowraft.pd.schedule.StoreView;
 import io.arrowraft.pd.settings.Option;
 import io.arrowraft.proto.metapb.Peer;
-import io.arrowraft.proto.metapb.PeerRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -93,16 +92,20 @@ public final class MergeChecker implements Checker {
     }
   }
 
-  /** Steps that bring the replicas of the source to the stores of the target. */
+  /** Steps that bring the replicas of the source to the stores and roles of the target. */
   private static List<Step> gather(ClusterView view, RegionInfo source, RegionInfo target) {
     OperatorBuilder change = view.change(source, Operator.Kind.MERGE, "merge-region");
     boolean changes = false;
     for (Peer peer : target.peers()) {
-      if (source.peerOn(peer.getStoreId()).isEmpty()) {
+      Optional<Peer> own = source.peerOn(peer.getStoreId());
+      if (own.isEmpty()) {
         change.add(
-            view.newPeer(peer.getStoreId(), PeerRole.Voter)
+            view.newPeer(peer.getStoreId(), peer.getRole())
                 .orElseThrow(
                     () -> new IllegalArgumentException("no peer ids are at hand; try again")));
+        changes = true;
+      } else if (own.get().getRole() != peer.getRole()) {
+        change.role(peer.getStoreId(), peer.getRole());
         changes = true;
       }
     }
@@ -150,9 +153,6 @@ public final class MergeChecker implements Checker {
 
   /** Whether nothing goes on in the region that a merge would disturb. */
   private static boolean isCalm(ClusterView view, RegionInfo region) {
-    return view.isFree(region)
-        && !view.hot().isHot(region.id())
-        && region.peers().stream().allMatch(peer -> peer.getRole() == PeerRole.Voter)
-        && view.isHealthy(region);
+    return view.isFree(region) && !view.hot().isHot(region.id()) && view.isHealthy(region);
   }
 }
