@@ -12,6 +12,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -126,9 +127,20 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
       Duration timeout,
       RpcReceiver<R> responses,
       Metadata headers) {
-    ClientCall<Q, R> call = channel(address).newCall(descriptor(method), options(timeout));
+    PeerChannel channel = channel(address);
+    ClientCall<Q, R> call = channel.newCall(descriptor(method), options(timeout));
     call.start(new StreamAnswers<>(responses, method + " at " + address), headers);
-    return new ClientStream<>(call);
+    ClientStream<Q> stream = new ClientStream<>(call);
+    // Their answers may take minutes, so no deadline tells a frozen peer from one that works.
+    if (method.kind() == RpcMethod.Kind.SERVER_STREAM) {
+      channel
+          .handshake()
+          .ifOverdue(
+              () ->
+                  stream.cancel(
+                      "no connection", new ConnectException("it is accepted, but not answered")));
+    }
+    return stream;
   }
 
   @Override
@@ -279,9 +291,13 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
     }
 
     @Override
-    public synchronized void fail(RpcException failure) {
+    public void fail(RpcException failure) {
+      cancel(failure.getMessage(), failure);
+    }
+
+    private synchronized void cancel(String reason, Throwable cause) {
       ended = true;
-      call.cancel(failure.getMessage(), failure);
+      call.cancel(reason, cause);
     }
   }
 }

@@ -31,12 +31,16 @@ final class PeerChannel {
   private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 6;
 
   private final ManagedChannel channel;
+  private final HandshakeWatch handshake;
   private final int callsMax;
   private final AtomicLong lastReset = new AtomicLong(System.nanoTime());
   private final AtomicInteger unaryCalls = new AtomicInteger();
 
-  private PeerChannel(ManagedChannel channel, int callsMax) {
+  private PeerChannel(ManagedChannel channel, IoThreads ioThreads, int callsMax) {
     this.channel = channel;
+    this.handshake =
+        new HandshakeWatch(
+            channel, ioThreads.group(), Duration.ofSeconds(KEEP_ALIVE_TIMEOUT_SECONDS));
     this.callsMax = callsMax;
   }
 
@@ -62,6 +66,7 @@ final class PeerChannel {
             .keepAliveWithoutCalls(false)
             .disableRetry()
             .build(),
+        ioThreads,
         options.callsPerConnectionMax());
   }
 
@@ -74,6 +79,10 @@ final class PeerChannel {
       }
     }
     return channel.newCall(method, options);
+  }
+
+  HandshakeWatch handshake() {
+    return handshake;
   }
 
   /** Takes room for a unary call, to be given back by {@link #leave}; false if there is none. */

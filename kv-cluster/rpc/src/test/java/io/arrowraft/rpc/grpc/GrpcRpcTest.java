@@ -18,6 +18,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,6 +80,45 @@ class GrpcRpcTest {
   @Test
   void answersAUnaryCall() throws Exception {
     assertThat(call("hello")).isEqualTo("hello");
+  }
+
+  /** Plans waited a minute for a store that was stopped by a signal, again and again. */
+  @Test
+  void answersOfAFrozenPeerAreNotWaitedFor() throws Exception {
+    RpcMethod<String, String> scan =
+        new RpcMethod<>("test.Echo", "Scan", RpcMethod.Kind.SERVER_STREAM, TEXT, TEXT);
+    try (ServerSocket frozen = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+      for (int attempt = 0; attempt < 2; attempt++) {
+        CompletableFuture<RpcException> ended = new CompletableFuture<>();
+        RpcStream<String> stream =
+            client.open(
+                "127.0.0.1:" + frozen.getLocalPort(),
+                scan,
+                Duration.ofHours(1),
+                new RpcReceiver<>() {
+                  @Override
+                  public void onMessage(String message) {
+                    ended.cancel(false);
+                  }
+
+                  @Override
+                  public void onComplete() {
+                    ended.cancel(false);
+                  }
+
+                  @Override
+                  public void onError(RpcException failure) {
+                    ended.complete(failure);
+                  }
+                });
+        stream.send("all");
+        stream.complete();
+
+        assertThat(ended.get(1, TimeUnit.MINUTES))
+            .hasMessageContaining("accepted, but not answered")
+            .matches(RpcException::isUnreached);
+      }
+    }
   }
 
   @Test
