@@ -154,8 +154,9 @@ final class RegionTableReader implements TableReader {
   private RegionStream.Event silence(RegionRanges target) {
     String text =
         "no batch came within "
-            + limits.batchTimeout()
-            + " from "
+            + limits.batchTimeout().toMillis()
+            + " ms from "
+            + (target.replicaRead() ? "the replica of " : "")
             + target.region()
             + " at "
             + target.storeAddress();

@@ -88,7 +88,8 @@ class ReplicaRoutingTest {
   void whoWantsALearnerNeverGetsTheLeader() {
     limits = limits.withTimeout(Duration.ofMillis(500));
     assertThatThrownBy(() -> asked(Replica.LEARNER))
-        .hasMessageContaining("has no columnar learner");
+        .hasMessageContaining("has no columnar learner")
+        .matches(failure -> failure.toString().contains("LEARNER_UNAVAILABLE"));
     stores.addPeers(COLUMNAR, PeerRole.Learner);
     stores.script.add(new Trouble(3, Trouble.Kind.BROKEN));
     limits = ReadLimits.defaults();

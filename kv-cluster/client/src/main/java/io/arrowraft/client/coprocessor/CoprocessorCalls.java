@@ -239,7 +239,7 @@ public final class CoprocessorCalls {
     return session
         .backoff()
         .pause(
-            fallsBack ? BackoffKind.REGION_MOVED : BackoffKind.NOT_READY,
+            fallsBack ? BackoffKind.REGION_MOVED : BackoffKind.NO_LEARNER,
             "the replica of " + target.region() + " at " + target.storeAddress() + ": " + reason);
   }
 

@@ -76,9 +76,8 @@ final class RangeCutter {
               }
               calls.forget(region);
               return backoff.pause(
-                  BackoffKind.NOT_READY,
-                  region
-                      + " has no columnar learner: give it one with `ctl columnar set`, or let other replicas be read");
+                  BackoffKind.NO_LEARNER,
+                  region + " has no columnar learner; `ctl columnar set` gives it one");
             });
   }
 

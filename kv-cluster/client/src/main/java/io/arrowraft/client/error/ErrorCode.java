@@ -7,6 +7,8 @@ public enum ErrorCode {
   PLACEMENT_UNREACHABLE(
       "Check the addresses of the placement driver and that it runs and can be reached."),
   REGION_UNAVAILABLE("Check that a majority of the stores runs, then try again."),
+  LEARNER_UNAVAILABLE(
+      "Check with `ctl columnar` that the table has learners and with `ctl store` that their stores run, or let other replicas be read."),
   LOCK_WAIT_TIMEOUT("Another transaction holds the key; try again once it has ended."),
   WRITE_CONFLICT("Run the transaction again from its start."),
   DEADLOCK("Run the transaction again from its start; lock keys in the same order everywhere."),

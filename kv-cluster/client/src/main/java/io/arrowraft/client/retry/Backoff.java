@@ -166,6 +166,10 @@ public final class Backoff {
       case NOT_LEADER, REGION_MOVED, STORE_UNREACHABLE, NOT_READY ->
           new RoutingException(
               ErrorCode.REGION_UNAVAILABLE, "no replica served the request in time: " + reason);
+      case NO_LEARNER ->
+          new RoutingException(
+              ErrorCode.LEARNER_UNAVAILABLE,
+              "no columnar learner served the read in time: " + reason);
       case PLACEMENT ->
           new RoutingException(
               ErrorCode.PLACEMENT_UNREACHABLE,

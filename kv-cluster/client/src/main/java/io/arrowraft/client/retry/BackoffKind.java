@@ -12,6 +12,8 @@ public enum BackoffKind {
   STORE_UNREACHABLE(10, 500),
   /** A store is up but not ready for this region or request. */
   NOT_READY(5, 500),
+  /** Only a columnar learner will do, and there is none, or it is down or behind. */
+  NO_LEARNER(5, 500),
   /** A store's queue is full. */
   SERVER_BUSY(50, 2000),
   /** A lock of another transaction that is alive. */
