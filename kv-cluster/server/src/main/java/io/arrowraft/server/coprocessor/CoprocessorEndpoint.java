@@ -255,12 +255,16 @@ public final class CoprocessorEndpoint implements AutoCloseable {
       snapshot.load().sample(spanOf(job.ranges()));
     }
     Plan plan = job.plan().plan();
+    // The blocks of a large table would only push each other out of the cache, and with them those
+    // that transactions read.
+    boolean fillCache =
+        !work.request().getContext().getNotFillCache() && !job.ranges().cover(bounds.range());
     ScanOptions options =
         (plan.scan().descending()
                 ? ScanOptions.backward(job.view())
                 : ScanOptions.forward(job.view()))
             .withValueOnly(!plan.scan().readsKeys())
-            .withFillCache(!work.request().getContext().getNotFillCache())
+            .withFillCache(fillCache)
             .withCancelled(execution::isCancelled);
     long paging = work.request().getPagingSize();
     MvccRowSource source =

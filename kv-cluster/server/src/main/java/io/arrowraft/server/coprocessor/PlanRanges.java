@@ -54,6 +54,11 @@ record PlanRanges(List<KeyRange> ranges) {
     }
   }
 
+  /** Whether they are a region from end to end, as they are for most regions of a large table. */
+  boolean cover(KeyRange region) {
+    return ranges.size() == 1 && Memcomparable.encode(ranges.get(0)).within(region).equals(region);
+  }
+
   /**
    * What a scan has answered that goes on at {@code resume}: ascending everything below it,
    * descending everything from it on.
