@@ -9,6 +9,7 @@ import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.client.table.TableHandle;
 import io.arrowraft.client.table.change.SchemaJob;
 import io.arrowraft.coprocessor.plan.PlanCodec;
+import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.read.IndexLookupReader;
 import io.arrowraft.coprocessor.read.ReadLimits;
 import io.arrowraft.coprocessor.read.ReadRequest;
@@ -210,6 +211,9 @@ public final class ConnectedCluster implements TikvCluster {
       implements BatchSource {
     private static final long serialVersionUID = 1L;
 
+    /** What stores answer from headers takes them no time: the round trips are all there is. */
+    private static final int CHEAP_STREAMS = 16;
+
     @Override
     public TableReader open(ReadTask task) {
       TableReader scan = new ClusterFailures.Reader(ClusterFailures.translated(() -> reader(task)));
@@ -222,17 +226,20 @@ public final class ConnectedCluster implements TikvCluster {
     }
 
     private TableReader reader(ReadTask task) {
+      PlanRequest plan = PlanCodec.decode(task.plan());
+      ReadLimits limits =
+          ReadLimits.defaults()
+              .withPrefetchBatches(prefetchBatches)
+              .withTimeout(Duration.ofSeconds(timeoutSeconds));
       return SharedClients.instance()
           .to(location)
           .readers()
           .open(
               new ReadRequest(
-                  PlanCodec.decode(task.plan()),
+                  plan,
                   task.keyRanges(),
                   new Timestamp(task.timestamp()),
-                  ReadLimits.defaults()
-                      .withPrefetchBatches(prefetchBatches)
-                      .withTimeout(Duration.ofSeconds(timeoutSeconds)),
+                  plan.onlyIfCheap() ? limits.withStreamsMax(CHEAP_STREAMS) : limits,
                   routing));
     }
   }

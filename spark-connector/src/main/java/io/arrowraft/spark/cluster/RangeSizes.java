@@ -8,11 +8,12 @@ import io.arrowraft.coprocessor.read.RegionShare;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.pd.client.RangeStatistics;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Sizes of the regions of a scan, as the placement driver has heard them. Those that lie in the
- * ranges as a whole are taken to be alike; the others, which may be of any size, are asked for one
- * by one.
+ * ranges as a whole are taken to be alike; the others, which may be of any size, are asked for
+ * singly, and all at once.
  */
 final class RangeSizes {
   /** A range has two ends; lists of keys may touch many regions, each with little to read. */
@@ -32,13 +33,19 @@ final class RangeSizes {
         client.await(client.coprocessor().currentRegionsOf(ranges, routing));
     List<RegionRanges> whole = targets.stream().filter(RangeSizes::isWhole).toList();
     if (targets.size() - whole.size() > REGIONS_ASKED_MAX) {
-      RangeStatistics all = statistics(targets);
+      RangeStatistics all = client.await(statistics(targets));
       return targets.stream().map(target -> average(target, all)).toList();
     }
-    RangeStatistics known = whole.isEmpty() ? NOTHING : statistics(whole);
-    return targets.stream()
-        .map(target -> average(target, isWhole(target) ? known : statistics(List.of(target))))
-        .toList();
+    CompletableFuture<RangeStatistics> ofWhole =
+        whole.isEmpty() ? CompletableFuture.completedFuture(NOTHING) : statistics(whole);
+    List<CompletableFuture<RegionShare>> shares =
+        targets.stream()
+            .map(
+                target ->
+                    (isWhole(target) ? ofWhole : statistics(List.of(target)))
+                        .thenApply(known -> average(target, known)))
+            .toList();
+    return shares.stream().map(client::await).toList();
   }
 
   private static boolean isWhole(RegionRanges target) {
@@ -52,13 +59,11 @@ final class RangeSizes {
   }
 
   /** Of all regions from the first of these to the last. */
-  private RangeStatistics statistics(List<RegionRanges> regions) {
-    return client.await(
-        client
-            .placement()
-            .rangeStatistics(
-                regions.get(0).region().startKey(),
-                regions.get(regions.size() - 1).region().endKey()));
+  private CompletableFuture<RangeStatistics> statistics(List<RegionRanges> regions) {
+    return client
+        .placement()
+        .rangeStatistics(
+            regions.get(0).region().startKey(), regions.get(regions.size() - 1).region().endKey());
   }
 
   private static RegionShare share(RegionRanges target, long bytes, long keys) {

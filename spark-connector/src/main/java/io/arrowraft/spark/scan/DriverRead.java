@@ -38,7 +38,7 @@ final class DriverRead {
     TikvReaderFactory readers = scan.readers(scan.spec().options().withTimeout(within));
     List<T> rows = new ArrayList<>();
     try {
-      for (InputPartition task : scan.planInputPartitions()) {
+      for (InputPartition task : tasksOf(scan)) {
         try (TikvColumnarReader reader = readers.createColumnarReader(task)) {
           while (rows.size() <= rowsMax && !late.getAsBoolean() && reader.next()) {
             reader.get().rowIterator().forEachRemaining(row -> rows.add(copy.apply(row)));
@@ -55,6 +55,13 @@ final class DriverRead {
       }
       return givenUp(scan, failure.getMessage());
     }
+  }
+
+  /** Dividing a cheap read takes longer than doing it. */
+  private static List<InputPartition> tasksOf(TikvBatch scan) {
+    return scan.spec().request().onlyIfCheap()
+        ? List.of(scan.undivided())
+        : List.of(scan.planInputPartitions());
   }
 
   private static <T> Optional<T> givenUp(TikvBatch scan, String reason) {

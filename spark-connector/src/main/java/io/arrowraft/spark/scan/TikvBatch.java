@@ -128,6 +128,11 @@ final class TikvBatch implements Batch {
         .toArray(InputPartition[]::new);
   }
 
+  /** All of its ranges as one task, for which no region is looked up and no version is held. */
+  InputPartition undivided() {
+    return partition(path.tasks(request, timestamp()).apply(ranges), List.of());
+  }
+
   /** The task with only those keys of joins that lie in its regions, if that can be told. */
   private Optional<ReadTask> ownTask(RegionPlan.Part part) {
     if (!path.isTable()) {

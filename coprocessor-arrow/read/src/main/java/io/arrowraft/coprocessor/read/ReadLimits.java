@@ -45,6 +45,11 @@ public record ReadLimits(
         batches, streamsMax, heldBytesMax, batchTimeout, retryTimeout, streamTimeout);
   }
 
+  public ReadLimits withStreamsMax(int regions) {
+    return new ReadLimits(
+        prefetchBatches, regions, heldBytesMax, batchTimeout, retryTimeout, streamTimeout);
+  }
+
   /** The same bound for the wait for a batch and for all waits between attempts. */
   public ReadLimits withTimeout(Duration timeout) {
     return new ReadLimits(
