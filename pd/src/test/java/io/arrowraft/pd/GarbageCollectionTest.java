@@ -103,6 +103,28 @@ class GarbageCollectionTest {
     assertThat(covered.getCollectable()).isEqualTo(target);
   }
 
+  /**
+   * A store still told of a region that had been merged. That hid the one which had taken it in, so
+   * the safe point stood still until the store was restarted (seeds 2700220 and 2700309).
+   */
+  @Test
+  void aRegionThatIsGoneDoesNotHideTheOneThatHasItsKeys() {
+    long target = afterOneRun().getTarget();
+    pd.await(
+        "ReportGarbageCollection",
+        GcReport.newBuilder()
+            .setHeader(pd.header())
+            .setStoreId(1)
+            .addResolved(ResolvedRange.newBuilder().setEndKey(MIDDLE).setResolved(target - 7))
+            .addResolved(ResolvedRange.newBuilder().setResolved(target))
+            .build());
+    pd.loop.advance(Duration.ofMillis(10));
+
+    assertThat(ask().getCollectable())
+        .as("from which on the store forgets it")
+        .isEqualTo(target - 7);
+  }
+
   @Test
   void aReportCostsNoMoreThanItsRangesSideBySide() {
     long target = afterOneRun().getTarget();

@@ -146,18 +146,18 @@ public final class GarbageCollection {
   }
 
   /**
-   * A store has said how far its regions are. Regions lie side by side; what overlaps with another
-   * range of the same report is left out, and costs no more than the others.
+   * A store has said how far its regions are, among them perhaps some that have been merged since.
+   * Of a range that overlaps with an earlier one of the same report only the rest counts, so that
+   * it costs no more than the others.
    */
   public void report(List<ResolvedRange> resolved) {
     List<ResolvedRange> inOrder = new ArrayList<>(resolved);
     inOrder.sort(Comparator.comparing(ResolvedRange::getStartKey, Keys.ORDER));
     ByteString reached = ByteString.EMPTY;
     for (ResolvedRange range : inOrder) {
-      if (Keys.compare(range.getStartKey(), reached) < 0) {
-        continue;
-      }
-      coverage.add(range.getStartKey(), range.getEndKey(), range.getResolved());
+      ByteString start =
+          Keys.compare(range.getStartKey(), reached) < 0 ? reached : range.getStartKey();
+      coverage.add(start, range.getEndKey(), range.getResolved());
       if (range.getEndKey().isEmpty()) {
         break;
       }
