@@ -7,6 +7,7 @@ import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
  * replaces whatever it meets.
  */
 public final class RegionCache {
+  private static final int NEARLY_ENDLESS = 16;
+
   private final EventLoop loop;
   private final PdClient pd;
   private final int regionsMax;
@@ -165,5 +168,19 @@ public final class RegionCache {
     if (start != null) {
       byStart.remove(start);
     }
+  }
+
+  /** A key below a bound with hardly any between them. */
+  static Bytes justBelow(Bytes bound) {
+    byte[] source = bound.unsafeArray();
+    if (source.length > 0 && source[source.length - 1] == 0) {
+      return Bytes.wrap(Arrays.copyOf(source, source.length - 1));
+    }
+    byte[] below = Arrays.copyOf(source, source.length + NEARLY_ENDLESS);
+    Arrays.fill(below, source.length, below.length, (byte) 0xFF);
+    if (source.length > 0) {
+      below[source.length - 1]--;
+    }
+    return Bytes.wrap(below);
   }
 }

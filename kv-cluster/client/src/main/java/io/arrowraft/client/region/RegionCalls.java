@@ -20,7 +20,6 @@ import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.rpc.RpcClient;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +40,6 @@ public final class RegionCalls {
   /** What any cluster takes that is not out of order. */
   private static final long WRITTEN_PER_SECOND = 1L << 20;
 
-  private static final int NEARLY_ENDLESS = 16;
   private static final int REGIONS_PER_QUESTION = 1024;
 
   private final Environment environment;
@@ -286,7 +284,8 @@ public final class RegionCalls {
     Optional<Region> known = cache.cachedBelow(bound);
     return known.isPresent()
         ? CompletableFuture.completedFuture(known.get())
-        : locate(justBelow(bound), backoff).thenCompose(region -> upTo(bound, region, backoff));
+        : locate(RegionCache.justBelow(bound), backoff)
+            .thenCompose(region -> upTo(bound, region, backoff));
   }
 
   /** Regions may begin between a bound and the key that was taken for the last one below it. */
@@ -294,20 +293,6 @@ public final class RegionCalls {
     return region.endKey().isEmpty() || (!bound.isEmpty() && region.endKey().compareTo(bound) >= 0)
         ? CompletableFuture.completedFuture(region)
         : locate(region.endKey(), backoff).thenCompose(next -> upTo(bound, next, backoff));
-  }
-
-  /** A key below a bound with hardly any between them. */
-  private static Bytes justBelow(Bytes bound) {
-    byte[] source = bound.unsafeArray();
-    if (source.length > 0 && source[source.length - 1] == 0) {
-      return Bytes.wrap(Arrays.copyOf(source, source.length - 1));
-    }
-    byte[] below = Arrays.copyOf(source, source.length + NEARLY_ENDLESS);
-    Arrays.fill(below, source.length, below.length, (byte) 0xFF);
-    if (source.length > 0) {
-      below[source.length - 1]--;
-    }
-    return Bytes.wrap(below);
   }
 
   /** One attempt at a region that the caller has located. */
