@@ -14,8 +14,6 @@ import org.apache.spark.sql.SparkSession;
 /** A Spark application of a test in a JVM of its own, whose executors see the test's classes. */
 final class DriverProcess {
   private static final Duration BOUND = Duration.ofMinutes(8);
-  private static final List<String> SHORT_LIVED =
-      List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
   private DriverProcess() {}
 
@@ -31,7 +29,7 @@ final class DriverProcess {
     Path javaHome = Path.of(System.getProperty("java.home"));
     List<String> command = new ArrayList<>();
     command.addAll(List.of(javaHome.resolve("bin/java").toString(), "-Xmx768m"));
-    command.addAll(SHORT_LIVED);
+    command.addAll(SubmittedApplication.SHORT_LIVED);
     command.addAll(SparkClassPath.jvmOptions());
     command.addAll(List.of("-cp", all.toString(), program.getName()));
     command.addAll(List.of(arguments));
@@ -59,7 +57,8 @@ final class DriverProcess {
         .master(master)
         .config("spark.ui.enabled", "false")
         .config("spark.executor.memory", "512m")
-        .config("spark.executor.extraJavaOptions", String.join(" ", SHORT_LIVED))
+        .config(
+            "spark.executor.extraJavaOptions", String.join(" ", SubmittedApplication.SHORT_LIVED))
         .config("spark.sql.catalog.c", "io.arrowraft.spark.TikvCatalog")
         .config("spark.sql.catalog.c.pd.addresses", pdAddress);
   }

@@ -28,8 +28,7 @@ final class SubmittedApplication implements AutoCloseable {
   private static final Duration BOUND = Duration.ofMinutes(10);
 
   /** Three short lives: better compiled quickly than well. */
-  private static final List<String> SHORT_LIVED =
-      List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+  static final List<String> SHORT_LIVED = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
   private final Path output;
   private final Process driver;

@@ -5,6 +5,7 @@ import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.raft.core.Entry;
 import io.arrowraft.raft.core.RaftStatus;
 import io.arrowraft.server.replica.CommandCodec;
+import io.arrowraft.server.replica.PeerChanges;
 import io.arrowraft.server.state.KeyRanges;
 import java.util.List;
 import java.util.Map;
@@ -23,17 +24,12 @@ final class MergeConditions {
     if (!KeyRanges.adjoin(source, target) && !KeyRanges.adjoin(target, source)) {
       return Optional.of("the regions are no neighbours");
     }
-    if (isJoint(source) || isJoint(target)) {
+    if (PeerChanges.isJoint(source) || PeerChanges.isJoint(target)) {
       return Optional.of("a change of peers is under way");
     }
     return rolesByStore(source).equals(rolesByStore(target))
         ? Optional.empty()
         : Optional.of("the regions are on different stores, or vote on different ones");
-  }
-
-  private static boolean isJoint(Region region) {
-    return region.getPeersList().stream()
-        .anyMatch(peer -> peer.getRole() != PeerRole.Voter && peer.getRole() != PeerRole.Learner);
   }
 
   private static Map<Long, PeerRole> rolesByStore(Region region) {
