@@ -29,6 +29,7 @@ final class OperatorActions {
         "  transfer-region REGION STORE [ROLE] [STORE [ROLE]]...",
         "    a role is leader, follower, voter or learner",
         "  split-region REGION [KEY-IN-HEX...] [--policy=scan|approximate|usekey]",
+        "    without keys in the middle of its data, if it has two rows or more",
         "  merge-region SOURCE TARGET",
         "  scatter-region REGION",
         "  scatter-regions REGION...",

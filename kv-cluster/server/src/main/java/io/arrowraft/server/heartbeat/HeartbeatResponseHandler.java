@@ -70,7 +70,7 @@ final class HeartbeatResponseHandler {
     if (order.getPolicy() == CheckPolicy.USEKEY) {
       splits.splitOwn(peer, order.getKeysList().stream().map(key -> key.toByteArray()).toList());
     } else {
-      splits.checkSize(peer, true);
+      splits.halve(peer);
     }
   }
 }

@@ -101,7 +101,7 @@ final class Housekeeping {
               visitAwake(
                   loop,
                   peer -> {
-                    features.splits().checkSize(peer, false);
+                    features.splits().checkSize(peer);
                     if (peer.reports().isDue()) {
                       features.heartbeater().report(peer);
                     }

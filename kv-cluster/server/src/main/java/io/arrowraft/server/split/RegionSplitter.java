@@ -54,6 +54,10 @@ public final class RegionSplitter {
     void correctCounts(Counts scanned);
   }
 
+  private interface Scan {
+    SplitCheck.Result of(EngineSnapshot data, Region region);
+  }
+
   public RegionSplitter(ReplicaHost<?> host, LoadSplitConfig load) {
     this.host = host;
     this.byLoad = new LoadSplits(load, this);
@@ -181,20 +185,28 @@ public final class RegionSplitter {
   /**
    * Scans the region if enough has been written to it, corrects its counts and splits it if it has
    * grown too large. On the region's loop.
-   *
-   * @param force scan whatever was written
    */
-  public void checkSize(Splittable peer, boolean force) {
-    if (!peer.isServing() || !peer.isLeader()) {
-      return;
+  public void checkSize(Splittable peer) {
+    if (isScanDue(peer)) {
+      long bytes = host.config().splitBytes();
+      long keys = host.config().splitKeys();
+      startScan(peer, (data, region) -> SplitCheck.run(data, region, bytes, keys));
     }
-    if (!isScanDue(peer) && !force) {
+  }
+
+  /** Splits the region in the middle of its bytes, however few they are. On the region's loop. */
+  public void halve(Splittable peer) {
+    startScan(peer, SplitCheck::halve);
+  }
+
+  private void startScan(Splittable peer, Scan scan) {
+    if (!peer.isServing() || !peer.isLeader()) {
       return;
     }
     peer.traffic().onScan();
     Region region = peer.region();
     try {
-      host.workers().execute(() -> scan(peer, region));
+      host.workers().execute(() -> scan(peer, region, scan));
     } catch (RejectedExecutionException full) {
       LOG.debug("size check put off: region={}", region.getId());
     }
@@ -208,10 +220,10 @@ public final class RegionSplitter {
         || (traffic.keysSinceScan() >= Math.max(1, keys / 4) && peer.counts().keys() >= keys);
   }
 
-  private void scan(Splittable peer, Region region) {
+  private void scan(Splittable peer, Region region, Scan scan) {
     SplitCheck.Result found;
     try (EngineSnapshot data = host.engine().snapshot()) {
-      found = SplitCheck.run(data, region, host.config().splitBytes(), host.config().splitKeys());
+      found = scan.of(data, region);
     } catch (CorruptDataException unreadable) {
       peer.end().reportDamage("a scan failed: " + unreadable.getMessage());
       return;

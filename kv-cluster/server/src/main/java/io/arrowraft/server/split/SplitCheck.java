@@ -63,6 +63,20 @@ final class SplitCheck {
    */
   static Result run(EngineReader data, Region region, long splitBytes, long splitKeys) {
     SplitCheck scan = new SplitCheck(region, splitBytes, splitKeys);
+    return new Result(scan.count(data), scan.splitKeys());
+  }
+
+  /**
+   * Finds the middle of a region of any size, in two scans: the first row behind half of its bytes.
+   * There is none if that half ends in the last row.
+   */
+  static Result halve(EngineReader data, Region region) {
+    long bytes = new SplitCheck(region, Long.MAX_VALUE, Long.MAX_VALUE).count(data).bytes();
+    SplitCheck scan = new SplitCheck(region, Math.max(1, bytes / 2), Long.MAX_VALUE);
+    return new Result(scan.count(data), scan.cuts.stream().limit(1).toList());
+  }
+
+  private Counts count(EngineReader data) {
     IterateOptions range =
         IterateOptions.range(region.getStartKey().toByteArray(), region.getEndKey().toByteArray())
             .withoutFillingCache();
@@ -75,14 +89,14 @@ final class SplitCheck {
               ColumnFamily.RAW_LOCK,
               ColumnFamily.RAW_WRITE)) {
         EngineIterator pairs = data.iterator(family, range);
-        scan.cursors.add(new Cursor(family, pairs));
+        cursors.add(new Cursor(family, pairs));
         pairs.seekToFirst();
       }
-      scan.walk();
+      walk();
     } finally {
-      scan.cursors.forEach(cursor -> cursor.pairs().close());
+      cursors.forEach(cursor -> cursor.pairs().close());
     }
-    return new Result(new Counts(scan.bytes, scan.keys, scan.deletes), scan.splitKeys());
+    return new Counts(bytes, keys, deletes);
   }
 
   private void walk() {

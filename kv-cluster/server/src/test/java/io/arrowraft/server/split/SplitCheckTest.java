@@ -40,6 +40,17 @@ class SplitCheckTest {
   }
 
   @Test
+  void regionOfAnySizeIsHalvedIfItHasTwoRows() {
+    assertThat(SplitCheck.halve(engine, whole).splitKeys()).isEmpty();
+    fillRaw(1, 100);
+    assertThat(SplitCheck.halve(engine, whole).splitKeys()).isEmpty();
+    fillRaw(2, 100);
+    assertThat(SplitCheck.halve(engine, whole).splitKeys()).hasSize(1);
+    fillRaw(10, 100);
+    assertThat(SplitCheck.halve(engine, whole).splitKeys()).containsExactly(encoded("0004"));
+  }
+
+  @Test
   void smallRemainderIsNotCutOff() {
     fillRaw(450, 100);
 
