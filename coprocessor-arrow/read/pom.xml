@@ -16,6 +16,7 @@
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-client</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-plan</artifactId></dependency>
+    <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-core</artifactId></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-netty</artifactId><scope>test</scope></dependency>

@@ -239,7 +239,9 @@ public final class ConnectedCluster implements TikvCluster {
                   plan,
                   task.keyRanges(),
                   new Timestamp(task.timestamp()),
-                  plan.onlyIfCheap() ? limits.withStreamsMax(CHEAP_STREAMS) : limits,
+                  plan.onlyIfCheap()
+                      ? limits.withStreamsFirst(CHEAP_STREAMS).withStreamsMax(CHEAP_STREAMS)
+                      : limits,
                   routing));
     }
   }

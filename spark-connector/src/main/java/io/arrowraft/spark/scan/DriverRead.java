@@ -26,19 +26,24 @@ final class DriverRead {
   /**
    * Runs the tasks of a scan.
    *
+   * @param tasks divides it, which may ask the cluster
    * @param within after which no further batch is waited for; and the longest such wait
    * @param copy takes from a row what shall outlive it
    * @return empty if there are more rows, they take longer, or the read fails: what is wrong with
    *     the cluster the query's tasks will say
    */
   static <T> Optional<List<T>> rows(
-      TikvBatch scan, long rowsMax, Duration within, Function<InternalRow, T> copy) {
+      TikvBatch scan,
+      Function<TikvBatch, List<InputPartition>> tasks,
+      long rowsMax,
+      Duration within,
+      Function<InternalRow, T> copy) {
     long started = SystemTime.INSTANCE.nanos();
     BooleanSupplier late = () -> SystemTime.INSTANCE.nanos() - started > within.toNanos();
     TikvReaderFactory readers = scan.readers(scan.spec().options().withTimeout(within));
     List<T> rows = new ArrayList<>();
     try {
-      for (InputPartition task : tasksOf(scan)) {
+      for (InputPartition task : tasks.apply(scan)) {
         try (TikvColumnarReader reader = readers.createColumnarReader(task)) {
           while (rows.size() <= rowsMax && !late.getAsBoolean() && reader.next()) {
             reader.get().rowIterator().forEachRemaining(row -> rows.add(copy.apply(row)));
@@ -55,13 +60,6 @@ final class DriverRead {
       }
       return givenUp(scan, failure.getMessage());
     }
-  }
-
-  /** Dividing a cheap read takes longer than doing it. */
-  private static List<InputPartition> tasksOf(TikvBatch scan) {
-    return scan.spec().request().onlyIfCheap()
-        ? List.of(scan.undivided())
-        : List.of(scan.planInputPartitions());
   }
 
   private static <T> Optional<T> givenUp(TikvBatch scan, String reason) {

@@ -44,6 +44,8 @@ final class HeaderAnswer {
           isLikely()
               ? DriverRead.rows(
                   batch.with(batch.spec().withOnlyIfCheap(true)),
+                  // Dividing a cheap read takes longer than doing it.
+                  cheap -> List.of(cheap.undivided()),
                   PARTS_MAX,
                   WITHIN,
                   InternalRow::copy)

@@ -61,6 +61,7 @@ public final class KeySource {
     }
     return DriverRead.rows(
         filtered,
+        scan -> List.of(scan.planInputPartitions()),
         most,
         WITHIN,
         row -> row.isNullAt(0) ? null : InternalRow.copyValue(row.get(0, type)));

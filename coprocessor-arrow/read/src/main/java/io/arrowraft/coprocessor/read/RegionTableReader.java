@@ -39,12 +39,6 @@ import org.slf4j.LoggerFactory;
 final class RegionTableReader implements TableReader {
   private static final Logger LOG = LoggerFactory.getLogger(RegionTableReader.class);
 
-  /**
-   * One more with each region that is finished: who wants a few rows starts little work. Plans that
-   * are cheap or refused start all at once.
-   */
-  private static final int STREAMS_FIRST = 2;
-
   private final CoprocessorCalls calls;
   private final RpcMethod<Request, BatchFrame> method;
   private final ReadLimits limits;
@@ -75,10 +69,7 @@ final class RegionTableReader implements TableReader {
     this.calls = calls;
     this.method = method;
     this.limits = read.limits();
-    this.streams =
-        read.plan().onlyIfCheap()
-            ? limits.streamsMax()
-            : Math.min(STREAMS_FIRST, limits.streamsMax());
+    this.streams = Math.min(limits.streamsFirst(), limits.streamsMax());
     this.time = time;
     this.waiting = waiting;
     this.request =

@@ -97,6 +97,21 @@ class ReplicaRoutingTest {
   }
 
   @Test
+  void noLearnerIsWaitedForWithoutAColumnarStore() {
+    stores.hasColumnarStore = false;
+    assertThatThrownBy(() -> asked(Replica.LEARNER))
+        .hasMessageContaining("the cluster has no columnar store");
+  }
+
+  @Test
+  void asManyRegionsAsAllowedAreAskedBeforeTheFirstAnswers() {
+    tenRegions();
+    limits = limits.withStreamsMax(8).withStreamsFirst(6);
+    open(Replica.AUTO).close();
+    assertThat(stores.requests).hasSize(6);
+  }
+
+  @Test
   void furtherRegionsAreUnderWayWhileOneIsHandedOut() {
     tenRegions();
     try (TableReader reader = open(Replica.AUTO)) {

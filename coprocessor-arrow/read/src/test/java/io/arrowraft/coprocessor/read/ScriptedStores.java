@@ -105,6 +105,8 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
   private final CoprocessorCalls calls;
   private int nextRegionId = 1;
 
+  volatile boolean hasColumnarStore = true;
+
   ScriptedStores() {
     regions.add(region(Bytes.EMPTY, Bytes.EMPTY, 1));
     Environment environment =
@@ -193,6 +195,15 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
         .toList();
   }
 
+  private static StoreInfo store(long id) {
+    return new StoreInfo(
+        Store.newBuilder()
+            .setId(id)
+            .addLabels(engineOf(id))
+            .setAddress("store-" + id + ":20160")
+            .build());
+  }
+
   private PdClient placementDriver() {
     return (PdClient)
         Proxy.newProxyInstance(
@@ -209,14 +220,10 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
                   }
                   case "scanRegions" -> CompletableFuture.completedFuture(described());
                   case "store" ->
+                      CompletableFuture.completedFuture(Optional.of(store((Long) arguments[0])));
+                  case "stores" ->
                       CompletableFuture.completedFuture(
-                          Optional.of(
-                              new StoreInfo(
-                                  Store.newBuilder()
-                                      .setId((Long) arguments[0])
-                                      .addLabels(engineOf((Long) arguments[0]))
-                                      .setAddress("store-" + arguments[0] + ":20160")
-                                      .build())));
+                          List.of(store(1), store(hasColumnarStore ? COLUMNAR : 2)));
                   default -> throw new UnsupportedOperationException(method.toString());
                 });
   }

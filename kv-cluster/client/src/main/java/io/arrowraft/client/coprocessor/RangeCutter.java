@@ -1,5 +1,7 @@
 package io.arrowraft.client.coprocessor;
 
+import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.client.region.KeySpace;
 import io.arrowraft.client.region.Region;
 import io.arrowraft.client.region.RegionCalls;
@@ -7,6 +9,7 @@ import io.arrowraft.client.retry.Backoff;
 import io.arrowraft.client.retry.BackoffKind;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.pd.client.StoreInfo;
 import io.arrowraft.proto.metapb.Peer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -69,12 +72,22 @@ final class RangeCutter {
   private CompletableFuture<Void> route(Region region) {
     return replicas
         .select(region, routing.replica(), backoff)
+        .thenCompose(peer -> peer.isPresent() ? route(region, peer.get()) : awaitLearner(region));
+  }
+
+  /** One may be on its way, unless there is no store for it. */
+  private CompletableFuture<Void> awaitLearner(Region region) {
+    calls.forget(region);
+    return calls
+        .stores(backoff)
         .thenCompose(
-            peer -> {
-              if (peer.isPresent()) {
-                return route(region, peer.get());
+            stores -> {
+              if (stores.stream().noneMatch(StoreInfo::isColumnar)) {
+                throw new RoutingException(
+                    ErrorCode.LEARNER_UNAVAILABLE,
+                    "the read asks for a columnar learner, and the cluster has no columnar store;"
+                        + " `store add --labels engine=columnar` adds one");
               }
-              calls.forget(region);
               return backoff.pause(
                   BackoffKind.NO_LEARNER,
                   region + " has no columnar learner; `ctl columnar set` gives it one");

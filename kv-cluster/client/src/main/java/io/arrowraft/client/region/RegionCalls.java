@@ -12,6 +12,7 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.pd.client.RegionInfo;
+import io.arrowraft.pd.client.StoreInfo;
 import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.runtime.Async;
@@ -251,6 +252,11 @@ public final class RegionCalls {
   /** Below which nobody reads any more. */
   public CompletableFuture<Timestamp> safePoint(Backoff backoff) {
     return placement.ask(() -> placement.pd().gcSafePoint(), backoff);
+  }
+
+  /** All stores that are not gone for good. */
+  public CompletableFuture<List<StoreInfo>> stores(Backoff backoff) {
+    return placement.ask(() -> placement.pd().stores(), backoff);
   }
 
   /** The region of a region key, if it is remembered. */

@@ -23,6 +23,12 @@ public record StoreInfo(Store meta) {
     return meta.getPeerAddress().isEmpty() ? meta.getAddress() : meta.getPeerAddress();
   }
 
+  /** Whether it has the {@link ColumnarLabel}. */
+  public boolean isColumnar() {
+    return meta.getLabelsList().stream()
+        .anyMatch(label -> ColumnarLabel.is(label.getKey(), label.getValue()));
+  }
+
   /** Whether the store is gone for good. */
   public boolean isTombstone() {
     return meta.getState() == StoreState.Tombstone;

@@ -56,7 +56,7 @@ public final class ColumnarWorkload implements Workload {
 
   private static final Duration PATIENCE = Duration.ofSeconds(4);
   private static final ReadLimits LIMITS =
-      new ReadLimits(1, 2, 1 << 20, PATIENCE, PATIENCE, PATIENCE);
+      new ReadLimits(1, 2, 2, 1 << 20, PATIENCE, PATIENCE, PATIENCE);
 
   private record Answer(List<String> rows, long fromChunks) {}
 

@@ -58,7 +58,7 @@ public final class CoprocessorWorkload implements Workload {
   private static final int BATCH_ROWS = 4;
 
   private static final ReadLimits LIMITS =
-      new ReadLimits(1, 2, 1 << 20, PATIENCE, PATIENCE, PATIENCE);
+      new ReadLimits(1, 2, 2, 1 << 20, PATIENCE, PATIENCE, PATIENCE);
 
   /** Runs programs that read by plans, and wait for what they read. */
   public interface Readers {
