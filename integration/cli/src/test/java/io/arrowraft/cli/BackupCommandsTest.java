@@ -1,5 +1,6 @@
 package io.arrowraft.cli;
 
+import static io.arrowraft.cli.Commands.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.client.ArrowraftClient;
@@ -8,8 +9,6 @@ import io.arrowraft.client.table.StoredRow;
 import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.client.table.TableHandle;
 import io.arrowraft.table.DataType;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,13 +60,5 @@ class BackupCommandsTest {
     assertThat(run(2, "restore")).contains("name the directory");
     assertThat(run(2, "restore", "dir", "--abort")).contains("--abort takes only");
     assertThat(run(1, "restore", empty.toString(), "--check")).contains(empty + " holds no backup");
-  }
-
-  private static String run(int expectedCode, String... words) {
-    StringWriter said = new StringWriter();
-    PrintWriter both = new PrintWriter(said, true);
-    int code = Arrowraft.commandLine(words).setOut(both).setErr(both).execute(words);
-    assertThat(code).as("%s", said).isEqualTo(expectedCode);
-    return said.toString();
   }
 }

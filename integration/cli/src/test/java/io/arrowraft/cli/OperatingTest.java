@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
@@ -116,10 +117,8 @@ class OperatingTest {
 
   @Test
   void garbageCollectionIsShownAndItsLifeTimeChanged() throws Exception {
-    assertThat(ctl("gc").out())
-        .contains("safe point")
-        .contains("claim of gc_worker")
-        .contains("10m0s");
+    awaitGarbageCollection(() -> ctl("gc").out().contains("claim of gc_worker"));
+    assertThat(ctl("gc").out()).contains("safe point").contains("10m0s");
     assertThat(ctl("config", "set", "gc-life-time", "24h").code()).isZero();
     assertThat(JSON.readTree(ctl("gc", "--json").out()).get("life_time").asText())
         .isEqualTo("24h0m0s");
@@ -207,11 +206,8 @@ class OperatingTest {
     assertThat(ctl("config", "set", "gc-life-time", "1s").code()).isZero();
     assertThat(ctl("config", "set", "gc-run-interval", "1s").code()).isZero();
     try {
-      long until = System.nanoTime() + Duration.ofSeconds(90).toNanos();
-      while (JSON.readTree(ctl("gc", "--json").out()).get("gc_collectable").asLong() <= begun) {
-        assertThat(System.nanoTime() - until).as(ctl("gc").out()).isNegative();
-        LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
-      }
+      awaitGarbageCollection(
+          () -> JSON.readTree(ctl("gc", "--json").out()).get("gc_collectable").asLong() > begun);
     } finally {
       ctl("config", "set", "gc-life-time", "10m");
       ctl("config", "set", "gc-run-interval", "10m");
@@ -414,6 +410,14 @@ class OperatingTest {
           .check(HealthCheckRequest.getDefaultInstance());
     } finally {
       channel.shutdownNow();
+    }
+  }
+
+  private void awaitGarbageCollection(Callable<Boolean> isThere) throws Exception {
+    long until = System.nanoTime() + Duration.ofSeconds(90).toNanos();
+    while (!isThere.call()) {
+      assertThat(System.nanoTime() - until).as(ctl("gc").out()).isNegative();
+      LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
     }
   }
 

@@ -1,6 +1,7 @@
 package io.arrowraft.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.arrowraft.client.ArrowraftClient;
 import io.arrowraft.client.region.KeySpace;
@@ -10,8 +11,11 @@ import io.arrowraft.pd.placement.ColumnarRules;
 import io.arrowraft.pd.placement.Rule;
 import io.arrowraft.pd.settings.RuleJson;
 import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableName;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,11 +31,60 @@ import picocli.CommandLine.Parameters;
     },
     subcommands = ColumnarQuery.SetLearners.class)
 final class ColumnarQuery implements Callable<Integer> {
+  /** What the ids of the rules for single tables begin with. */
+  private static final String OF_TABLE = "table-";
+
   @Mixin private PdQuestions pd;
 
   @Override
   public Integer call() {
-    return pd.print("/config/rules/group/" + ColumnarRules.GROUP, "no rules", ConfigActions::rules);
+    JsonNode rules = pd.ask("/config/rules/group/" + ColumnarRules.GROUP);
+    Map<ByteString, String> tables =
+        rules.valueStream().anyMatch(ColumnarQuery::isOfTable) ? tablesByStart() : Map.of();
+    for (JsonNode rule : rules) {
+      if (isOfTable(rule)) {
+        ((ObjectNode) rule).put("table", tables.get(RuleJson.rule(rule).startKey()));
+      }
+    }
+    return pd.print(rules, ColumnarQuery::table);
+  }
+
+  private static boolean isOfTable(JsonNode rule) {
+    return rule.path("id").asText().startsWith(OF_TABLE);
+  }
+
+  private Map<ByteString, String> tablesByStart() {
+    try (ArrowraftClient client = ArrowraftClient.connect(pd.client())) {
+      return client.await(client.tables().tables()).stream()
+          .map(TableName::toString)
+          .collect(Collectors.toMap(name -> startOf(idOf(client, name)), name -> name));
+    }
+  }
+
+  private static Table table(JsonNode rules) {
+    Table table = new Table("RULE", "LEARNERS", "HOLDS FOR");
+    rules.forEach(rule -> table.row(rule.path("id"), rule.path("count"), holdsFor(rule)));
+    return table;
+  }
+
+  private static String holdsFor(JsonNode rule) {
+    if (rule.hasNonNull("table")) {
+      return rule.path("table").asText();
+    }
+    if (isOfTable(rule)) {
+      return "nothing: its table was dropped, truncated or replaced; `columnar set --table` renews or removes it";
+    }
+    String keys = rule.path("start_key").asText() + ".." + rule.path("end_key").asText();
+    return keys.equals("..") ? "all data" : "keys " + keys;
+  }
+
+  private static long idOf(ArrowraftClient client, String table) {
+    return client.await(client.tables().open(table)).schema().tableId();
+  }
+
+  private static ByteString startOf(long tableId) {
+    return ByteString.copyFrom(
+        KeySpace.TRANSACTIONAL.regionKey(Bytes.wrap(TableKeys.tablePrefix(tableId))).toByteArray());
   }
 
   @Command(
@@ -73,21 +126,14 @@ final class ColumnarQuery implements Callable<Integer> {
     private String ruleId() {
       return table == null
           ? ColumnarRules.ALL
-          : "table-" + PdQuestions.encoded(table.toLowerCase(Locale.ROOT)).replaceAll("[%+*]", ":");
+          : OF_TABLE + PdQuestions.encoded(table.toLowerCase(Locale.ROOT)).replaceAll("[%+*]", ":");
     }
 
     private Rule ruleOfTable() {
       try (ArrowraftClient client = ArrowraftClient.connect(pd.client())) {
-        long id = client.await(client.tables().open(table)).schema().tableId();
+        long id = idOf(client, table);
         return ColumnarRules.between(ruleId(), startOf(id), startOf(id + 1), learners);
       }
-    }
-
-    private static ByteString startOf(long tableId) {
-      return ByteString.copyFrom(
-          KeySpace.TRANSACTIONAL
-              .regionKey(Bytes.wrap(TableKeys.tablePrefix(tableId)))
-              .toByteArray());
     }
 
     private long columnarStores() {

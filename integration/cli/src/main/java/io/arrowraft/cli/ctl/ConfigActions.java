@@ -107,7 +107,7 @@ final class ConfigActions {
     }
   }
 
-  static Table rules(JsonNode rules) {
+  private static Table rules(JsonNode rules) {
     Table table =
         new Table(
             "GROUP",
