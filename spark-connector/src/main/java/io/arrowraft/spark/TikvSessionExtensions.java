@@ -23,7 +23,7 @@ public final class TikvSessionExtensions
     // Hints are resolved before a transaction loads its tables again.
     extensions.injectHintResolutionRule(session -> new PastRelationsRule());
     // The last place before Spark pushes anything down.
-    extensions.injectPreCBORule(session -> new LogicalOperandsRule());
+    extensions.injectPreCBORule(session -> new MistranslationRule());
     extensions.injectPlannerStrategy(session -> new AnalyzeStrategy());
     return BoxedUnit.UNIT;
   }

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
@@ -200,7 +201,10 @@ final class TikvTable
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap relationOptions) {
     TikvReadOptions options = TikvReadOptions.of(options(relationOptions));
     QueryTimestamp timestamp = timestamp(cluster, timeTravel, options, relationOptions);
-    return new TikvScanBuilder(cluster, schemaAt(timestamp.value()), options, timestamp);
+    TikvScanBuilder builder =
+        new TikvScanBuilder(cluster, schemaAt(timestamp.value()), options, timestamp);
+    // Such a session has no MistranslationRule.
+    return LateSessionRule.isLate(SparkSession.active()) ? builder.distrustingCountStar() : builder;
   }
 
   private CaseInsensitiveStringMap options(CaseInsensitiveStringMap relationOptions) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import scala.jdk.javaapi.CollectionConverters;
 
 class TikvSparkTest extends JavaDataFrameSuiteBase {
@@ -334,9 +335,56 @@ class TikvSparkTest extends JavaDataFrameSuiteBase {
     }
   }
 
-  /** As after ADD JAR: what a session takes from the class path, it takes when it begins. */
   @Test
   void aSessionOlderThanTheConnectorReadsOneTimestampToo() {
+    SparkSession old = olderSession();
+    for (int i = 1; i < 3; i++) {
+      old.sql(SEVERAL_TABLES).collectAsList();
+      assertThat(timestamps()).hasSize(i);
+    }
+  }
+
+  /** Spark offers {@code count(DISTINCT 1)} as COUNT(*), and it was once answered as that. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "count(DISTINCT 1)",
+        "count(DISTINCT k), count(*)",
+        "count(DISTINCT 1), count(DISTINCT line)",
+        "count(k), count(nothing), avg(nothing)",
+        "sum(2), avg(2), min(k)",
+        "sum(DISTINCT 2), count(*)",
+        "avg(DISTINCT 2)",
+        "max(DISTINCT k)"
+      })
+  void constantsAreAggregatedAsSparkDoes(String aggregates) {
+    codegen(false);
+    SparkSession old = olderSession();
+    String rows = " FROM (SELECT *, 'x' k, CAST(NULL AS INT) nothing FROM shop.shop.lines) ";
+    for (String rest :
+        List.of("", "WHERE price < 0", "GROUP BY flag", "WHERE price < 0 GROUP BY k")) {
+      String query = "SELECT " + aggregates + rows + rest;
+      pushDown(false);
+      List<Row> expected = spark().sql(query).collectAsList();
+      pushDown(true);
+      for (SparkSession session : List.of(spark(), old)) {
+        assertThat(session.sql(query).collectAsList())
+            .as("%s, in a late session: %s", query, LateSessionRule.isLate(session))
+            .containsExactlyInAnyOrderElementsOf(expected);
+      }
+    }
+  }
+
+  @Test
+  void aSessionOlderThanTheConnectorHasItsRowsCountedByStores() {
+    Dataset<Row> count =
+        olderSession().sql("SELECT flag, count(*) FROM shop.shop.lines GROUP BY 1");
+
+    assertThat(scanOf(count).scan().description()).contains("[COUNT(*)] group by [flag]");
+  }
+
+  /** As after ADD JAR: what a session takes from the class path, it takes when it begins. */
+  private SparkSession olderSession() {
     String load = "spark.sql.extensions.test.loadFromCp";
     spark().sparkContext().conf().set(load, "false");
     try {
@@ -345,10 +393,8 @@ class TikvSparkTest extends JavaDataFrameSuiteBase {
               spark().sparkContext(), new java.util.HashMap<>());
       old.conf().set("spark.sql.catalog.shop.pd.addresses", "fake:2379");
       old.conf().set("spark.sql.catalog.shop", FakeCatalog.class.getName());
-      for (int i = 1; i < 3; i++) {
-        old.sql(SEVERAL_TABLES).collectAsList();
-        assertThat(timestamps()).hasSize(i);
-      }
+      old.conf().set("spark.sql.shuffle.partitions", "1");
+      return old;
     } finally {
       spark().sparkContext().conf().remove(load);
       SparkSession.setActiveSession(spark());

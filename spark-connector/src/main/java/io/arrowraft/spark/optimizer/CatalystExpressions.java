@@ -95,7 +95,7 @@ final class CatalystExpressions {
           Calls.Mode.ANSI);
     }
     if (node instanceof And || node instanceof Or) {
-      // Not left to Spark's own translation: see LogicalOperandsRule.
+      // Not left to Spark's own translation: see MistranslationRule.
       return calls.of(node instanceof And ? "AND" : "OR", arguments(node), Calls.Mode.ANSI);
     }
     if (node instanceof Not) {

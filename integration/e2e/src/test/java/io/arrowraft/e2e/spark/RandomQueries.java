@@ -132,6 +132,7 @@ final class RandomQueries {
           sum(DISTINCT <int>); count(DISTINCT id); sum(<money>) FILTER (WHERE <BOOL>)
           count(*) FILTER (WHERE <BOOL>); avg(<money>) FILTER (WHERE <BOOL>); approx_count_distinct(<WIDE>)
           approx_count_distinct(<DOUBLE>, 0.02); approx_count_distinct(<TEXT>) FILTER (WHERE <BOOL>)
+          count(DISTINCT 1); sum(DISTINCT 2); avg(2); min('a')
           """);
 
   private static final List<String> KEYS =

@@ -120,6 +120,20 @@ class SparkPushDownTest extends SparkOverCluster {
             expected.stream().map(row -> row.get(0) + " " + row.get(1)).toList());
   }
 
+  /** So does a view. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDatasetKeepsTheRulesForDecimalsThatItWasMadeBy(boolean lossAllowed) {
+    String setting = "spark.sql.decimalOperations.allowPrecisionLoss";
+    String sql = "SELECT max(CAST(l_tax AS DECIMAL(30, 20)) * 0.123456789012345) FROM lineitem";
+    set(setting, Boolean.toString(lossAllowed));
+    Dataset<Row> made = spark().sql(sql);
+    List<Row> expected = inMemory(sql);
+    set(setting, Boolean.toString(!lossAllowed));
+
+    assertThat(made.collectAsList()).isEqualTo(expected);
+  }
+
   @Test
   void variancesAreMergedWithoutLosingTheirDigitsToALargeMean() {
     String sql =

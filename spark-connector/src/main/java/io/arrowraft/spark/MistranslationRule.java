@@ -1,0 +1,83 @@
+package io.arrowraft.spark;
+
+import org.apache.spark.sql.catalyst.expressions.And;
+import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.KnownNotNull;
+import org.apache.spark.sql.catalyst.expressions.KnownNullable;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.Not;
+import org.apache.spark.sql.catalyst.expressions.Or;
+import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
+import org.apache.spark.sql.catalyst.expressions.aggregate.Count;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.UnaryNode;
+import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+import org.apache.spark.sql.internal.SQLConf;
+import org.apache.spark.sql.types.DecimalType;
+import scala.PartialFunction;
+
+/**
+ * Rule that keeps from Spark's push-down what its translation into connector expressions gets
+ * wrong. Such a part gets a tag that changes no value. Spark then offers nothing, and the
+ * connector's own rule, which sees through tags, pushes what it can.
+ *
+ * <ul>
+ *   <li>It asserts that the operands of AND, OR and NOT are predicates, and NULL and casts are
+ *       none: {@code count(flag OR NULL)} ends in an internal error.
+ *   <li>It offers the count of any constant as COUNT(*), also {@code count(DISTINCT 1)}.
+ *   <li>It does not tell by which rules for decimals a view or a Dataset was made.
+ * </ul>
+ */
+final class MistranslationRule extends Rule<LogicalPlan> {
+  @Override
+  public LogicalPlan apply(LogicalPlan plan) {
+    return plan.transformUp(
+        PartialFunction.fromFunction(node -> isAboveOurTable(node) ? tagged(node) : node));
+  }
+
+  private static boolean isAboveOurTable(LogicalPlan node) {
+    return node instanceof UnaryNode unary && leadsToOurTable(unary.child());
+  }
+
+  private static boolean leadsToOurTable(LogicalPlan node) {
+    return node instanceof DataSourceV2Relation relation
+        ? relation.table() instanceof TikvTable
+        : isAboveOurTable(node);
+  }
+
+  private static LogicalPlan tagged(LogicalPlan node) {
+    return node.transformExpressionsUp(PartialFunction.fromFunction(MistranslationRule::guarded));
+  }
+
+  private static Expression guarded(Expression part) {
+    if (part instanceof And || part instanceof Or || part instanceof Not) {
+      return part.mapChildren(operand -> isNoPredicate(operand) ? tag(operand) : operand);
+    }
+    if (part instanceof AggregateExpression call && call.isDistinct()) {
+      return call.mapChildren(
+          function ->
+              function instanceof Count
+                  ? function.mapChildren(value -> value instanceof Literal ? tag(value) : value)
+                  : function);
+    }
+    return hasOtherDecimalRules(part) ? tag(part) : part;
+  }
+
+  private static boolean isNoPredicate(Expression operand) {
+    return operand instanceof Cast || (operand instanceof Literal && operand.nullable());
+  }
+
+  private static boolean hasOtherDecimalRules(Expression part) {
+    return part instanceof BinaryArithmetic arithmetic
+        && arithmetic.left().dataType() instanceof DecimalType
+        && arithmetic.evalContext().allowDecimalPrecisionLoss()
+            != SQLConf.get().decimalOperationsAllowPrecisionLoss();
+  }
+
+  private static Expression tag(Expression part) {
+    return part.nullable() ? new KnownNullable(part) : new KnownNotNull(part);
+  }
+}
