@@ -5,6 +5,7 @@ import io.arrowraft.spark.optimizer.HeaderAnswerRule;
 import io.arrowraft.spark.optimizer.JoinKeysRule;
 import io.arrowraft.spark.optimizer.NestedPruningRule;
 import io.arrowraft.spark.optimizer.PushDownRule;
+import io.arrowraft.spark.optimizer.RecursionRule;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.ExperimentalMethods;
@@ -36,6 +37,7 @@ final class FinalRules {
       add(methods, new PushDownRule());
       add(methods, new HeaderAnswerRule());
       add(methods, new JoinKeysRule());
+      add(methods, new RecursionRule());
     }
   }
 

@@ -86,7 +86,7 @@ public final class JoinKeysRule extends OptionalRule {
           && target.scan().joinSide().isWorthFiltering()
           && target.attribute().dataType().equals(join.buildKeys().get(key).dataType())
           && !build.isStreaming()
-          && !NestedPruningRule.holdsPruning(build)
+          && !Prunings.areIn(build)
           && build.deterministic()
           && Trees.nodes(build, CTERelationRef.class).isEmpty()
           && build.stats().sizeInBytes().doubleValue() <= settings.autoBroadcastJoinThreshold();

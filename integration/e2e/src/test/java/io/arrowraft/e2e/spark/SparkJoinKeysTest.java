@@ -77,6 +77,27 @@ class SparkJoinKeysTest extends SparkOverCluster {
         .isBetween(1, joins);
   }
 
+  /**
+   * Spark analyses the optimised parts of a recursion again, which dynamic prunings do not bear.
+   */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT 1L UNION ALL SELECT o_orderkey + 1 FROM r JOIN orders ON o_orderkey = v WHERE v < 4",
+        "SELECT 1L UNION ALL SELECT v + 1 FROM r, orders, range(0, 99, 2) WHERE o_orderkey = id AND v = id - 1",
+        "SELECT min(o_orderkey) FROM orders JOIN range(9) ON o_orderkey = id UNION ALL SELECT v + 1 FROM r WHERE v < 3",
+        "SELECT 1L UNION ALL SELECT v + 1 FROM r WHERE v < (SELECT count(*) FROM orders JOIN range(4) ON o_orderkey = id)",
+        "SELECT 1L UNION ALL SELECT v + 1 FROM r JOIN (SELECT o_orderkey k, count(*) FROM lineitem JOIN "
+            + FEW
+            + ON
+            + " GROUP BY 1 UNION ALL SELECT 1L, count(*) FROM lineitem) ON k = v"
+      })
+  void recursionsJoinTables(String recursion) {
+    Dataset<Row> query = checked("WITH RECURSIVE r(v) AS (" + recursion + ") SELECT * FROM r");
+
+    assertThat(query.collectAsList()).hasSizeGreaterThan(1);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"true", "false"})
   void keysOfTheProgramComeFromItsBroadcast(String adaptive) {

@@ -125,7 +125,8 @@ class SparkPushDownTest extends SparkOverCluster {
   @ValueSource(booleans = {false, true})
   void aDatasetKeepsTheRulesForDecimalsThatItWasMadeBy(boolean lossAllowed) {
     String setting = "spark.sql.decimalOperations.allowPrecisionLoss";
-    String sql = "SELECT max(CAST(l_tax AS DECIMAL(30, 20)) * 0.123456789012345) FROM lineitem";
+    String sql =
+        "SELECT max(CAST(l_tax AS DECIMAL(30, 20)) * 0.1234567890123456789012345678) FROM lineitem";
     set(setting, Boolean.toString(lossAllowed));
     Dataset<Row> made = spark().sql(sql);
     List<Row> expected = inMemory(sql);
