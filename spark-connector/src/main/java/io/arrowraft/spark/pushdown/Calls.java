@@ -231,8 +231,17 @@ public final class Calls {
     return function
         .rowFunction()
         .flatMap(known -> known.resultOf(arguments.stream().map(Expression::type).toList()))
-        .map(type -> call(function, arguments, type))
+        .map(type -> rowCall(function, arguments, type))
         .orElseThrow(() -> unfit(name, arguments));
+  }
+
+  /** The types fit, so what does not is a value. */
+  private static Expression.Call rowCall(
+      ScalarFunction function, List<Expression> arguments, DataType result) {
+    NotPushable.unless(
+        function.takes(arguments, result),
+        "stores have " + function.name() + " only for some constant arguments");
+    return new Expression.Call(function, arguments, result);
   }
 
   private static Optional<Expression.Literal> constant(Expression expression) {

@@ -13,7 +13,7 @@ public final class ReadFailedException extends RuntimeException {
     MALFORMED_RESPONSE,
     /** The store refused or failed the plan; the same plan fails again. */
     PLAN_FAILED,
-    /** The store sent more than the reader may hold back before a region is complete. */
+    /** A region broke off after more than the reader may hold back; a new read may succeed. */
     RESULT_TOO_LARGE,
     /** The stores did not answer in time, whatever was tried. */
     TIMED_OUT,

@@ -10,7 +10,8 @@ import java.time.Duration;
  * @param streamsFirst regions that are read at once from the start, and one more with each that is
  *     finished: who wants a few rows starts little work
  * @param streamsMax most regions that are read at once; their results are handed out in key order
- * @param heldBytesMax most that is held back until a region says what it covers
+ * @param heldBytesMax most that is held back until a region says what it covers; more is handed
+ *     out, and the read fails if that region then breaks off
  * @param batchTimeout most that {@link TableReader#next()} waits for a store to say something
  * @param retryTimeout most that attempts may take until one of them gets on
  * @param streamTimeout most that one region may take

@@ -18,6 +18,7 @@ final class RegionRead implements AutoCloseable {
   private final ArrayDeque<ArrowBuf> held = new ArrayDeque<>();
   private List<KeyRange> left;
   private long heldBytes;
+  private boolean aheadOfCoverage;
   private RegionStream stream;
   private PassableLocks passed = PassableLocks.NONE;
 
@@ -66,15 +67,27 @@ final class RegionRead implements AutoCloseable {
    * @param end empty for all keys
    */
   void covered(Bytes end, ArrayDeque<ArrowBuf> deliverable) {
-    deliverable.addAll(held);
-    held.clear();
-    heldBytes = 0;
+    handOut(deliverable);
+    aheadOfCoverage = false;
     if (end.isEmpty()) {
       left = List.of();
       return;
     }
     KeyRange beyond = new KeyRange(end, Bytes.EMPTY);
     left = left.stream().flatMap(range -> range.intersection(beyond).stream()).toList();
+  }
+
+  /** Lets go of what is held. Until the store says what it covers, nothing can be read again. */
+  void handOut(ArrayDeque<ArrowBuf> deliverable) {
+    deliverable.addAll(held);
+    held.clear();
+    heldBytes = 0;
+    aheadOfCoverage = true;
+  }
+
+  /** Whether some of what is {@link #left} has been handed out. */
+  boolean isAheadOfCoverage() {
+    return aheadOfCoverage;
   }
 
   /** Closes this one; what it has not covered can be read again from the start. */

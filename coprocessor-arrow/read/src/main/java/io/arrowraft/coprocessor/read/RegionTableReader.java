@@ -170,12 +170,7 @@ final class RegionTableReader implements TableReader {
     Response envelope = frame.envelope();
     long held = frame.data().map(region::hold).orElse(0L);
     if (held > limits.heldBytesMax()) {
-      throw new ReadFailedException(
-          Code.RESULT_TOO_LARGE,
-          region.target().region()
-              + " sent more than "
-              + limits.heldBytesMax()
-              + " bytes before it was complete");
+      region.handOut(deliverable);
     }
     if (envelope.hasRegionError()) {
       interrupted(region, new Interruption.RegionFailed(envelope.getRegionError()));
@@ -206,6 +201,12 @@ final class RegionTableReader implements TableReader {
     if (region.left().isEmpty()) {
       finished(region);
       return;
+    }
+    if (region.isAheadOfCoverage()) {
+      throw new ReadFailedException(
+          Code.RESULT_TOO_LARGE,
+          "the read of %s broke off after more than the %d bytes that can be held back for another attempt; read again from the start"
+              .formatted(region.target().region(), limits.heldBytesMax()));
     }
     LOG.debug(
         "region read again: region={}, store={}, reason={}",

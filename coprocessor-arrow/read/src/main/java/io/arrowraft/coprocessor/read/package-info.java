@@ -12,7 +12,8 @@
  *       memory and sent the groups it had; a group comes in as many parts as there are such pieces.
  *   <li>A retry reads at the same timestamp.
  *   <li>The reader owns every buffer; a batch is valid until the next one is asked for.
- *   <li>What is under way and what is held back are bounded.
+ *   <li>What is under way and what is held back are bounded. Beyond that bound batches are handed
+ *       out before they are covered, and an attempt that then fails ends the read.
  * </ol>
  *
  * <p>Threading: a reader belongs to the one thread that pulls. Streams deliver on the client's

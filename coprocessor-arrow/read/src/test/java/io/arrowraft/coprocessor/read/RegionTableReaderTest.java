@@ -127,6 +127,22 @@ class RegionTableReaderTest {
     }
   }
 
+  @Test
+  void whatIsTooLargeToHoldBackIsHandedOutAndNeverTwice() {
+    ReadLimits noRoom = ReadLimits.defaults().withHeldBytesMax(1);
+    try (TableReader reader = open(COUNT, noRoom)) {
+      assertThat(drain(reader)).containsExactly(100L);
+    }
+    stores.script.add(new Trouble(4, Trouble.Kind.BROKEN));
+    try (TableReader reader = open(SCAN, noRoom)) {
+      assertThat(drain(reader)).as("covered before it broke").isEqualTo(ALL);
+    }
+    stores.script.add(new Trouble(1, Trouble.Kind.BROKEN));
+    try (TableReader reader = open(COUNT, noRoom)) {
+      assertThatThrownBy(() -> drain(reader)).hasMessageContaining("read again from the start");
+    }
+  }
+
   /** Or readers that each hold a plan ahead would keep the stores busy for each other. */
   @Test
   void letsGoOfTheRegionsAheadWhileStoresAreBusy() {

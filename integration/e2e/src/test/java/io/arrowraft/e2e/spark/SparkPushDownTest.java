@@ -39,6 +39,7 @@ class SparkPushDownTest extends SparkOverCluster {
           SELECT * FROM edges WHERE CAST(s AS INT) = 1   | stores do not cast STRING to INT
           SELECT * FROM edges WHERE abs(wide) > 1        | Spark rounds a decimal to 34 digits
           SELECT max(-wide) FROM edges                   | Spark rounds a decimal to 34 digits
+          SELECT max(lpad(s, 5000, 'x')) FROM edges      | LPAD only for some constant arguments
           SELECT * FROM edges WHERE rand() < 0.5         | it is not deterministic
           SELECT sum(d) FROM edges                       | the option pushdown.floating-sum allows
           SELECT median(n) FROM edges                    | aggregation: stores have no percentile

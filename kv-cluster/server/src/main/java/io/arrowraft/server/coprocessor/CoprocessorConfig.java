@@ -11,7 +11,8 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  *     or a top-n sends what it has and goes on, any other plan is refused. All plans together draw
  *     on {@link io.arrowraft.server.flow.MemoryLedger}
  * @param batchBytesMax most bytes of one batch, but for a single longer row
- * @param segmentBytesMax bytes scanned after which a plan that yields rows says how far it came
+ * @param segmentBytesMax bytes, scanned or sent, after which a plan that yields rows says how far
+ *     it came
  * @param scanBytesPerFill most bytes of keys and values decoded at a time
  */
 @RecordBuilder

@@ -95,6 +95,7 @@ final class EnginePlanCursor implements PlanCursor {
    */
   private Piece piece(EncodedBatch batch) {
     long bytes = batch.message().remaining();
+    source.onSent(bytes);
     if (bytes > sentBytes) {
       memory.grow(bytes - sentBytes);
       sentBytes = bytes;

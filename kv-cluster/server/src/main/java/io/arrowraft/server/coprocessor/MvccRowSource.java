@@ -48,6 +48,7 @@ final class MvccRowSource implements RowSource, AutoCloseable {
   private boolean segmentEnds;
   private ScanStatistics finished = ScanStatistics.NONE;
   private long segmentBytes;
+  private long segmentSentBytes;
   private long rowsRead;
   private Optional<LockedKey> lock = Optional.empty();
   private Optional<Bytes> resumeKey = Optional.empty();
@@ -55,7 +56,7 @@ final class MvccRowSource implements RowSource, AutoCloseable {
   /**
    * Where the source stops of itself.
    *
-   * @param segmentBytesMax bytes after which it pauses
+   * @param segmentBytesMax bytes, read or sent, after which it pauses
    * @param rowsMax rows after which it pauses for good
    */
   record Limits(long segmentBytesMax, long rowsMax) {}
@@ -180,14 +181,22 @@ final class MvccRowSource implements RowSource, AutoCloseable {
   private boolean mustPause() {
     return lock.isPresent()
         || segmentEnds
-        || segmentBytes >= limits.segmentBytesMax()
+        || Math.max(segmentBytes, segmentSentBytes) >= limits.segmentBytesMax()
         || rowsRead >= limits.rowsMax();
   }
 
   /** Lets the scan go on after a pause at the end of a segment. */
   void startSegment() {
     segmentBytes = 0;
+    segmentSentBytes = 0;
     segmentEnds = false;
+  }
+
+  /**
+   * Counts a part of the result, in which NULLs and defaults take room that they have in no row.
+   */
+  void onSent(long bytes) {
+    segmentSentBytes += bytes;
   }
 
   /** Has the scan pause as soon as it has a {@link #resumeKey}. */

@@ -13,9 +13,9 @@
  *   <li>A response with {@code range} settles what came before: the batches so far answer all rows
  *       of the requested ranges that lie inside {@code range}. The scan may be resumed from {@code
  *       range.end}. Batches that no {@code range} has settled do not count if the stream fails.
- *       Plans that yield rows in ascending order settle every few megabytes scanned; all others at
- *       the end, and aggregations and top-n also where they had to send what they had because
- *       memory was short.
+ *       Plans that yield rows in ascending order settle every few megabytes scanned or sent; all
+ *       others at the end, and aggregations and top-n also where they had to send what they had
+ *       because memory was short.
  *   <li>At the end of a plan that was not refused comes a response without {@code data}, with
  *       {@code range} and {@code exec_details_v2.scan_detail_v2}: rows scanned in {@code
  *       processed_versions}, versions looked at in {@code total_versions}.

@@ -9,6 +9,7 @@ import static io.arrowraft.server.service.CoprocessorFixture.values;
 import static io.arrowraft.server.service.CoprocessorFixture.wholeTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
@@ -72,6 +73,23 @@ class CoprocessorMemoryTest {
     assertThat(rest.getOtherError()).isEmpty();
     List<Long> before = values(responses.subList(0, settled));
     assertThat(values(List.of(rest)).get(0)).isEqualTo((long) before.size());
+  }
+
+  /** Readers hold back what is not settled. */
+  @Test
+  void rowsThatAreFarLongerThanStoredAreSettledByWhatIsSent() {
+    table.load();
+    Expression padding = Expression.Literal.of(DataType.STRING, "x".repeat(1_000));
+    Plan widened = scan(false).then(new PlanStep.Projection(List.of(padding)));
+
+    long unsettled = 0;
+    long sent = 0;
+    for (Response response : run(plan(widened).withBatchRowsMax(50))) {
+      sent += response.getData().size();
+      unsettled = response.hasRange() ? 0 : unsettled + response.getData().size();
+      assertThat(unsettled).isLessThan(800_000);
+    }
+    assertThat(sent).isGreaterThan(1_000L * ROWS);
   }
 
   @Test
