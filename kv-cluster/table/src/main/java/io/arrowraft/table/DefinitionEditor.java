@@ -92,7 +92,10 @@ final class DefinitionEditor {
     if (column.declared().equals(widen.type())) {
       return;
     }
-    if (!isWider(column, widen.type())) {
+    if (column.declared() instanceof DataType.Decimal) {
+      requireInNoKey(column);
+    }
+    if (!isWider(column.declared(), widen.type())) {
       throw refused(
           column,
           "is "
@@ -102,6 +105,22 @@ final class DefinitionEditor {
               + " in place: add a column of that type, fill it, and drop this one");
     }
     hold(at, widen.type(), column.nullable());
+  }
+
+  /** A decimal in a key begins with its precision, so those of two would not be in order. */
+  private void requireInNoKey(Column decimal) {
+    if (isKey(decimal)) {
+      throw refused(decimal, "is a decimal of the primary key and keeps its type: copy the table");
+    }
+    for (IndexSchema index : before.indexes()) {
+      if (index.columnIds().contains(decimal.id())) {
+        throw refused(
+            decimal,
+            "is a decimal of index "
+                + index.name()
+                + ": drop the index, change the type, and create it again");
+      }
+    }
   }
 
   private void dropNotNull(String name) {
@@ -123,19 +142,13 @@ final class DefinitionEditor {
     columns.set(at, column.holding(type, nullable));
   }
 
-  /**
-   * Whether the bytes of all values, in rows and in keys, are those of the same values as before.
-   */
-  private boolean isWider(Column column, DataType to) {
-    DataType from = column.declared();
+  /** Whether the bytes of all values are those of the same values as before. */
+  private static boolean isWider(DataType from, DataType to) {
     if (from instanceof DataType.Unsigned || to instanceof DataType.Unsigned) {
       return false;
     }
     if (from instanceof DataType.Decimal narrow && to instanceof DataType.Decimal wide) {
-      // A decimal in a key begins with its precision, so those of two would not be in order.
-      return !isKey(column)
-          && before.indexes().stream().noneMatch(index -> index.columnIds().contains(column.id()))
-          && wide.scale() >= narrow.scale()
+      return wide.scale() >= narrow.scale()
           && wide.precision() - wide.scale() >= narrow.precision() - narrow.scale();
     }
     return ((from.isInteger() && to.isInteger()) || (from.isFloating() && to.isFloating()))

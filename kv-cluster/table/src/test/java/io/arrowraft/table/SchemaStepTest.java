@@ -153,6 +153,22 @@ class SchemaStepTest {
   }
 
   @Test
+  void aDecimalIsNotWidenedUnderAnIndexWhichIsNamed() {
+    TableSchema priced =
+        TableSchema.builder(4, TableName.parse("shop.goods"))
+            .column("price", DataType.decimal(7, 2))
+            .build();
+    List<DefinitionEdit> wider =
+        List.of(new DefinitionEdit.WidenColumn("price", DataType.decimal(25, 5)));
+    TableSchema indexed = SchemaStep.addIndex(priced, "by_price", false, List.of("price"));
+
+    assertThat(SchemaStep.edited(priced, wider).columns().get(0).declared())
+        .isEqualTo(DataType.decimal(25, 5));
+    assertThatThrownBy(() -> SchemaStep.edited(indexed, wider))
+        .hasMessageContaining("index by_price: drop the index");
+  }
+
+  @Test
   void schemasOfTheFirstFormatAreStillRead() {
     // shop.t (id BIGINT NOT NULL PRIMARY KEY), table 1, version 1, public.
     byte[] stored =
