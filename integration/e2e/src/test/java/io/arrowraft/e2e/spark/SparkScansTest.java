@@ -8,6 +8,7 @@ import io.arrowraft.client.table.TableHandle;
 import io.arrowraft.e2e.Bounded;
 import io.arrowraft.table.DataType;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,8 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a scan can do beside filters and aggregates. */
 class SparkScansTest extends SparkOverCluster {
@@ -141,6 +144,25 @@ class SparkScansTest extends SparkOverCluster {
     List<Row> fromChunks = rows(tenth);
     read("scans.numbers", Map.of("columnar", "false")).createOrReplaceTempView("numbers");
     assertThat(rows(tenth)).isEqualTo(fromChunks);
+  }
+
+  /**
+   * As when regions split between them, which once put most of a test set into the training set.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "WHERE l_tax > 0.02", "WHERE l_comment RLIKE 'e+' ORDER BY l_tax"})
+  void partsOfARandomSplitFitTogetherHoweverTasksLie(String rest) {
+    double[] weights = {0.8, 0.2};
+    Dataset<Row> most = spark().sql(KEYS + rest).randomSplit(weights, 7)[0];
+    List<Row> both = new ArrayList<>(most.collectAsList());
+    assertThat(most.count()).isEqualTo(both.size());
+
+    linesWith(Map.of("partition.bytes", "1"));
+    Dataset<Row> others = spark().sql(KEYS + rest).randomSplit(weights, 7)[1];
+    both.addAll(others.collectAsList());
+
+    assertThat(others.queryExecution().executedPlan().toString()).doesNotContain("Sample ");
+    assertThat(both).containsExactlyInAnyOrderElementsOf(rows(KEYS + rest));
   }
 
   @Test
