@@ -15,6 +15,7 @@ import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.region.SafePointPassedException;
 import io.arrowraft.server.region.UndeterminedResultException;
 import io.arrowraft.server.txn.MaxTsLimit;
+import io.arrowraft.server.txn.ReadCancelledException;
 import io.arrowraft.server.txn.ReplicaReads;
 import io.arrowraft.server.txn.ResponseTooLargeException;
 import io.arrowraft.storage.engine.EngineException;
@@ -103,6 +104,9 @@ final class Answers {
     }
     if (failure instanceof ResponseTooLargeException tooLarge) {
       throw new RpcException(RpcStatus.RESOURCE_EXHAUSTED, tooLarge.getMessage());
+    }
+    if (failure instanceof ReadCancelledException gaveUp) {
+      throw new RpcException(RpcStatus.DEADLINE_EXCEEDED, gaveUp.getMessage());
     }
     if (failure instanceof RpcException status) {
       throw status;
