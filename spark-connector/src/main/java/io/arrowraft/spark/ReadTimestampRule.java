@@ -13,13 +13,15 @@ import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.connector.write.RowLevelOperationTable;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import scala.PartialFunction;
 import scala.runtime.AbstractPartialFunction;
 import scala.runtime.BoxedUnit;
 
 /**
  * Gives all relations of a plan that lie in one cluster one read timestamp, those in subqueries
- * too, and the table that a statement writes to. A plan that was stamped for an earlier query gets
- * a new stamp.
+ * too, and the table that a statement writes to. A plan that was stamped for an earlier query, as
+ * that of cached data which Spark renews, gets a new stamp.
  */
 final class ReadTimestampRule extends Rule<LogicalPlan> {
   @Override
@@ -30,7 +32,23 @@ final class ReadTimestampRule extends Rule<LogicalPlan> {
           begunAt(node).ifPresent(stamp.timestamps::add);
           return BoxedUnit.UNIT;
         });
-    return plan.transformDownWithSubqueries(stamp);
+    // In two steps: Spark keeps a node in the place of an equal one, and all stamps are equal.
+    return plan.transformDownWithSubqueries(
+            PartialFunction.fromFunction(ReadTimestampRule::unstamped))
+        .transformDownWithSubqueries(stamp);
+  }
+
+  private static LogicalPlan unstamped(LogicalPlan node) {
+    return node instanceof DataSourceV2Relation relation
+            && relation.options() instanceof StampedOptions stamped
+        ? relation.copy(
+            relation.table(),
+            relation.output(),
+            relation.catalog(),
+            relation.identifier(),
+            new CaseInsensitiveStringMap(stamped.asCaseSensitiveMap()),
+            relation.timeTravelSpec())
+        : node;
   }
 
   /** The timestamp of a write that has had one since it was analysed. */

@@ -1,12 +1,8 @@
 package io.arrowraft.spark;
 
 import io.arrowraft.spark.analyze.AnalyzeStrategy;
-import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.SparkSessionExtensions;
 import org.apache.spark.sql.SparkSessionExtensionsProvider;
-import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.catalyst.rules.Rule;
-import scala.Function1;
 import scala.runtime.AbstractFunction1;
 import scala.runtime.BoxedUnit;
 
@@ -19,20 +15,13 @@ public final class TikvSessionExtensions
   public BoxedUnit apply(SparkSessionExtensions extensions) {
     SupportedSpark.require();
     // Plans are normalised once, whole and with their subqueries, before anything is optimised.
-    extensions.injectPlanNormalizationRule(new NewRule());
+    extensions.injectPlanNormalizationRule(session -> new DeleteAllRule());
+    extensions.injectPlanNormalizationRule(session -> new ReadTimestampRule());
     // Hints are resolved before a transaction loads its tables again.
     extensions.injectHintResolutionRule(session -> new PastRelationsRule());
     // The last place before Spark pushes anything down.
     extensions.injectPreCBORule(session -> new MistranslationRule());
     extensions.injectPlannerStrategy(session -> new AnalyzeStrategy());
     return BoxedUnit.UNIT;
-  }
-
-  private static final class NewRule extends AbstractFunction1<SparkSession, Rule<LogicalPlan>>
-      implements Function1<SparkSession, Rule<LogicalPlan>> {
-    @Override
-    public Rule<LogicalPlan> apply(SparkSession session) {
-      return new ReadTimestampRule();
-    }
   }
 }

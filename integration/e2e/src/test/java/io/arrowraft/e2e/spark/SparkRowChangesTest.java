@@ -286,6 +286,30 @@ class SparkRowChangesTest extends SparkOverGuests {
     cached.unpersist();
   }
 
+  /** It once kept the timestamp of its first renewal, and DELETE failed on a cached table. */
+  @ParameterizedTest
+  @ValueSource(strings = {"$t", "$x"})
+  void whatIsCachedFollowsEveryStatement(String table) {
+    String totals = "SELECT count(*), sum(seat) FROM " + table + " WHERE seat > 0";
+    sql(totals).cache();
+    assertThat(texts(totals)).containsExactly("4 100");
+    sql("INSERT INTO " + table + " VALUES (5, 50, 'Gent')");
+    assertThat(texts(totals)).containsExactly("5 150");
+    sql("UPDATE " + table + " SET seat = 51 WHERE id = 5");
+    assertThat(texts(totals)).containsExactly("5 151");
+    client.await(guests.autoCommit().upsert(guests.row(6L, 60L, "Wien")));
+    sql("REFRESH TABLE " + table);
+    assertThat(texts(totals)).containsExactly("6 211");
+    assertThat(sql(totals).queryExecution().optimizedPlan().toString())
+        .contains("InMemoryRelation");
+
+    sql("CACHE TABLE " + table);
+    sql("DELETE FROM " + table + " AS gone");
+    assertThat(texts(totals)).containsExactly("0 null");
+    assertThat(texts("SELECT * FROM " + table)).isEmpty();
+    spark().catalog().clearCache();
+  }
+
   private long shown(String metric) throws Exception {
     spark().sparkContext().listenerBus().waitUntilEmpty();
     SQLAppStatusStore store = spark().sharedState().statusStore();
