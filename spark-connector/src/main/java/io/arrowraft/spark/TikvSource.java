@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.apache.spark.sql.connector.catalog.CatalogPlugin;
@@ -25,8 +26,8 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * {@code spark.read.format("tikv").load("tpch.lineitem")}. The catalog that Spark wants is found
- * among the session's, or made for the option {@code pd.addresses}, which a session with a single
- * catalog of ours can do without.
+ * among the session's, the current one first, or made for the option {@code pd.addresses}, which a
+ * session with a single catalog of ours can do without.
  */
 public final class TikvSource
     implements SupportsCatalogOptions, SessionConfigSupport, DataSourceRegister {
@@ -72,8 +73,11 @@ public final class TikvSource
       return known.firstKey();
     }
     ClusterLocation location = ClusterLocation.of(options);
+    // Spark renews cached data by names, so a table should have the one that it has in SQL.
     Optional<String> serving =
-        known.keySet().stream().filter(name -> location.isServedBy(known.get(name))).findFirst();
+        Stream.concat(Stream.of(session.catalog().currentCatalog()), known.keySet().stream())
+            .filter(name -> known.containsKey(name) && location.isServedBy(known.get(name)))
+            .findFirst();
     if (named == null && serving.isPresent()) {
       return serving.get();
     }

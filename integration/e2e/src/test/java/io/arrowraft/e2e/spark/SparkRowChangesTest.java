@@ -310,6 +310,21 @@ class SparkRowChangesTest extends SparkOverGuests {
     spark().catalog().clearCache();
   }
 
+  @Test
+  void whatTheFormatHasCachedFollowsStatementsInTheCurrentCatalog() {
+    sql("USE x");
+    try {
+      Dataset<Row> cached =
+          spark().read().format("tikv").option("pd.addresses", pdAddress).load(name).cache();
+      assertThat(cached.count()).isEqualTo(4);
+      sql("DELETE FROM " + name + " WHERE id = 1");
+      assertThat(cached.count()).isEqualTo(3);
+    } finally {
+      sql("USE spark_catalog");
+      spark().catalog().clearCache();
+    }
+  }
+
   private long shown(String metric) throws Exception {
     spark().sparkContext().listenerBus().waitUntilEmpty();
     SQLAppStatusStore store = spark().sharedState().statusStore();
