@@ -38,7 +38,7 @@ final class MistranslationRule extends Rule<LogicalPlan> {
         PartialFunction.fromFunction(node -> isAboveOurTable(node) ? tagged(node) : node));
   }
 
-  private static boolean isAboveOurTable(LogicalPlan node) {
+  static boolean isAboveOurTable(LogicalPlan node) {
     return node instanceof UnaryNode unary && leadsToOurTable(unary.child());
   }
 

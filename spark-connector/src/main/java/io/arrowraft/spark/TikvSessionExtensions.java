@@ -21,6 +21,7 @@ public final class TikvSessionExtensions
     extensions.injectHintResolutionRule(session -> new PastRelationsRule());
     // The last place before Spark pushes anything down.
     extensions.injectPreCBORule(session -> new MistranslationRule());
+    extensions.injectPreCBORule(session -> new NotNullWritesRule());
     extensions.injectPlannerStrategy(session -> new AnalyzeStrategy());
     return BoxedUnit.UNIT;
   }

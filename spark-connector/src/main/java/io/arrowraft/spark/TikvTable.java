@@ -203,8 +203,10 @@ final class TikvTable
     QueryTimestamp timestamp = timestamp(cluster, timeTravel, options, relationOptions);
     TikvScanBuilder builder =
         new TikvScanBuilder(cluster, schemaAt(timestamp.value()), options, timestamp);
-    // Such a session has no MistranslationRule.
-    return LateSessionRule.isLate(SparkSession.active()) ? builder.distrustingCountStar() : builder;
+    // Such a session lacks the rules that make Spark's own push-down of aggregations safe.
+    return LateSessionRule.isLate(SparkSession.active())
+        ? builder.decliningAggregations()
+        : builder;
   }
 
   private CaseInsensitiveStringMap options(CaseInsensitiveStringMap relationOptions) {

@@ -13,13 +13,11 @@ import io.arrowraft.spark.pushdown.TikvOrder;
 import io.arrowraft.spark.pushdown.TikvSample;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.spark.sql.connector.expressions.SortOrder;
 import org.apache.spark.sql.connector.expressions.aggregate.Aggregation;
-import org.apache.spark.sql.connector.expressions.aggregate.CountStar;
 import org.apache.spark.sql.connector.expressions.filter.Predicate;
 import org.apache.spark.sql.connector.read.SampleMethod;
 import org.apache.spark.sql.connector.read.Scan;
@@ -53,7 +51,7 @@ public final class TikvScanBuilder
   private ScanSpec spec;
 
   private boolean rowLevel;
-  private boolean trustsCountStar = true;
+  private boolean takesAggregations = true;
 
   public TikvScanBuilder(
       TikvCluster cluster, TableSchema schema, TikvReadOptions options, QueryTimestamp timestamp) {
@@ -82,12 +80,9 @@ public final class TikvScanBuilder
     return this;
   }
 
-  /**
-   * What Spark offers as COUNT(*) may be {@code count(DISTINCT 1)} in this session. Counts are left
-   * to the optimizer's last rule, which sees the difference.
-   */
-  public TikvScanBuilder distrustingCountStar() {
-    trustsCountStar = false;
+  /** Aggregations are left to the optimizer's last rule, which sees them as they are. */
+  public TikvScanBuilder decliningAggregations() {
+    takesAggregations = false;
     return this;
   }
 
@@ -142,9 +137,7 @@ public final class TikvScanBuilder
   public boolean pushAggregation(Aggregation aggregation) {
     TikvReadOptions options = spec.options();
     return options.pushAggregates()
-        && (trustsCountStar
-            || Arrays.stream(aggregation.aggregateExpressions())
-                .noneMatch(CountStar.class::isInstance))
+        && takesAggregations
         && spec.filters().residual().isEmpty()
         && NotPushable.attempt(
                 () -> TikvAggregates.of(aggregation, expressions, options.floatingSum()))

@@ -286,6 +286,23 @@ class SparkRowChangesTest extends SparkOverGuests {
     cached.unpersist();
   }
 
+  /** Pushed by Spark, and by the connector's own rule. */
+  @ParameterizedTest
+  @ValueSource(strings = {"count(*)", "count(*) FILTER (WHERE seat > 0)"})
+  void aggregatesOfStoresAreWrittenToKeysAndNotNullColumns(String count) {
+    String totals = "SELECT city, " + count + " AS n FROM $t GROUP BY city";
+    sql("CREATE TABLE $t_added (city STRING PRIMARY KEY, n BIGINT NOT NULL)");
+    assertThat(texts("EXPLAIN INSERT INTO $t_added " + totals).get(0)).contains("group by [city]");
+
+    sql("INSERT INTO $t_added " + totals);
+    sql("INSERT INTO $x_added SELECT 'none', " + count + " FROM $x WHERE id > 3 AND id < 4");
+    sql("CREATE TABLE $t_made TBLPROPERTIES ('primary-key' = 'city') AS " + totals);
+
+    assertThat(texts("SELECT * FROM $t_added"))
+        .containsExactlyInAnyOrder("Oslo 2", "Roma 2", "none 0");
+    assertThat(texts("SELECT * FROM $t_made")).containsExactlyInAnyOrder("Oslo 2", "Roma 2");
+  }
+
   /** It once kept the timestamp of its first renewal, and DELETE failed on a cached table. */
   @ParameterizedTest
   @ValueSource(strings = {"$t", "$x"})

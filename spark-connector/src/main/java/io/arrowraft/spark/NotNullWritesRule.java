@@ -1,0 +1,54 @@
+package io.arrowraft.spark;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.KnownNotNull;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.plans.logical.RowLevelWrite;
+import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
+import org.apache.spark.sql.catalyst.rules.Rule;
+import scala.Option;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Rule that lets aggregates be written to keys and other NOT NULL columns. Spark's push-down makes
+ * all results of an aggregation nullable, and then finds that they no longer fit the table. So what
+ * is known not to be NULL is said once more, above it.
+ */
+final class NotNullWritesRule extends Rule<LogicalPlan> {
+  @Override
+  public LogicalPlan apply(LogicalPlan plan) {
+    return plan instanceof V2WriteCommand write
+            && !(write instanceof RowLevelWrite)
+            && write.query().exists(NotNullWritesRule::aggregatesOurTable)
+        ? (LogicalPlan) write.withNewQuery(withKnownColumns(write.query()))
+        : plan;
+  }
+
+  private static boolean aggregatesOurTable(LogicalPlan node) {
+    return node instanceof Aggregate && MistranslationRule.isAboveOurTable(node);
+  }
+
+  private static LogicalPlan withKnownColumns(LogicalPlan query) {
+    List<NamedExpression> columns = new ArrayList<>();
+    for (Attribute column : CollectionConverters.asJava(query.output())) {
+      columns.add(column.nullable() ? column : known(column));
+    }
+    return new Project(CollectionConverters.asScala(columns).toList(), query);
+  }
+
+  private static Alias known(Attribute column) {
+    return new Alias(
+        new KnownNotNull(column),
+        column.name(),
+        NamedExpression.newExprId(),
+        column.qualifier(),
+        Option.apply(column.metadata()),
+        CollectionConverters.asScala(List.<String>of()).toList());
+  }
+}
