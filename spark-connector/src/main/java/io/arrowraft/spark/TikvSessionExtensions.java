@@ -16,6 +16,7 @@ public final class TikvSessionExtensions
     SupportedSpark.require();
     // Plans are normalised once, whole and with their subqueries, before anything is optimised.
     extensions.injectPlanNormalizationRule(session -> new DeleteAllRule());
+    extensions.injectPlanNormalizationRule(session -> new RandomSplitRule());
     extensions.injectPlanNormalizationRule(session -> new ReadTimestampRule());
     // Hints are resolved before a transaction loads its tables again.
     extensions.injectHintResolutionRule(session -> new PastRelationsRule());

@@ -24,17 +24,14 @@ import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LocalLimit;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
-import org.apache.spark.sql.catalyst.plans.logical.Sample;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.Subquery;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
-import scala.Option;
 import scala.collection.immutable.Seq;
-import scala.jdk.javaapi.OptionConverters;
 
 /**
- * Rule that pushes down what Spark's own push-down has left above a scan: filters, aggregations,
- * samples and top-n. Of what still stays with Spark, the scan says why in EXPLAIN.
+ * Rule that pushes down what Spark's own push-down has left above a scan: filters, aggregations and
+ * top-n. Of what still stays with Spark, the scan says why in EXPLAIN.
  *
  * <pre>
  * Aggregate [stddev(price)]                  Aggregate [sqrt(merged(moments)...)]
@@ -69,9 +66,6 @@ public final class PushDownRule extends OptionalRule {
       return ScanInput.of(aggregate.child())
           .map(input -> aggregated(aggregate, input))
           .orElse(node);
-    }
-    if (node instanceof Sample sample && !sample.withReplacement()) {
-      return seedOf(sample).map(seed -> sampled(sample, seed)).orElse(node);
     }
     if (node instanceof LocalLimit limit && limit.limitExpr() instanceof Literal rows) {
       return withChild(limit, first(limit.child(), (Integer) rows.value()));
@@ -144,37 +138,6 @@ public final class PushDownRule extends OptionalRule {
     } catch (NotPushable why) {
       return explained(aggregate, input, "aggregation", why);
     }
-  }
-
-  /**
-   * Spark draws by task, and tasks follow regions: the parts of {@code randomSplit}, which are
-   * samples of sorted rows, would overlap after any split or merge.
-   */
-  private static LogicalPlan sampled(Sample sample, long seed) {
-    LogicalPlan rows = sample.child();
-    while (rows instanceof Sort || ScanInput.isPassed(rows)) {
-      rows = rows.children().head();
-    }
-    Optional<ScanInput> input = ScanInput.of(rows);
-    if (input.isEmpty()) {
-      return sample;
-    }
-    ScanRewrite scan = input.get().scan().rewrite();
-    try {
-      scan.sample(sample.lowerBound(), sample.upperBound(), seed);
-      return Trees.withLeaf(sample.child(), input.get().over(scan.build()));
-    } catch (NotPushable why) {
-      scan.explain("sample", why);
-      return Trees.withLeaf(sample, input.get().over(scan.build()));
-    }
-  }
-
-  /** From Spark 4.2 on a sample may have none, and need not be the same twice. */
-  private static Optional<Long> seedOf(Sample sample) {
-    Object seed = Trees.field(sample, "seed");
-    return seed instanceof Option<?> given
-        ? OptionConverters.toJava(given).map(Long.class::cast)
-        : Optional.of((Long) seed);
   }
 
   /** The plan below a limit. Spark still sorts: each region sends its own first rows. */

@@ -50,7 +50,7 @@ record ScanInput(
         : Optional.of(new ScanInput(plan, node, scan.get(), aliases, filtered));
   }
 
-  static boolean isPassed(LogicalPlan node) {
+  private static boolean isPassed(LogicalPlan node) {
     return (node instanceof Project || node instanceof Filter)
         && Trees.list(node.expressions()).stream().allMatch(Expression::deterministic);
   }
@@ -62,7 +62,7 @@ record ScanInput(
 
   /** The same input from another relation. */
   LogicalPlan over(LogicalPlan leaf) {
-    return Trees.withLeaf(plan, leaf);
+    return plan.transformUp(Trees.everywhere(node -> node.children().isEmpty() ? leaf : node));
   }
 
   /** The relation with a scan whose rows come in no order that Spark knows of. */

@@ -115,20 +115,6 @@ final class Trees {
             .toArray());
   }
 
-  /** A chain of operators over another input. */
-  static LogicalPlan withLeaf(LogicalPlan chain, LogicalPlan leaf) {
-    return chain.transformUp(everywhere(node -> node.children().isEmpty() ? leaf : node));
-  }
-
-  /** A field of a node whose type differs between releases of Spark. */
-  static Object field(LogicalPlan node, String name) {
-    return IntStream.range(0, node.productArity())
-        .filter(i -> node.productElementName(i).equals(name))
-        .mapToObj(node::productElement)
-        .findFirst()
-        .orElseThrow(() -> new NoSuchFieldError(name));
-  }
-
   /** A column that no plan has yet. */
   static AttributeReference attribute(String name, DataType type, boolean nullable) {
     return new AttributeReference(

@@ -6,7 +6,6 @@ import io.arrowraft.spark.pushdown.Calls;
 import io.arrowraft.spark.pushdown.NotPushable;
 import io.arrowraft.spark.pushdown.TikvAggregates;
 import io.arrowraft.spark.pushdown.TikvOrder;
-import io.arrowraft.spark.pushdown.TikvSample;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -46,13 +45,6 @@ public final class ScanRewrite {
   public void filter(Expression condition) {
     requireOption(options().pushFilters(), TikvReadOptions.PUSH_FILTERS);
     claim(spec.withFilters(spec.filters().and(calls().unfailing(condition))));
-  }
-
-  /** Keeps the rows whose draw lies between two bounds, as {@link TikvSample} says. */
-  public void sample(double lower, double upper, long seed) {
-    requireOption(options().pushSample(), TikvReadOptions.PUSH_SAMPLE);
-    NotPushable.unless(spec.sample().isEmpty(), "stores draw one sample of a scan");
-    claim(spec.withSample(Optional.of(TikvSample.of(spec.schema(), lower, upper, seed))));
   }
 
   /** The scan then yields {@link TikvAggregates#readSchema}. */

@@ -150,19 +150,30 @@ class SparkScansTest extends SparkOverCluster {
    * As when regions split between them, which once put most of a test set into the training set.
    */
   @ParameterizedTest
-  @ValueSource(strings = {"", "WHERE l_tax > 0.02", "WHERE l_comment RLIKE 'e+' ORDER BY l_tax"})
-  void partsOfARandomSplitFitTogetherHoweverTasksLie(String rest) {
+  @ValueSource(
+      strings = {
+        KEYS + "WHERE l_comment RLIKE 'e+'",
+        "SELECT l_orderkey, l_tax FROM lineitem",
+        KEYS + "JOIN range(3000) ON id = l_orderkey"
+      })
+  void partsOfARandomSplitFitTogetherHoweverTasksLieAndWhateverIsCached(String query) {
     double[] weights = {0.8, 0.2};
-    Dataset<Row> most = spark().sql(KEYS + rest).randomSplit(weights, 7)[0];
+    Dataset<Row> all = spark().sql(query).cache();
+    Dataset<Row> most = all.randomSplit(weights, 7)[0];
     List<Row> both = new ArrayList<>(most.collectAsList());
+    all.unpersist();
     assertThat(most.count()).isEqualTo(both.size());
+    most.createOrReplaceTempView("most");
+    assertThat(rows("SELECT (SELECT count(*) FROM most)").get(0).getLong(0)).isEqualTo(both.size());
+    assertThat(most.randomSplit(weights, 7)[1].count())
+        .isBetween(both.size() / 7L, both.size() / 4L);
 
     linesWith(Map.of("partition.bytes", "1"));
-    Dataset<Row> others = spark().sql(KEYS + rest).randomSplit(weights, 7)[1];
-    both.addAll(others.collectAsList());
+    List<Row> others = spark().sql(query).randomSplit(weights, 7)[1].collectAsList();
+    both.addAll(others);
 
-    assertThat(others.queryExecution().executedPlan().toString()).doesNotContain("Sample ");
-    assertThat(both).containsExactlyInAnyOrderElementsOf(rows(KEYS + rest));
+    assertThat(others).hasSizeBetween(both.size() / 7, both.size() / 4);
+    assertThat(both).containsExactlyInAnyOrderElementsOf(rows(query));
   }
 
   @Test

@@ -1,0 +1,142 @@
+package io.arrowraft.spark;
+
+import io.arrowraft.table.Column;
+import java.util.List;
+import org.apache.spark.sql.catalyst.expressions.And;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.GreaterThanOrEqual;
+import org.apache.spark.sql.catalyst.expressions.LessThan;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.RowOrdering;
+import org.apache.spark.sql.catalyst.expressions.ShiftRightUnsigned;
+import org.apache.spark.sql.catalyst.expressions.SortOrder;
+import org.apache.spark.sql.catalyst.expressions.XxHash64;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.plans.logical.RepartitionByExpression;
+import org.apache.spark.sql.catalyst.plans.logical.Sample;
+import org.apache.spark.sql.catalyst.plans.logical.Sort;
+import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
+import org.apache.spark.sql.catalyst.plans.logical.View;
+import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+import org.apache.spark.sql.types.DataTypes;
+import scala.Option;
+import scala.PartialFunction;
+import scala.collection.immutable.Seq;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Rule that makes the parts of {@code randomSplit} fit together. Spark draws for each part anew, by
+ * a row's place in its task, and tasks follow regions: after a split or a merge the parts would
+ * overlap. Rows that still have their primary key are drawn by its hash instead, which outlasts
+ * writes too; others are first shuffled into tasks that follow from their values. It comes before
+ * Spark looks for cached data, so that a draw is the same with and without.
+ */
+final class RandomSplitRule extends Rule<LogicalPlan> {
+  /** As many as a bound has. */
+  private static final int DRAW_BITS = 53;
+
+  @Override
+  public LogicalPlan apply(LogicalPlan plan) {
+    return plan.transformUpWithSubqueries(
+        PartialFunction.fromFunction(
+            node ->
+                node instanceof Sample part
+                        && part.child() instanceof Sort sort
+                        && isPart(part, sort)
+                    ? steady(part, sort)
+                    : node));
+  }
+
+  /** Of a split: a sample of rows that each task has sorted by all their columns. */
+  private static boolean isPart(Sample sample, Sort sort) {
+    List<? extends Attribute> orderable =
+        list(sort.output()).stream()
+            .filter(column -> RowOrdering.isOrderable(column.dataType()))
+            .toList();
+    return !sample.withReplacement()
+        && !sort.global()
+        && sortKeys(sort).equals(orderable)
+        && !(sort.child() instanceof RepartitionByExpression done
+            && list(done.partitionExpressions()).equals(orderable))
+        && sort.exists(
+            node ->
+                node instanceof DataSourceV2Relation read && read.table() instanceof ClusterTable);
+  }
+
+  private LogicalPlan steady(Sample part, Sort sort) {
+    LogicalPlan rows = sort.child();
+    List<Expression> key = primaryKey(rows);
+    if (key.isEmpty() || !key.stream().allMatch(list(rows.output())::contains)) {
+      // A number of its own keeps adaptive execution from joining tasks.
+      LogicalPlan shuffled =
+          new RepartitionByExpression(
+              seq(sortKeys(sort)),
+              rows,
+              Option.apply(conf().defaultNumShufflePartitions()),
+              Option.empty());
+      return part.withNewChildren(seq(List.of(sort.withNewChildren(seq(List.of(shuffled))))));
+    }
+    // A part that is split again by the same seed needs other draws.
+    long seed = seedOf(part) + filtersIn(rows);
+    Expression draw =
+        new ShiftRightUnsigned(
+            new XxHash64(seq(key), seed),
+            new Literal(Long.SIZE - DRAW_BITS, DataTypes.IntegerType));
+    return new Filter(
+        new And(
+            new GreaterThanOrEqual(draw, bound(part.lowerBound())),
+            new LessThan(draw, bound(part.upperBound()))),
+        rows);
+  }
+
+  /** Of the table whose rows these are, one for one; empty if they are others, or it has none. */
+  private static List<Expression> primaryKey(LogicalPlan rows) {
+    if (rows instanceof Project
+        || rows instanceof Filter
+        || rows instanceof SubqueryAlias
+        || rows instanceof View) {
+      return primaryKey(rows.children().head());
+    }
+    if (!(rows instanceof DataSourceV2Relation read && read.table() instanceof TikvTable table)) {
+      return List.of();
+    }
+    List<String> names =
+        table.tableSchema().primaryKeyColumns().stream().map(Column::name).toList();
+    return list(read.output()).stream()
+        .filter(column -> names.contains(column.name()))
+        .map(Expression.class::cast)
+        .toList();
+  }
+
+  private static int filtersIn(LogicalPlan chain) {
+    return chain.children().isEmpty()
+        ? 0
+        : filtersIn(chain.children().head()) + (chain instanceof Filter ? 1 : 0);
+  }
+
+  /** The fourth field, which is optional from Spark 4.2 on; the parts of a split all have it. */
+  private static long seedOf(Sample part) {
+    Object seed = part.productElement(3);
+    return (Long) (seed instanceof Option<?> given ? given.getOrElse(() -> 0L) : seed);
+  }
+
+  private static Literal bound(double fraction) {
+    return new Literal((long) Math.scalb(fraction, DRAW_BITS), DataTypes.LongType);
+  }
+
+  private static List<Expression> sortKeys(Sort sort) {
+    return list(sort.order()).stream().map(SortOrder::child).toList();
+  }
+
+  private static <T> List<T> list(Seq<T> values) {
+    return CollectionConverters.asJava(values);
+  }
+
+  private static <T> Seq<T> seq(List<T> values) {
+    return CollectionConverters.asScala(values).toList();
+  }
+}
