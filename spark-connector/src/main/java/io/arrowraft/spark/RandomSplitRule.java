@@ -70,7 +70,8 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
   private LogicalPlan steady(Sample part, Sort sort) {
     LogicalPlan rows = sort.child();
     List<Expression> key = primaryKey(rows);
-    if (key.isEmpty() || !key.stream().allMatch(list(rows.output())::contains)) {
+    if (key.isEmpty()
+        || !key.stream().allMatch(column -> column.references().subsetOf(rows.outputSet()))) {
       // A number of its own keeps adaptive execution from joining tasks.
       LogicalPlan shuffled =
           new RepartitionByExpression(

@@ -177,6 +177,19 @@ class SparkScansTest extends SparkOverCluster {
   }
 
   @Test
+  void rowsWithTheirKeyKeepTheirPartWhenOthersGo() {
+    double[] halves = {1, 1};
+    List<Row> half =
+        spark().sql(KEYS + "WHERE l_orderkey > 0").randomSplit(halves, 7)[0].collectAsList();
+
+    assertThat(
+            spark().sql(KEYS + "WHERE l_orderkey > 900").randomSplit(halves, 7)[0].collectAsList())
+        .containsExactlyInAnyOrderElementsOf(
+            half.stream().filter(row -> row.getLong(0) > 900).toList())
+        .isNotEmpty();
+  }
+
+  @Test
   void sampleFollowsFromSeedAndKeysAlone() {
     String tenth = KEYS + "TABLESAMPLE (10 PERCENT) REPEATABLE ";
     Dataset<Row> query = spark().sql(tenth + "(7)");
