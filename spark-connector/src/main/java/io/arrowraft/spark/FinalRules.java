@@ -1,23 +1,27 @@
 package io.arrowraft.spark;
 
 import io.arrowraft.spark.analyze.AnalyzeStrategy;
+import io.arrowraft.spark.cache.ExpiredCacheRule;
+import io.arrowraft.spark.cache.RecacheStrategy;
+import io.arrowraft.spark.catalyst.Trees;
 import io.arrowraft.spark.optimizer.HeaderAnswerRule;
 import io.arrowraft.spark.optimizer.JoinKeysRule;
 import io.arrowraft.spark.optimizer.NestedPruningRule;
 import io.arrowraft.spark.optimizer.PushDownRule;
 import io.arrowraft.spark.optimizer.RecursionRule;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.stream.Stream;
 import org.apache.spark.sql.ExperimentalMethods;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.execution.SparkStrategy;
-import scala.jdk.javaapi.CollectionConverters;
+import scala.collection.immutable.Seq;
 
 /**
- * The connector's rules for the end of a session's optimizer. Extensions have no place there, so a
- * catalog adds them when it is first used.
+ * The connector's rules for the end of a session's optimizer, and the start of its planner.
+ * Extensions have no place at the first, and some sessions have none, so a catalog adds them when
+ * it is first used.
  */
 final class FinalRules {
   private FinalRules() {}
@@ -32,8 +36,10 @@ final class FinalRules {
       add(methods, new NestedPruningRule());
       if (LateSessionRule.isLate(classic)) {
         add(methods, new LateSessionRule());
-        addAnalyze(methods);
+        add(methods, new AnalyzeStrategy());
       }
+      add(methods, new RecacheStrategy(FinalRules::isOurs));
+      add(methods, new ExpiredCacheRule());
       add(methods, new PushDownRule());
       add(methods, new HeaderAnswerRule());
       add(methods, new JoinKeysRule());
@@ -41,21 +47,21 @@ final class FinalRules {
     }
   }
 
-  private static void addAnalyze(ExperimentalMethods methods) {
-    List<SparkStrategy> strategies =
-        new ArrayList<>(CollectionConverters.asJava(methods.extraStrategies()));
-    if (strategies.stream().noneMatch(AnalyzeStrategy.class::isInstance)) {
-      strategies.add(new AnalyzeStrategy());
-      methods.extraStrategies_$eq(CollectionConverters.asScala(strategies).toList());
-    }
+  private static boolean isOurs(Table table) {
+    return table instanceof TikvTable || table instanceof StagedTikvTable;
+  }
+
+  private static void add(ExperimentalMethods methods, SparkStrategy strategy) {
+    methods.extraStrategies_$eq(with(methods.extraStrategies(), strategy));
   }
 
   private static void add(ExperimentalMethods methods, Rule<LogicalPlan> rule) {
-    if (!LateSessionRule.has(methods.extraOptimizations(), rule.getClass())) {
-      List<Rule<LogicalPlan>> rules =
-          new ArrayList<>(CollectionConverters.asJava(methods.extraOptimizations()));
-      rules.add(rule);
-      methods.extraOptimizations_$eq(CollectionConverters.asScala(rules).toList());
-    }
+    methods.extraOptimizations_$eq(with(methods.extraOptimizations(), rule));
+  }
+
+  private static <T> Seq<T> with(Seq<T> present, T wanted) {
+    return present.exists(wanted.getClass()::isInstance)
+        ? present
+        : Trees.seq(Stream.concat(Trees.list(present).stream(), Stream.of(wanted)).toList());
   }
 }

@@ -25,11 +25,10 @@ final class LateSessionRule extends Rule<LogicalPlan> {
 
   /** Whether a session began without the connector's extensions. */
   static boolean isLate(SparkSession session) {
-    return !has(session.sessionState().planNormalizationRules(), ReadTimestampRule.class);
-  }
-
-  static boolean has(scala.collection.immutable.Seq<Rule<LogicalPlan>> rules, Class<?> wanted) {
-    return CollectionConverters.asJava(rules).stream().anyMatch(wanted::isInstance);
+    return !session
+        .sessionState()
+        .planNormalizationRules()
+        .exists(ReadTimestampRule.class::isInstance);
   }
 
   @Override

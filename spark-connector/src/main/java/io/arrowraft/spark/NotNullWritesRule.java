@@ -1,5 +1,6 @@
 package io.arrowraft.spark;
 
+import io.arrowraft.spark.catalyst.Trees;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Alias;
@@ -13,7 +14,6 @@ import org.apache.spark.sql.catalyst.plans.logical.RowLevelWrite;
 import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import scala.Option;
-import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Rule that lets aggregates be written to keys and other NOT NULL columns. Spark's push-down makes
@@ -36,10 +36,10 @@ final class NotNullWritesRule extends Rule<LogicalPlan> {
 
   private static LogicalPlan withKnownColumns(LogicalPlan query) {
     List<NamedExpression> columns = new ArrayList<>();
-    for (Attribute column : CollectionConverters.asJava(query.output())) {
+    for (Attribute column : Trees.list(query.output())) {
       columns.add(column.nullable() ? column : known(column));
     }
-    return new Project(CollectionConverters.asScala(columns).toList(), query);
+    return new Project(Trees.seq(columns), query);
   }
 
   private static Alias known(Attribute column) {
@@ -49,6 +49,6 @@ final class NotNullWritesRule extends Rule<LogicalPlan> {
         NamedExpression.newExprId(),
         column.qualifier(),
         Option.apply(column.metadata()),
-        CollectionConverters.asScala(List.<String>of()).toList());
+        Trees.seq(List.of()));
   }
 }

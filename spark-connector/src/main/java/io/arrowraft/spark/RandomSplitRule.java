@@ -1,5 +1,6 @@
 package io.arrowraft.spark;
 
+import io.arrowraft.spark.catalyst.Trees;
 import io.arrowraft.table.Column;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.And;
@@ -24,9 +25,6 @@ import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.types.DataTypes;
 import scala.Option;
-import scala.PartialFunction;
-import scala.collection.immutable.Seq;
-import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Rule that makes the parts of {@code randomSplit} fit together. Spark draws for each part anew, by
@@ -42,7 +40,7 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
     return plan.transformUpWithSubqueries(
-        PartialFunction.fromFunction(
+        Trees.everywhere(
             node ->
                 node instanceof Sample part
                         && part.child() instanceof Sort sort
@@ -54,14 +52,14 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
   /** Of a split: a sample of rows that each task has sorted by all their columns. */
   private static boolean isPart(Sample sample, Sort sort) {
     List<? extends Attribute> orderable =
-        list(sort.output()).stream()
+        Trees.list(sort.output()).stream()
             .filter(column -> RowOrdering.isOrderable(column.dataType()))
             .toList();
     return !sample.withReplacement()
         && !sort.global()
         && sortKeys(sort).equals(orderable)
         && !(sort.child() instanceof RepartitionByExpression done
-            && list(done.partitionExpressions()).equals(orderable))
+            && Trees.list(done.partitionExpressions()).equals(orderable))
         && sort.exists(
             node ->
                 node instanceof DataSourceV2Relation read && read.table() instanceof ClusterTable);
@@ -75,17 +73,18 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
       // A number of its own keeps adaptive execution from joining tasks.
       LogicalPlan shuffled =
           new RepartitionByExpression(
-              seq(sortKeys(sort)),
+              Trees.seq(sortKeys(sort)),
               rows,
               Option.apply(conf().defaultNumShufflePartitions()),
               Option.empty());
-      return part.withNewChildren(seq(List.of(sort.withNewChildren(seq(List.of(shuffled))))));
+      return part.withNewChildren(
+          Trees.seq(List.of(sort.withNewChildren(Trees.seq(List.of(shuffled))))));
     }
     // A part that is split again by the same seed needs other draws.
     long seed = seedOf(part) + filtersIn(rows);
     Expression draw =
         new ShiftRightUnsigned(
-            new XxHash64(seq(key), seed),
+            new XxHash64(Trees.seq(key), seed),
             new Literal(Long.SIZE - DRAW_BITS, DataTypes.IntegerType));
     return new Filter(
         new And(
@@ -107,7 +106,7 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
     }
     List<String> names =
         table.tableSchema().primaryKeyColumns().stream().map(Column::name).toList();
-    return list(read.output()).stream()
+    return Trees.list(read.output()).stream()
         .filter(column -> names.contains(column.name()))
         .map(Expression.class::cast)
         .toList();
@@ -130,14 +129,6 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
   }
 
   private static List<Expression> sortKeys(Sort sort) {
-    return list(sort.order()).stream().map(SortOrder::child).toList();
-  }
-
-  private static <T> List<T> list(Seq<T> values) {
-    return CollectionConverters.asJava(values);
-  }
-
-  private static <T> Seq<T> seq(List<T> values) {
-    return CollectionConverters.asScala(values).toList();
+    return Trees.list(sort.order()).stream().map(SortOrder::child).toList();
   }
 }

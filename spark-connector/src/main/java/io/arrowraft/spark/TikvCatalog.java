@@ -1,6 +1,7 @@
 package io.arrowraft.spark;
 
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.spark.cache.Uncache;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
@@ -13,6 +14,7 @@ import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.table.SchemaException;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -261,9 +263,11 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
   public boolean dropNamespace(String[] namespace, boolean cascade)
       throws NoSuchNamespaceException, NonEmptyNamespaceException {
     String dropped = existing(namespace);
-    if (!cascade && !cluster.tables(dropped).isEmpty()) {
+    List<TableName> tables = cluster.tables(dropped);
+    if (!cascade && !tables.isEmpty()) {
       throw new NonEmptyNamespaceException(namespace);
     }
+    tables.forEach(table -> Uncache.table(name, table));
     cluster.catalog().dropNamespace(dropped, cascade);
     return true;
   }

@@ -369,6 +369,11 @@ public final class FakeCluster implements TikvCluster {
   }
 
   @Override
+  public boolean keeps(long timestamp) {
+    return timestamp >= safePoint;
+  }
+
+  @Override
   public Map<String, String> namespace(String namespace) {
     return Map.of();
   }

@@ -164,6 +164,12 @@ public final class ConnectedCluster implements TikvCluster {
         .thenApply(hold -> hold::close);
   }
 
+  /** The safe point does not tell: it follows some time after claims are refused. */
+  @Override
+  public boolean keeps(long timestamp) {
+    return history().claim("spark-probe", timestamp, Duration.ZERO);
+  }
+
   @Override
   public Map<String, String> namespace(String namespace) {
     return ask(client -> client.tables().namespace(namespace));

@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
  * the next is gathered.
  *
  * <p>The share begins with its first part. So a task of few rows begins it when they are all there
- * and Spark has let it commit, and a second run of the same task does not get in its way.
+ * and, where tasks speculate, Spark has let it commit: a second run of the same task does not get
+ * in its way.
  */
 final class ShareWriter implements TaskWriter {
   /** So large is a part, about. */

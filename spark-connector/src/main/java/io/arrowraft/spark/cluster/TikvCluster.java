@@ -105,6 +105,9 @@ public interface TikvCluster {
    */
   CompletableFuture<Hold> holdVersions(String service, long timestamp, HoldTimes times);
 
+  /** Whether the versions that reads at a timestamp need could still be held. */
+  boolean keeps(long timestamp);
+
   /** A claim on old versions. Closing it is idempotent, does not wait and does not fail. */
   interface Hold extends AutoCloseable {
     @Override

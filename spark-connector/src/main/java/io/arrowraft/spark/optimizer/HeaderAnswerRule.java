@@ -1,5 +1,7 @@
 package io.arrowraft.spark.optimizer;
 
+import io.arrowraft.spark.catalyst.OptionalRule;
+import io.arrowraft.spark.catalyst.Trees;
 import io.arrowraft.spark.scan.TikvScan;
 import java.util.Comparator;
 import java.util.List;
@@ -33,7 +35,7 @@ import scala.collection.immutable.Seq;
  */
 public final class HeaderAnswerRule extends OptionalRule {
   @Override
-  LogicalPlan rewrite(LogicalPlan plan) {
+  protected LogicalPlan rewrite(LogicalPlan plan) {
     if (plan instanceof Subquery) {
       return plan; // it may not have the timestamp of its query yet
     }

@@ -1,5 +1,7 @@
 package io.arrowraft.spark.optimizer;
 
+import io.arrowraft.spark.catalyst.OptionalRule;
+import io.arrowraft.spark.catalyst.Trees;
 import io.arrowraft.spark.scan.TikvScan;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,7 +31,7 @@ import org.apache.spark.sql.internal.SQLConf;
  */
 public final class JoinKeysRule extends OptionalRule {
   @Override
-  LogicalPlan rewrite(LogicalPlan plan) {
+  protected LogicalPlan rewrite(LogicalPlan plan) {
     List<Join> joins = Trees.nodes(plan, Join.class);
     if (joins.isEmpty() || (plan instanceof Subquery subquery && subquery.correlated())) {
       return plan;

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.optimizer;
 
+import io.arrowraft.spark.catalyst.Trees;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.spark.sql.catalyst.expressions.DynamicPruningSubquery;

@@ -1,6 +1,8 @@
 package io.arrowraft.spark.optimizer;
 
 import io.arrowraft.coprocessor.plan.SortKey;
+import io.arrowraft.spark.catalyst.OptionalRule;
+import io.arrowraft.spark.catalyst.Trees;
 import io.arrowraft.spark.pushdown.NotPushable;
 import io.arrowraft.spark.pushdown.TikvOrder;
 import io.arrowraft.spark.scan.ScanRewrite;
@@ -41,7 +43,7 @@ import scala.collection.immutable.Seq;
  */
 public final class PushDownRule extends OptionalRule {
   @Override
-  LogicalPlan rewrite(LogicalPlan plan) {
+  protected LogicalPlan rewrite(LogicalPlan plan) {
     if (plan instanceof Subquery subquery && subquery.correlated()) {
       return plan; // Spark reads its aggregates to make a join of it, which then comes here
     }

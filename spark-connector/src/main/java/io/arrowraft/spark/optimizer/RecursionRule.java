@@ -1,5 +1,7 @@
 package io.arrowraft.spark.optimizer;
 
+import io.arrowraft.spark.catalyst.OptionalRule;
+import io.arrowraft.spark.catalyst.Trees;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.UnionLoop;
 
@@ -10,7 +12,7 @@ import org.apache.spark.sql.catalyst.plans.logical.UnionLoop;
  */
 public final class RecursionRule extends OptionalRule {
   @Override
-  LogicalPlan rewrite(LogicalPlan plan) {
+  protected LogicalPlan rewrite(LogicalPlan plan) {
     return Prunings.areIn(plan)
         ? plan.transformUp(
             Trees.everywhere(node -> node instanceof UnionLoop ? unpruned(node) : node))

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.optimizer;
 
+import io.arrowraft.spark.catalyst.Trees;
 import io.arrowraft.spark.scan.TikvScan;
 import java.util.HashMap;
 import java.util.Map;

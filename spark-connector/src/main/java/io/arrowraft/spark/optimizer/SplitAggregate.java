@@ -2,6 +2,7 @@ package io.arrowraft.spark.optimizer;
 
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.AggregateFunction;
+import io.arrowraft.spark.catalyst.Trees;
 import io.arrowraft.spark.pushdown.NotPushable;
 import io.arrowraft.spark.pushdown.TikvAggregates;
 import io.arrowraft.table.DataType;

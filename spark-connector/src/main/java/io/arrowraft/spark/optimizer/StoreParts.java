@@ -3,6 +3,7 @@ package io.arrowraft.spark.optimizer;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.AggregateFunction;
 import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.spark.catalyst.Trees;
 import io.arrowraft.spark.pushdown.Calls;
 import io.arrowraft.spark.pushdown.NotPushable;
 import io.arrowraft.spark.pushdown.SparkTypes;

@@ -4,6 +4,7 @@ import io.arrowraft.spark.cluster.RowTransaction;
 import io.arrowraft.spark.write.TikvWriterFactory;
 import io.arrowraft.spark.write.WrittenRows;
 import java.util.Optional;
+import org.apache.spark.SparkEnv;
 import org.apache.spark.sql.connector.write.DeltaBatchWrite;
 import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
@@ -49,6 +50,16 @@ final class TikvBatchWrite implements DeltaBatchWrite {
         kind instanceof WriteKind.Append ? begun.additions() : begun.changes(),
         target.schema(),
         kind instanceof WriteKind.Upsert);
+  }
+
+  /**
+   * Shares tell attempts apart by themselves; the coordinator only keeps one that speculates out of
+   * the way of one that finishes. It has its price: it may deny the retry of a task that failed in
+   * its commit, which costs an attempt and hides why the task has failed.
+   */
+  @Override
+  public boolean useCommitCoordinator() {
+    return SparkEnv.get().conf().getBoolean("spark.speculation", false);
   }
 
   @Override

@@ -77,6 +77,11 @@ final class TikvStreamingWrite implements StreamingWrite {
   }
 
   @Override
+  public boolean useCommitCoordinator() {
+    return batch.useCommitCoordinator();
+  }
+
+  @Override
   public void commit(long epochId, WriterCommitMessage[] messages) {
     if (open) {
       batch.commit(messages);

@@ -6,17 +6,22 @@ import io.arrowraft.client.ArrowraftClient;
 import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.client.table.TableHandle;
 import io.arrowraft.embedded.EmbeddedCluster;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.DataType;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 
 /** A table whose rows become garbage while they are read. */
 final class OldRows {
   static final String TABLE = "old.rows";
   static final int COUNT = 50;
+  private static final Duration WITHIN = Duration.ofSeconds(90);
 
   private OldRows() {}
 
@@ -39,6 +44,30 @@ final class OldRows {
                     transaction,
                     LongStream.range(0, COUNT).mapToObj(id -> table.row(id, 1L)).toList())));
     return table;
+  }
+
+  /** Makes all versions garbage that were there, and gives garbage collection time to take them. */
+  static void overwrite(EmbeddedCluster cluster, ArrowraftClient client, TableHandle table)
+      throws Exception {
+    Timestamp begun = client.await(client.timestamp());
+    collectAtOnce(cluster);
+    client.transact(
+        transaction -> {
+          LongStream.range(0, COUNT)
+              .forEach(id -> client.await(table.upsert(transaction, table.row(id, 2L))));
+          return null;
+        });
+    client.await(
+        client.transactions().after(Timestamp.of(begun.physicalMillis() + 5_000, 0)), WITHIN);
+  }
+
+  /** Waits until garbage collection has passed a timestamp. */
+  static void awaitCollected(ArrowraftClient client, Timestamp timestamp) {
+    long until = System.nanoTime() + WITHIN.toNanos();
+    while (safePoint(client) <= timestamp.value()) {
+      assertThat(System.nanoTime() - until).isNegative();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+    }
   }
 
   /** Has versions collected that are more than a second old. */

@@ -10,7 +10,6 @@ import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Timestamp;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -18,8 +17,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.LongStream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.api.java.UDF1;
@@ -70,17 +67,13 @@ class SparkGarbageTest extends JavaDataFrameSuiteBase {
       Future<Row> answer = queries.submit(() -> query.head());
       assertThat(READING.await(SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
       Timestamp read = client.await(client.timestamp());
-      overwrite(cluster, client, table);
+      OldRows.overwrite(cluster, client, table);
 
       assertThat(OldRows.safePoint(client)).isLessThan(read.value());
       MAY_GO_ON.countDown();
       assertThat(answer.get(SECONDS_MAX, TimeUnit.SECONDS).mkString(" "))
           .isEqualTo("1 " + OldRows.COUNT);
-      long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
-      while (OldRows.safePoint(client) <= read.value()) {
-        assertThat(System.nanoTime() - until).isNegative();
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-      }
+      OldRows.awaitCollected(client, read);
       cluster.check();
     } finally {
       MAY_GO_ON.countDown();
@@ -97,7 +90,7 @@ class SparkGarbageTest extends JavaDataFrameSuiteBase {
       Dataset<Row> rows = read(cluster, Map.of());
       List<Row> before = rows.collectAsList();
 
-      overwrite(cluster, client, table);
+      OldRows.overwrite(cluster, client, table);
 
       assertThat(rows.collectAsList()).hasSize(OldRows.COUNT).isEqualTo(before);
       assertThat(rows.filter("version = 2").count()).isEqualTo(OldRows.COUNT);
@@ -113,21 +106,5 @@ class SparkGarbageTest extends JavaDataFrameSuiteBase {
         .option("table", OldRows.TABLE)
         .options(options)
         .load();
-  }
-
-  /** Makes all versions garbage that were there, and gives garbage collection time to take them. */
-  private static void overwrite(EmbeddedCluster cluster, ArrowraftClient client, TableHandle table)
-      throws Exception {
-    Timestamp begun = client.await(client.timestamp());
-    OldRows.collectAtOnce(cluster);
-    client.transact(
-        transaction -> {
-          LongStream.range(0, OldRows.COUNT)
-              .forEach(id -> client.await(table.upsert(transaction, table.row(id, 2L))));
-          return null;
-        });
-    client.await(
-        client.transactions().after(Timestamp.of(begun.physicalMillis() + 5_000, 0)),
-        Duration.ofSeconds(SECONDS_MAX));
   }
 }

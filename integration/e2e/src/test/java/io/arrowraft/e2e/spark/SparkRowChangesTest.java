@@ -10,6 +10,7 @@ import io.arrowraft.table.AutoId;
 import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Map;
+import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -21,6 +22,7 @@ import org.apache.spark.sql.types.DataTypes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -198,7 +200,8 @@ class SparkRowChangesTest extends SparkOverGuests {
   @Tag("long")
   void aTaskThatRunsAgainUpdatesOnce() {
     sql(
-        "CREATE TABLE c.party.counts (id BIGINT NOT NULL, n INT, pad STRING) TBLPROPERTIES ('primary-key' = 'id')");
+        "CREATE TABLE c.party.counts (id BIGINT NOT NULL, n INT, pad STRING) TBLPROPERTIES"
+            + " ('primary-key' = 'id')");
     sql("INSERT INTO c.party.counts SELECT id, 0, '' FROM range(60)");
     UDF1<Long, Integer> attempt =
         id -> {
@@ -210,7 +213,8 @@ class SparkRowChangesTest extends SparkOverGuests {
         };
     spark().udf().register("attempt", attempt, DataTypes.IntegerType);
     sql(
-        "UPDATE c.party.counts SET n = n + 1, id = id + 100 - 99 * attempt(id), pad = repeat('x', 160000 * (1 - attempt(id)))");
+        "UPDATE c.party.counts SET n = n + 1, id = id + 100 - 99 * attempt(id), pad = repeat('x',"
+            + " 160000 * (1 - attempt(id)))");
     assertThat(texts("SELECT count(*), min(id), max(id), sum(n) FROM c.party.counts"))
         .containsExactly("60 1 60 60");
   }
@@ -253,7 +257,8 @@ class SparkRowChangesTest extends SparkOverGuests {
         .writeTo("c." + name)
         .overwrite(
             functions.expr(
-                "id IN (1, 2, 5) AND (-seat % 20 <> 0 OR upper(city) LIKE 'X%') AND year(date_add(DATE '2026-01-01', int(id))) = 2026"));
+                "id IN (1, 2, 5) AND (-seat % 20 <> 0 OR upper(city) LIKE 'X%') AND"
+                    + " year(date_add(DATE '2026-01-01', int(id))) = 2026"));
     sql("INSERT INTO $t REPLACE WHERE false VALUES (6, 60, 'Gent')");
     assertFails(
         "INSERT INTO $t REPLACE WHERE id = 2 VALUES (3, 0, 'a')",
@@ -325,6 +330,61 @@ class SparkRowChangesTest extends SparkOverGuests {
     assertThat(texts(totals)).containsExactly("0 null");
     assertThat(texts("SELECT * FROM " + table)).isEmpty();
     spark().catalog().clearCache();
+  }
+
+  /** Spark plans caches again after the commit, which once made a statement fail that was done. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "INSERT INTO $t VALUES (5, 50, 'Gent')        | 5 150",
+        "INSERT OVERWRITE $t VALUES (5, 50, 'Gent')   | 1 50",
+        "UPDATE $t SET seat = seat + 1                | 4 104",
+        "DELETE FROM $t                               | 0 null",
+        "ALTER TABLE $t ADD COLUMN age INT            | 4 100",
+        "UPDATE $x SET seat = seat + 1                | 4 104"
+      })
+  void aCacheThatCannotBePlannedAgainFailsNoStatement(String statement, String after) {
+    String table = statement.contains("$x") ? "$x" : "$t";
+    String totals = "SELECT count(*), sum(seat) FROM " + table;
+    sql(totals).cache().count();
+    sql("SELECT id FROM " + table + " WITH (index = 'by_city') WHERE city = 'Oslo'").cache();
+    sql("DROP INDEX by_city ON " + table);
+
+    sql(statement);
+
+    assertThat(texts(totals)).containsExactly(after);
+    spark().catalog().clearCache();
+  }
+
+  @Test
+  void whatIsCachedOfANamespaceGoesWithIt() {
+    for (int n = 1; n <= 2; n++) {
+      sql("CREATE TABLE c.passing.rows AS SELECT " + n + " AS n");
+      assertThat(texts("SELECT * FROM c.passing.rows")).containsExactly("" + n);
+      sql("CACHE TABLE c.passing.rows");
+      sql("DROP NAMESPACE c.passing CASCADE");
+    }
+  }
+
+  /** Spark's coordinator learns late that an attempt has failed, and once denied its retry. */
+  @Test
+  void aTaskIsNotDeniedForAnAttemptThatIsOver() {
+    UDF1<Long, Long> afterAnotherAttempt =
+        seat -> {
+          TaskContext task = TaskContext.get();
+          SparkEnv.get()
+              .outputCommitCoordinator()
+              .canCommit(task.stageId(), task.stageAttemptNumber(), task.partitionId(), -1);
+          return seat;
+        };
+    spark().udf().register("after_another", afterAnotherAttempt, DataTypes.LongType);
+
+    sql(
+        "INSERT INTO $t WITH (distribution = 'none')"
+            + " SELECT id, after_another(10 * id), 'Gent' FROM range(5, 6)");
+
+    assertGuests("1 10 Oslo", "2 20 Oslo", "3 30 Roma", "4 40 Roma", "5 50 Gent");
   }
 
   @Test

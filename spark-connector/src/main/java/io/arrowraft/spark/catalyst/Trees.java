@@ -1,4 +1,4 @@
-package io.arrowraft.spark.optimizer;
+package io.arrowraft.spark.catalyst;
 
 import io.arrowraft.spark.scan.TikvScan;
 import java.lang.reflect.Constructor;
@@ -25,19 +25,19 @@ import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Catalyst's trees for Java. */
-final class Trees {
+public final class Trees {
   private Trees() {}
 
-  static <T> List<T> list(Seq<T> elements) {
+  public static <T> List<T> list(Seq<T> elements) {
     return CollectionConverters.asJava(elements);
   }
 
-  static <T> Seq<T> seq(List<T> elements) {
+  public static <T> Seq<T> seq(List<T> elements) {
     return CollectionConverters.asScala(elements).toList();
   }
 
   /** A tree's nodes of one class, without those of its subqueries. */
-  static <N extends TreeNode<N>, T> List<T> nodes(N tree, Class<T> kind) {
+  public static <N extends TreeNode<N>, T> List<T> nodes(N tree, Class<T> kind) {
     return list(tree.<N>map(node -> node)).stream()
         .filter(kind::isInstance)
         .map(kind::cast)
@@ -45,19 +45,19 @@ final class Trees {
   }
 
   /** Where a list has an expression of the same meaning; -1 if nowhere. */
-  static int indexOf(Expression wanted, List<? extends Expression> all) {
+  public static int indexOf(Expression wanted, List<? extends Expression> all) {
     return all.stream().map(wanted::semanticEquals).toList().indexOf(true);
   }
 
   /** The conditions that all must hold. */
-  static List<Expression> conjuncts(Expression condition) {
+  public static List<Expression> conjuncts(Expression condition) {
     return condition instanceof And both
         ? Stream.concat(conjuncts(both.left()).stream(), conjuncts(both.right()).stream()).toList()
         : List.of(condition);
   }
 
   /** The rows that meet all conditions, of which there may be none. */
-  static LogicalPlan filter(List<Expression> conditions, LogicalPlan rows) {
+  public static LogicalPlan filter(List<Expression> conditions, LogicalPlan rows) {
     return conditions.stream()
         .reduce(And::new)
         .<LogicalPlan>map(all -> new Filter(all, rows))
@@ -65,7 +65,7 @@ final class Trees {
   }
 
   /** An expression for people: its columns without catalog and table. */
-  static String sql(Expression expression) {
+  public static String sql(Expression expression) {
     UnaryOperator<Expression> bare =
         part ->
             part instanceof AttributeReference column ? column.withQualifier(seq(List.of())) : part;
@@ -73,11 +73,11 @@ final class Trees {
   }
 
   /** A function as {@code transform} wants it. */
-  static <T> PartialFunction<T, T> everywhere(UnaryOperator<T> rewrite) {
+  public static <T> PartialFunction<T, T> everywhere(UnaryOperator<T> rewrite) {
     return PartialFunction.fromFunction(rewrite::apply);
   }
 
-  static Optional<TikvScan> scanOf(LogicalPlan plan) {
+  public static Optional<TikvScan> scanOf(LogicalPlan plan) {
     return plan instanceof DataSourceV2ScanRelation relation
             && relation.scan() instanceof TikvScan scan
         ? Optional.of(scan)
@@ -87,7 +87,7 @@ final class Trees {
   /**
    * A node from its first fields. The others are empty options, of which later Sparks have more.
    */
-  static <T> T make(Class<T> kind, Object... first) {
+  public static <T> T make(Class<T> kind, Object... first) {
     Constructor<?> constructor = kind.getConstructors()[0];
     Object[] fields = new Object[constructor.getParameterCount()];
     Arrays.setAll(fields, i -> i < first.length ? first[i] : Option.empty());
@@ -99,12 +99,12 @@ final class Trees {
   }
 
   /** A relation with another scan. */
-  static LogicalPlan withScan(LogicalPlan relation, TikvScan scan) {
+  public static LogicalPlan withScan(LogicalPlan relation, TikvScan scan) {
     return copy(relation, Map.of("scan", old -> scan));
   }
 
   /** A node with changes to those of the named fields that this Spark gives it. */
-  static LogicalPlan copy(LogicalPlan node, Map<String, UnaryOperator<Object>> changes) {
+  public static <N extends TreeNode<N>> N copy(N node, Map<String, UnaryOperator<Object>> changes) {
     return node.makeCopy(
         IntStream.range(0, node.productArity())
             .mapToObj(
@@ -116,7 +116,7 @@ final class Trees {
   }
 
   /** A column that no plan has yet. */
-  static AttributeReference attribute(String name, DataType type, boolean nullable) {
+  public static AttributeReference attribute(String name, DataType type, boolean nullable) {
     return new AttributeReference(
         name, type, nullable, Metadata.empty(), NamedExpression.newExprId(), seq(List.of()));
   }

@@ -1,4 +1,4 @@
-package io.arrowraft.spark.optimizer;
+package io.arrowraft.spark.catalyst;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -7,14 +7,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A rule that only makes queries quicker, and so stands back where Spark's classes have changed.
+ * A rule on which no answer depends, and which so stands back where Spark's classes have changed.
  */
-abstract class OptionalRule extends Rule<LogicalPlan> {
+public abstract class OptionalRule extends Rule<LogicalPlan> {
   private static final Logger LOG = LoggerFactory.getLogger(OptionalRule.class);
 
   private final AtomicBoolean warned = new AtomicBoolean();
 
-  abstract LogicalPlan rewrite(LogicalPlan plan);
+  protected abstract LogicalPlan rewrite(LogicalPlan plan);
 
   @Override
   public final LogicalPlan apply(LogicalPlan plan) {
@@ -22,7 +22,7 @@ abstract class OptionalRule extends Rule<LogicalPlan> {
       return rewrite(plan);
     } catch (LinkageError unknownSpark) {
       if (warned.compareAndSet(false, true)) {
-        LOG.warn("an optimisation does not fit this Spark: rule={}", ruleName(), unknownSpark);
+        LOG.warn("a rule does not fit this Spark: rule={}", ruleName(), unknownSpark);
       }
       return plan;
     }

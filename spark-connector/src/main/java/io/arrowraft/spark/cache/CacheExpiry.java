@@ -1,0 +1,68 @@
+package io.arrowraft.spark.cache;
+
+import io.arrowraft.spark.catalyst.Trees;
+import io.arrowraft.spark.cluster.QueryTimestamp;
+import io.arrowraft.spark.scan.TimestampedScan;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.spark.SparkEnv;
+import org.apache.spark.rdd.RDD;
+import org.apache.spark.sql.execution.SparkPlan;
+import org.apache.spark.sql.execution.adaptive.AdaptiveSparkPlanExec;
+import org.apache.spark.sql.execution.columnar.CachedRDDBuilder;
+import org.apache.spark.sql.execution.columnar.InMemoryRelation;
+import org.apache.spark.sql.execution.columnar.InMemoryTableScanExec;
+import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
+import org.apache.spark.storage.BlockId;
+import org.apache.spark.storage.RDDBlockId;
+
+/** Tells whether a cache lacks parts that its plan can no longer read. */
+final class CacheExpiry {
+  private CacheExpiry() {}
+
+  /** A whole cache never expires, and no cluster is asked about it. */
+  static boolean hasExpired(InMemoryRelation cache) {
+    return timestampsNeeded(cache).stream()
+        .anyMatch(timestamp -> !timestamp.cluster().keeps(timestamp.value()));
+  }
+
+  /** Those at which its missing parts would be read, but for those that the user has named. */
+  private static List<QueryTimestamp> timestampsNeeded(InMemoryRelation cache) {
+    List<QueryTimestamp> read = timestampsOf(cache.cachedPlan()).distinct().toList();
+    return read.isEmpty() || isWhole(cache.cacheBuilder()) ? List.of() : read;
+  }
+
+  private static Stream<QueryTimestamp> timestampsOf(SparkPlan plan) {
+    if (plan instanceof AdaptiveSparkPlanExec adaptive) {
+      return timestampsOf(adaptive.inputPlan());
+    }
+    Stream<QueryTimestamp> own = Stream.empty();
+    if (plan instanceof BatchScanExec read && read.scan() instanceof TimestampedScan scan) {
+      own = Stream.of(scan.timestamp()).filter(timestamp -> !timestamp.isChosen());
+    } else if (plan instanceof InMemoryTableScanExec read) {
+      own = timestampsNeeded(read.relation()).stream();
+    }
+    return Stream.concat(
+        own,
+        Stream.concat(Trees.list(plan.children()).stream(), Trees.list(plan.subqueries()).stream())
+            .flatMap(CacheExpiry::timestampsOf));
+  }
+
+  /** Spark calls it loaded also when parts have been evicted, or lost with an executor. */
+  private static boolean isWhole(CachedRDDBuilder cache) {
+    if (!cache.isCachedColumnBuffersLoaded()) {
+      return false;
+    }
+    RDD<?> parts = cache.cachedColumnBuffers();
+    BlockId[] blocks =
+        IntStream.range(0, parts.getNumPartitions())
+            .mapToObj(part -> new RDDBlockId(parts.id(), part))
+            .toArray(BlockId[]::new);
+    return SparkEnv.get()
+        .blockManager()
+        .master()
+        .getLocations(blocks)
+        .forall(holders -> holders.nonEmpty());
+  }
+}

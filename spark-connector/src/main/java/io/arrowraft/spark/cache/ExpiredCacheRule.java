@@ -1,0 +1,60 @@
+package io.arrowraft.spark.cache;
+
+import io.arrowraft.spark.catalyst.OptionalRule;
+import io.arrowraft.spark.catalyst.Trees;
+import java.util.Optional;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.classic.SparkSession;
+import org.apache.spark.sql.execution.CacheManager;
+import org.apache.spark.sql.execution.CachedData;
+import org.apache.spark.sql.execution.CommandExecutionMode;
+import org.apache.spark.sql.execution.QueryExecution;
+import org.apache.spark.sql.execution.columnar.InMemoryRelation;
+import org.apache.spark.sql.execution.columnar.InMemoryRelation$;
+import scala.jdk.javaapi.OptionConverters;
+
+/**
+ * Rule that renews a cache whose timestamp was collected before it was whole, as {@code REFRESH
+ * TABLE} would, and lets the query read the new one. Otherwise every query that meets the cache
+ * would fail as too old: after {@code cache()}, {@code show()} and a long lunch, say.
+ */
+public final class ExpiredCacheRule extends OptionalRule {
+  @Override
+  protected LogicalPlan rewrite(LogicalPlan plan) {
+    return plan.transformUp(
+        Trees.everywhere(
+            node ->
+                node instanceof InMemoryRelation cache && CacheExpiry.hasExpired(cache)
+                    ? successor(cache).withOutput(cache.output())
+                    : node));
+  }
+
+  private static InMemoryRelation successor(InMemoryRelation expired) {
+    SparkSession session = expired.cachedPlan().session();
+    CacheManager caches = session.sharedState().cacheManager();
+    // Another part of this query, or another query, may have renewed it already.
+    entryFor(queryOf(expired))
+        .filter(entry -> CacheExpiry.hasExpired(entry.cachedRepresentation()))
+        .ifPresent(entry -> Recache.orDrop(() -> caches.recacheByPlan(session, entry.plan())));
+    QueryExecution query = queryOf(expired);
+    return entryFor(query)
+        .map(CachedData::cachedRepresentation)
+        // It was dropped: this query gets a cache of its own, or the reason why there is none.
+        .orElseGet(() -> InMemoryRelation$.MODULE$.apply(expired.cacheBuilder(), query));
+  }
+
+  /** What is cached, over its tables as they are known now. */
+  private static QueryExecution queryOf(InMemoryRelation cache) {
+    return cache
+        .cachedPlan()
+        .session()
+        .sessionState()
+        .executePlan(cache.cacheBuilder().logicalPlan(), CommandExecutionMode.ALL());
+  }
+
+  private static Optional<CachedData> entryFor(QueryExecution query) {
+    SparkSession session = query.sparkSession();
+    return OptionConverters.toJava(
+        session.sharedState().cacheManager().lookupCachedData(session, query.normalized()));
+  }
+}
