@@ -29,7 +29,7 @@ final class OperatorActions {
         "  transfer-region REGION STORE [ROLE] [STORE [ROLE]]...",
         "    a role is leader, follower, voter or learner",
         "  split-region REGION [KEY-IN-HEX...] [--policy=scan|approximate|usekey]",
-        "    without keys in the middle of its data, if it has two rows or more",
+        "    without keys at the first row behind the middle of its data, if there is one",
         "  merge-region SOURCE TARGET",
         "  scatter-region REGION",
         "  scatter-regions REGION...",

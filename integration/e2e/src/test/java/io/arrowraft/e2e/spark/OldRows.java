@@ -15,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
 /** A table whose rows become garbage while they are read. */
@@ -63,8 +64,12 @@ final class OldRows {
 
   /** Waits until garbage collection has passed a timestamp. */
   static void awaitCollected(ArrowraftClient client, Timestamp timestamp) {
+    await(() -> safePoint(client) > timestamp.value());
+  }
+
+  static void await(BooleanSupplier isThere) {
     long until = System.nanoTime() + WITHIN.toNanos();
-    while (safePoint(client) <= timestamp.value()) {
+    while (!isThere.getAsBoolean()) {
       assertThat(System.nanoTime() - until).isNegative();
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
     }

@@ -2,6 +2,7 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
 import io.arrowraft.client.ArrowraftClient;
@@ -20,6 +21,7 @@ import org.apache.spark.sql.execution.columnar.InMemoryRelation;
 import org.apache.spark.storage.RDDBlockId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,16 +97,20 @@ class SparkExpiredCachesTest extends JavaDataFrameSuiteBase {
   }
 
   @Test
+  @Tag("long")
   void aCacheOfAVersionThatIsGoneFailsNoOtherStatement() throws Exception {
     String past = TABLE + " VERSION AS OF " + client.await(client.timestamp()).value();
     String both = "SELECT now.version FROM " + TABLE + " now JOIN " + past + " USING (id)";
     spark().sql(both).cache().count();
 
     collectAllVersions();
+    // Stores learn of the safe point later.
+    OldRows.await(() -> catchThrowable(() -> spark().sql(both)) != null);
     spark().sql("UPDATE " + TABLE + " SET version = version + 1");
 
     assertThat(versionsIn(TABLE)).isEqualTo("3 3");
-    assertThatThrownBy(() -> spark().sql(both).count()).hasMessageContaining("safe point");
+    assertThat(spark().sharedState().cacheManager().isEmpty()).isTrue();
+    assertThatThrownBy(() -> spark().sql(both)).hasMessageContaining("safe point");
   }
 
   private void collectAllVersions() throws Exception {

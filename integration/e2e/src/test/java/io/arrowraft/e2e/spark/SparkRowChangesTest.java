@@ -359,12 +359,14 @@ class SparkRowChangesTest extends SparkOverGuests {
 
   @Test
   void whatIsCachedOfANamespaceGoesWithIt() {
-    for (int n = 1; n <= 2; n++) {
-      sql("CREATE TABLE c.passing.rows AS SELECT " + n + " AS n");
-      assertThat(texts("SELECT * FROM c.passing.rows")).containsExactly("" + n);
-      sql("CACHE TABLE c.passing.rows");
-      sql("DROP NAMESPACE c.passing CASCADE");
-    }
+    sql("CREATE TABLE c.passing.rows AS SELECT 1 AS before");
+    sql("CACHE TABLE c.passing.rows");
+
+    sql("DROP NAMESPACE c.passing CASCADE");
+    sql("CREATE TABLE c.passing.rows (after STRING)");
+
+    assertThat(sql("SELECT * FROM c.passing.rows").columns()).containsExactly("after");
+    assertThat(texts("SELECT * FROM c.passing.rows")).isEmpty();
   }
 
   /** Spark's coordinator learns late that an attempt has failed, and once denied its retry. */
