@@ -1,8 +1,11 @@
 package io.arrowraft.spark;
 
 import io.arrowraft.spark.catalyst.Trees;
+import io.arrowraft.spark.pushdown.TikvSample;
 import io.arrowraft.table.Column;
+import io.arrowraft.table.TableSchema;
 import java.util.List;
+import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
@@ -67,7 +70,8 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
 
   private LogicalPlan steady(Sample part, Sort sort) {
     LogicalPlan rows = sort.child();
-    List<Expression> key = primaryKey(rows);
+    Optional<DataSourceV2Relation> source = sourceOf(rows);
+    List<Expression> key = source.map(RandomSplitRule::primaryKey).orElse(List.of());
     if (key.isEmpty()
         || !key.stream().allMatch(column -> column.references().subsetOf(rows.outputSet()))) {
       // A number of its own keeps adaptive execution from joining tasks.
@@ -81,7 +85,7 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
           Trees.seq(List.of(sort.withNewChildren(Trees.seq(List.of(shuffled))))));
     }
     // A part that is split again by the same seed needs other draws.
-    long seed = seedOf(part) + filtersIn(rows);
+    long seed = TikvSample.seedIn(schemaOf(source.orElseThrow()), seedOf(part) + filtersIn(rows));
     Expression draw =
         new ShiftRightUnsigned(
             new XxHash64(Trees.seq(key), seed),
@@ -93,19 +97,25 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
         rows);
   }
 
-  /** Of the table whose rows these are, one for one; empty if they are others, or it has none. */
-  private static List<Expression> primaryKey(LogicalPlan rows) {
+  /** The table whose rows these are, one for one; empty if they are others. */
+  private static Optional<DataSourceV2Relation> sourceOf(LogicalPlan rows) {
     if (rows instanceof Project
         || rows instanceof Filter
         || rows instanceof SubqueryAlias
         || rows instanceof View) {
-      return primaryKey(rows.children().head());
+      return sourceOf(rows.children().head());
     }
-    if (!(rows instanceof DataSourceV2Relation read && read.table() instanceof TikvTable table)) {
-      return List.of();
-    }
-    List<String> names =
-        table.tableSchema().primaryKeyColumns().stream().map(Column::name).toList();
+    return rows instanceof DataSourceV2Relation read && read.table() instanceof TikvTable
+        ? Optional.of(read)
+        : Optional.empty();
+  }
+
+  private static TableSchema schemaOf(DataSourceV2Relation read) {
+    return ((TikvTable) read.table()).tableSchema();
+  }
+
+  private static List<Expression> primaryKey(DataSourceV2Relation read) {
+    List<String> names = schemaOf(read).primaryKeyColumns().stream().map(Column::name).toList();
     return Trees.list(read.output()).stream()
         .filter(column -> names.contains(column.name()))
         .map(Expression.class::cast)

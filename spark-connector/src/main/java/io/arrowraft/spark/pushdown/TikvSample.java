@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A sample that stores draw. Whether a row is in it follows from the seed and the row's key, so it
- * is the same however regions and tasks lie, and samples of adjacent bounds share no row.
+ * A sample that stores draw. Whether a row is in it follows from the seed, the table's name and the
+ * row's key, so it is the same however regions and tasks lie, and samples of adjacent bounds share
+ * no row.
  *
  * @param draw for each row a number from 0 to below 1, over the table's columns
  * @param lower least draw of the sample
@@ -18,7 +19,8 @@ import java.util.List;
  */
 public record TikvSample(Expression draw, double lower, double upper, long seed) {
   public static TikvSample of(TableSchema table, double lower, double upper, long seed) {
-    List<Expression> arguments = new ArrayList<>(List.of(Expression.Literal.of(seed)));
+    List<Expression> arguments =
+        new ArrayList<>(List.of(Expression.Literal.of(seedIn(table, seed))));
     for (Column column : table.primaryKeyColumns()) {
       arguments.add(Expression.column(table.indexOf(column.id()), column.type()));
     }
@@ -27,6 +29,14 @@ public record TikvSample(Expression draw, double lower, double upper, long seed)
     }
     return new TikvSample(
         new Expression.Call(ScalarFunction.SAMPLE, arguments, DataType.DOUBLE), lower, upper, seed);
+  }
+
+  /**
+   * A seed for one table. Without its name, a sample that was stored as a table would be drawn
+   * whole by the same seed; by its id, an overwrite would change the draws.
+   */
+  public static long seedIn(TableSchema table, long seed) {
+    return seed + ((long) table.tableName().toString().hashCode() << Integer.SIZE);
   }
 
   public List<Expression> conditions() {

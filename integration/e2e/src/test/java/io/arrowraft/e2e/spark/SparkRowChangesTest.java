@@ -10,6 +10,7 @@ import io.arrowraft.table.AutoId;
 import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Dataset;
@@ -355,6 +356,21 @@ class SparkRowChangesTest extends SparkOverGuests {
 
     assertThat(texts(totals)).containsExactly(after);
     spark().catalog().clearCache();
+  }
+
+  /** Everybody's seed is 42, which once drew all of such a table, or none. */
+  @Test
+  void drawsOfOneSeedFromTwoTablesAreIndependent() {
+    String keyed = " TBLPROPERTIES ('primary-key' = 'id') AS ";
+    sql("CREATE TABLE $t_all" + keyed + "SELECT id FROM range(2000)");
+    UnaryOperator<Dataset<Row>> sampled = rows -> rows.sample(0.5, 42);
+    UnaryOperator<Dataset<Row>> split = rows -> rows.randomSplit(new double[] {1, 1}, 42)[1];
+
+    for (UnaryOperator<Dataset<Row>> half : List.of(sampled, split)) {
+      half.apply(sql("TABLE $t_all")).createOrReplaceTempView("half");
+      sql("CREATE OR REPLACE TABLE $t_half" + keyed + "TABLE half");
+      assertThat(half.apply(sql("TABLE $t_half")).count()).isBetween(400L, 600L);
+    }
   }
 
   @Test
