@@ -16,6 +16,9 @@ public interface RowTransaction {
   /** Makes the writes of all shares visible, all at once. */
   void commit();
 
-  /** Makes sure that none of them ever is. Idempotent. */
+  /**
+   * Gives the transaction up after a failure. Idempotent, and does not fail for the cluster's sake,
+   * which would hide that failure: what is not committed never will be, and its locks expire.
+   */
   void rollback();
 }

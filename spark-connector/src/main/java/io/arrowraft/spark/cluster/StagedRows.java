@@ -82,11 +82,7 @@ public final class StagedRows implements AutoCloseable {
       copy(transaction.additions().open(0, 0));
       transaction.commit();
     } catch (RuntimeException failure) {
-      try {
-        transaction.rollback();
-      } catch (RuntimeException also) {
-        failure.addSuppressed(also);
-      }
+      transaction.rollback();
       throw failure;
     }
   }

@@ -21,11 +21,15 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Rows of one statement that lie in the stores, under a transaction which the driver keeps alive.
  */
 final class StoredRows implements RowTransaction {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredRows.class);
+
   /** How often the stores are asked whether they have committed. */
   private static final int QUESTIONS_MAX = 3;
 
@@ -108,11 +112,7 @@ final class StoredRows implements RowTransaction {
       client.await(share.finish());
       return Optional.of(rows);
     } catch (RuntimeException failure) {
-      try {
-        rows.rollback();
-      } catch (RuntimeException alsoFailed) {
-        failure.addSuppressed(alsoFailed);
-      }
+      rows.rollback();
       throw ClusterFailures.ofStream(table, stream, failure);
     }
   }
@@ -181,6 +181,10 @@ final class StoredRows implements RowTransaction {
 
   @Override
   public void rollback() {
-    ClusterFailures.translated(() -> client.await(transaction.rollback()));
+    try {
+      client.await(transaction.rollback());
+    } catch (ArrowraftException failure) {
+      LOG.warn("a statement's locks are left to expire: table={}", table.tableName(), failure);
+    }
   }
 }
