@@ -1,5 +1,6 @@
 package io.arrowraft.spark;
 
+import io.arrowraft.spark.catalyst.Trees;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Cast;
@@ -17,7 +18,6 @@ import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DecimalType;
-import scala.PartialFunction;
 
 /**
  * Rule that keeps from Spark's push-down what its translation into connector expressions gets
@@ -34,8 +34,7 @@ import scala.PartialFunction;
 final class MistranslationRule extends Rule<LogicalPlan> {
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
-    return plan.transformUp(
-        PartialFunction.fromFunction(node -> isAboveOurTable(node) ? tagged(node) : node));
+    return plan.transformUp(Trees.everywhere(node -> isAboveOurTable(node) ? tagged(node) : node));
   }
 
   static boolean isAboveOurTable(LogicalPlan node) {
@@ -49,7 +48,7 @@ final class MistranslationRule extends Rule<LogicalPlan> {
   }
 
   private static LogicalPlan tagged(LogicalPlan node) {
-    return node.transformExpressionsUp(PartialFunction.fromFunction(MistranslationRule::guarded));
+    return node.transformExpressionsUp(Trees.everywhere(MistranslationRule::guarded));
   }
 
   private static Expression guarded(Expression part) {

@@ -1,5 +1,6 @@
 package io.arrowraft.spark;
 
+import io.arrowraft.spark.catalyst.Trees;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.scan.StampedOptions;
@@ -14,7 +15,6 @@ import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.connector.write.RowLevelOperationTable;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
-import scala.PartialFunction;
 import scala.runtime.AbstractPartialFunction;
 import scala.runtime.BoxedUnit;
 
@@ -33,8 +33,7 @@ final class ReadTimestampRule extends Rule<LogicalPlan> {
           return BoxedUnit.UNIT;
         });
     // In two steps: Spark keeps a node in the place of an equal one, and all stamps are equal.
-    return plan.transformDownWithSubqueries(
-            PartialFunction.fromFunction(ReadTimestampRule::unstamped))
+    return plan.transformDownWithSubqueries(Trees.everywhere(ReadTimestampRule::unstamped))
         .transformDownWithSubqueries(stamp);
   }
 

@@ -3,7 +3,6 @@ package io.arrowraft.spark.cache;
 import io.arrowraft.spark.catalyst.Trees;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.scan.TimestampedScan;
-import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.SparkEnv;
@@ -23,14 +22,14 @@ final class CacheExpiry {
 
   /** A whole cache never expires, and no cluster is asked about it. */
   static boolean hasExpired(InMemoryRelation cache) {
-    return timestampsNeeded(cache).stream()
+    return timestampsNeeded(cache)
+        .distinct()
         .anyMatch(timestamp -> !timestamp.cluster().keeps(timestamp.value()));
   }
 
   /** Those at which its missing parts would be read, but for those that the user has named. */
-  private static List<QueryTimestamp> timestampsNeeded(InMemoryRelation cache) {
-    List<QueryTimestamp> read = timestampsOf(cache.cachedPlan()).distinct().toList();
-    return read.isEmpty() || isWhole(cache.cacheBuilder()) ? List.of() : read;
+  private static Stream<QueryTimestamp> timestampsNeeded(InMemoryRelation cache) {
+    return isWhole(cache.cacheBuilder()) ? Stream.empty() : timestampsOf(cache.cachedPlan());
   }
 
   private static Stream<QueryTimestamp> timestampsOf(SparkPlan plan) {
@@ -41,7 +40,7 @@ final class CacheExpiry {
     if (plan instanceof BatchScanExec read && read.scan() instanceof TimestampedScan scan) {
       own = Stream.of(scan.timestamp()).filter(timestamp -> !timestamp.isChosen());
     } else if (plan instanceof InMemoryTableScanExec read) {
-      own = timestampsNeeded(read.relation()).stream();
+      own = timestampsNeeded(read.relation());
     }
     return Stream.concat(
         own,

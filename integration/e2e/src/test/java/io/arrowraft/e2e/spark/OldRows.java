@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.arrowraft.client.ArrowraftClient;
 import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.e2e.Bounded;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.DataType;
@@ -13,16 +14,14 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
 import java.util.stream.LongStream;
 
 /** A table whose rows become garbage while they are read. */
 final class OldRows {
   static final String TABLE = "old.rows";
   static final int COUNT = 50;
-  private static final Duration WITHIN = Duration.ofSeconds(90);
+  static final Duration WITHIN = Duration.ofSeconds(90);
 
   private OldRows() {}
 
@@ -64,15 +63,13 @@ final class OldRows {
 
   /** Waits until garbage collection has passed a timestamp. */
   static void awaitCollected(ArrowraftClient client, Timestamp timestamp) {
-    await(() -> safePoint(client) > timestamp.value());
-  }
-
-  static void await(BooleanSupplier isThere) {
-    long until = System.nanoTime() + WITHIN.toNanos();
-    while (!isThere.getAsBoolean()) {
-      assertThat(System.nanoTime() - until).isNegative();
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-    }
+    Bounded.awaitNo(
+        "garbage collection",
+        WITHIN,
+        () ->
+            Optional.of(safePoint(client))
+                .filter(reached -> reached <= timestamp.value())
+                .map(reached -> "the safe point is " + reached));
   }
 
   /** Has versions collected that are more than a second old. */

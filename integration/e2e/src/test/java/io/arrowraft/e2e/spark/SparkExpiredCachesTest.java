@@ -9,11 +9,13 @@ import io.arrowraft.client.ArrowraftClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.region.KeySpace;
 import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.e2e.Bounded;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Timestamp;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -104,8 +106,13 @@ class SparkExpiredCachesTest extends JavaDataFrameSuiteBase {
     spark().sql(both).cache().count();
 
     collectAllVersions();
-    // Stores learn of the safe point later.
-    OldRows.await(() -> catchThrowable(() -> spark().sql(both)) != null);
+    Bounded.awaitNo(
+        "stores to learn of the safe point",
+        OldRows.WITHIN,
+        () ->
+            catchThrowable(() -> spark().sql(both)) == null
+                ? Optional.of("the past is still read")
+                : Optional.empty());
     spark().sql("UPDATE " + TABLE + " SET version = version + 1");
 
     assertThat(versionsIn(TABLE)).isEqualTo("3 3");
