@@ -9,7 +9,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          description: "Start it again on the same data directory; its log is in log/ there."
+          description: "Start it again on the same data directory; its log is in logs/ there."
       - alert: ArrowraftNoPlacementLeader
         expr: max(arrowraft_pd_leads) < 1
         for: 30s

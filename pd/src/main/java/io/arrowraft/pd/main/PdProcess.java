@@ -139,15 +139,15 @@ public final class PdProcess implements AutoCloseable {
     RocksMemory memory = opened.add(new RocksMemory(CACHE_BYTES, WRITE_BUFFER_BYTES));
     RocksEngine state =
         opened.add(
-            RocksEngine.open(
-                directory.resolve("state"),
+            directory.openEngine(
+                "state",
                 List.of(ColumnFamily.DEFAULT),
                 RocksOptions.dataDefaults().withManualWalFlush(disk.manualWalFlush()),
                 memory));
     RocksEngine logEngine =
         opened.add(
-            RocksEngine.open(
-                directory.resolve("log"),
+            directory.openEngine(
+                DataDirectory.RAFT_LOG,
                 ColumnFamily.logFamilies(),
                 RocksOptions.logDefaults().withManualWalFlush(disk.manualWalFlush()),
                 memory));

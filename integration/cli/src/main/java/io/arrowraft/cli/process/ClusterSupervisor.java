@@ -87,7 +87,7 @@ public final class ClusterSupervisor implements AutoCloseable {
     together.forEach(SupervisedProcess::start);
     int serving = 0;
     for (SupervisedProcess store : together) {
-      serving += awaitServing(store) ? 1 : 0;
+      serving += awaitServingOrLost(store) ? 1 : 0;
     }
     if (serving == 0) {
       throw new IllegalStateException(
@@ -246,7 +246,7 @@ public final class ClusterSupervisor implements AutoCloseable {
     for (int member = pds.began() + 1; member <= pds.members(); member++) {
       SupervisedProcess newcomer = supervisePd(member);
       newcomer.start();
-      awaitServing(newcomer);
+      awaitServingOrLost(newcomer);
     }
   }
 
@@ -295,6 +295,19 @@ public final class ClusterSupervisor implements AutoCloseable {
   private void requireRunning() {
     if (stopping) {
       throw new IllegalStateException("the cluster is being stopped");
+    }
+  }
+
+  /** The cluster must start without a node that has lost data, so that it can be replaced. */
+  private boolean awaitServingOrLost(SupervisedProcess process) throws InterruptedException {
+    try {
+      return awaitServing(process);
+    } catch (IllegalStateException failure) {
+      if (!(failure.getCause() instanceof SupervisedProcess.DataLostException)) {
+        throw failure;
+      }
+      say(failure.getMessage());
+      return false;
     }
   }
 

@@ -8,7 +8,8 @@ import io.arrowraft.storage.engine.EngineException;
  *
  * @param code 3 for a fault of the program, 4 when the disk failed, 5 when it is full, 6 when
  *     stored data is damaged, 7 when the store has been removed from the cluster, which is no
- *     failure: it is done and is not to be started again
+ *     failure: it is done and is not to be started again; 8 when its data directory has lost synced
+ *     data, so that it must be replaced
  * @param text what happened, to which directory, and what to do about it
  */
 public record FatalExit(int code, String text) {
@@ -19,6 +20,7 @@ public record FatalExit(int code, String text) {
   public static final int DISK_FULL = 5;
   public static final int DATA_DAMAGED = 6;
   public static final int STORE_REMOVED = 7;
+  public static final int DATA_LOST = 8;
 
   /**
    * Whether a process ended with an explanation of what is wrong with its words or surroundings (a
@@ -43,14 +45,15 @@ public record FatalExit(int code, String text) {
           case IO -> DISK_FAILED;
           case DISK_FULL -> DISK_FULL;
           case CORRUPTION -> DATA_DAMAGED;
+          case DATA_LOST -> DATA_LOST;
           case CLOSED, IN_USE, FOREIGN_DIRECTORY, BUSY -> PROGRAM_FAULT;
         };
     String remedy = engine.kind().remedy();
     return new FatalExit(
         code,
-        "stopped, since the disk cannot be relied on ("
-            + component
-            + "): "
+        (code == DATA_LOST
+                ? ""
+                : "stopped, since the disk cannot be relied on (" + component + "): ")
             + engine.getMessage()
             + (remedy.isEmpty() ? "" : "; what to do: " + remedy));
   }

@@ -1,5 +1,6 @@
 package io.arrowraft.cli.process;
 
+import io.arrowraft.storage.rocks.DataDirectory;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -19,10 +20,11 @@ public enum LogFormat {
     this.configuration = configuration;
   }
 
-  /** From now on this process logs so, into {@code log} in its data directory. */
+  /** From now on this process logs so, into {@code logs} in its data directory. */
   public void apply(Path dataDirectory) {
     if (System.getProperty("arrowraft.log.dir") == null) {
-      System.setProperty("arrowraft.log.dir", dataDirectory.resolve("log").toString());
+      System.setProperty(
+          "arrowraft.log.dir", dataDirectory.resolve(DataDirectory.TEXT_LOGS).toString());
     }
     Configurator.reconfigure(location());
   }

@@ -1,5 +1,6 @@
 package io.arrowraft.cli.process;
 
+import io.arrowraft.storage.rocks.DataDirectory;
 import io.arrowraft.storage.rocks.OwnDirectory;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -35,7 +36,7 @@ final class ServerProcess {
     this.name = name;
     this.jvmOptions = List.copyOf(jvmOptions);
     this.arguments = List.copyOf(arguments);
-    this.logDirectory = dataDirectory.resolve("log");
+    this.logDirectory = dataDirectory.resolve(DataDirectory.TEXT_LOGS);
   }
 
   String name() {

@@ -20,7 +20,7 @@ public final class ServingOptions {
       names = "--log-format",
       paramLabel = "FORMAT",
       description = {
-        "Write the log to log/ in the data directory as ${COMPLETION-CANDIDATES}",
+        "Write the log to logs/ in the data directory as ${COMPLETION-CANDIDATES}",
         "(default: warnings to the terminal)."
       })
   private LogFormat logFormat;

@@ -32,6 +32,15 @@ final class SupervisedProcess {
   private ServerProcess current;
   private boolean stopping;
 
+  /** The process has lost data and must be replaced. Restarting it cannot succeed. */
+  static final class DataLostException extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    DataLostException(String message) {
+      super(message);
+    }
+  }
+
   /**
    * How an attempt ended.
    *
@@ -79,7 +88,8 @@ final class SupervisedProcess {
   /**
    * Whether the process serves, once that is clear; false: it is still being tried, or has been
    * removed. Fails if the process refused its very first start, with its words; it is tried again
-   * all the same, since somebody may mend the reason.
+   * all the same, since somebody may mend the reason. A process that has lost data fails with
+   * {@link DataLostException} and is not retried.
    */
   CompletableFuture<Boolean> settled() {
     return settled;
@@ -121,6 +131,14 @@ final class SupervisedProcess {
         if (ending.isRemoval()) {
           removed.run();
           settled.complete(false);
+          return;
+        }
+        if (ending.code() == FatalExit.DATA_LOST) {
+          DataLostException lost =
+              new DataLostException(ending.trouble() + "; it will not be restarted");
+          if (!settled.completeExceptionally(lost)) {
+            news.accept(lost.getMessage());
+          }
           return;
         }
         if (ending.isRefusal() && !settled.isDone()) {

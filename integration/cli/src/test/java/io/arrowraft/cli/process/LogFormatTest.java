@@ -68,6 +68,6 @@ class LogFormatTest {
   }
 
   private List<String> lines() throws IOException {
-    return Files.readAllLines(data.resolve("log").resolve("arrowraft.log"));
+    return Files.readAllLines(data.resolve("logs").resolve("arrowraft.log"));
   }
 }

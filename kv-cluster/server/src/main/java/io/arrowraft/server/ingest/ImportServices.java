@@ -249,7 +249,7 @@ public final class ImportServices {
       return switch (refused.kind()) {
         case CLOSED, BUSY -> new RpcException(RpcStatus.UNAVAILABLE, "the store is shutting down");
         case DISK_FULL -> new RpcException(RpcStatus.RESOURCE_EXHAUSTED, refused.getMessage());
-        case CORRUPTION, IO, IN_USE, FOREIGN_DIRECTORY -> fatal(refused);
+        case CORRUPTION, DATA_LOST, IO, IN_USE, FOREIGN_DIRECTORY -> fatal(refused);
       };
     }
     LOG.error("import failed for a reason that no answer describes", cause);

@@ -165,8 +165,8 @@ public final class StoreProcess implements AutoCloseable {
     DataDirectory directory = opened.add(DataDirectory.open(root, config.disk()));
     RocksEngine data =
         opened.add(
-            RocksEngine.open(
-                directory.resolve("data"),
+            directory.openEngine(
+                "data",
                 ColumnFamily.dataFamilies(),
                 RocksOptions.dataDefaults()
                     .withReplicas()
@@ -174,8 +174,8 @@ public final class StoreProcess implements AutoCloseable {
                 memory));
     RocksEngine logEngine =
         opened.add(
-            RocksEngine.open(
-                directory.resolve("log"),
+            directory.openEngine(
+                DataDirectory.RAFT_LOG,
                 ColumnFamily.logFamilies(),
                 RocksOptions.logDefaults().withManualWalFlush(config.disk().manualWalFlush()),
                 memory));

@@ -14,6 +14,8 @@ public sealed class EngineException extends RuntimeException implements NodeFail
     CLOSED,
     /** Stored bytes are not what was written: stop serving this replica. */
     CORRUPTION,
+    /** Synced data is missing from a node's directory: the node must not start with its old id. */
+    DATA_LOST,
     /** The disk refused a read, write or sync: stop the node. */
     IO,
     /** No room is left on the device: stop writing. */
@@ -35,6 +37,12 @@ public sealed class EngineException extends RuntimeException implements NodeFail
         case CORRUPTION ->
             "start again, which replaces what can be had from other nodes; if it stops for the same"
                 + " reason, remove this node from the cluster and give it an empty directory";
+        case DATA_LOST ->
+            "if the files were only moved, put them back. Otherwise replace this node. For a store,"
+                + " start a new one with an empty directory (`arrowraft store add` under `up`), then"
+                + " run `arrowraft store drain ID`. For a PD member, run `arrowraft ctl member"
+                + " delete NAME`, remove its directory and start it with --join (or restart"
+                + " `up`)";
         case IN_USE, FOREIGN_DIRECTORY, BUSY, CLOSED -> "";
       };
     }

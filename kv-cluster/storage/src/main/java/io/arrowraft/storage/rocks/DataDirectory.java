@@ -1,5 +1,6 @@
 package io.arrowraft.storage.rocks;
 
+import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.DiskOptions;
 import io.arrowraft.storage.engine.EngineException;
@@ -10,12 +11,17 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The directory of one node: locked against other processes while open, and marked with the format
@@ -29,7 +35,18 @@ public final class DataDirectory implements AutoCloseable {
    * The version of everything stored below the directory. Whoever raises it keeps reading the
    * version before, or says in {@link #requireReadable} how data gets from there to here.
    */
-  public static final int FORMAT_VERSION = 1;
+  public static final int FORMAT_VERSION = 2;
+
+  /** The directory of the Raft log's engine. */
+  public static final String RAFT_LOG = "raft";
+
+  /** The directory of the text logs. It holds nothing else and can be deleted at any time. */
+  public static final String TEXT_LOGS = "logs";
+
+  /** In format 1, one directory held both the Raft log and the text logs. */
+  private static final String FORMAT_1_LOGS = "log";
+
+  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
   static final String MARKER_FILE = "ARROWRAFT";
   static final String LOCK_FILE = "ARROWRAFT.lock";
@@ -77,14 +94,86 @@ public final class DataDirectory implements AutoCloseable {
     try {
       directory.owner = readMarker(root);
       new ReservedSpace(root).adjust(disk.reservedBytes());
-      if (!Files.exists(root.resolve(MARKER_FILE))) {
-        directory.writeMarker("format=%d%n".formatted(FORMAT_VERSION));
-      }
+      directory.upgrade();
       return directory;
     } catch (RuntimeException e) {
       directory.close();
       throw e;
     }
+  }
+
+  /**
+   * Brings a new or older directory to the current format. The marker is written first, because an
+   * older program would start with an empty Raft log after the move. A crash repeats the rest.
+   */
+  private void upgrade() {
+    Path marker = root.resolve(MARKER_FILE);
+    Path old = root.resolve(FORMAT_1_LOGS);
+    try {
+      if (!Files.exists(marker) || !Files.readString(marker).equals(markerText(owner))) {
+        writeMarker(markerText(owner));
+      }
+      if (!Files.exists(old.resolve("CURRENT")) || Files.exists(root.resolve(RAFT_LOG))) {
+        return;
+      }
+      Path logs = Files.createDirectories(root.resolve(TEXT_LOGS));
+      try (DirectoryStream<Path> texts = Files.newDirectoryStream(old, "arrowraft*.log")) {
+        for (Path text : texts) {
+          Files.move(
+              text,
+              logs.resolve("before-upgrade-" + text.getFileName()),
+              StandardCopyOption.REPLACE_EXISTING);
+        }
+      }
+      DurableFile.rename(old, root.resolve(RAFT_LOG));
+      LOG.atInfo().addKeyValue("directory", root).log("moved the Raft log from log/ to raft/");
+    } catch (IOException e) {
+      throw RocksErrors.translate("upgrading data directory " + root, e);
+    }
+  }
+
+  /**
+   * Opens or creates an engine in this directory, and verifies that it still has every write that
+   * was synced. The engine's high-water mark is the file {@code NAME.mark}.
+   *
+   * @throws EngineException of kind DATA_LOST if files are missing, truncated, corrupt or older
+   *     copies. Every later attempt fails as well, unless the files are put back
+   */
+  public RocksEngine openEngine(
+      String name, List<ColumnFamily> families, RocksOptions options, RocksMemory memory) {
+    Path mark = root.resolve(name + ".mark");
+    if (owner != null && !Files.exists(mark)) {
+      LOG.atWarn()
+          .addKeyValue("file", mark)
+          .log(
+              "no high-water mark (expected once after an upgrade); a truncated WAL is not detected at this start");
+    }
+    try {
+      HighWaterMark highWater = HighWaterMark.verify(mark, resolve(name), owner != null);
+      RocksEngine engine = RocksEngine.open(resolve(name), families, options, memory, highWater);
+      try {
+        engine.startMarking();
+        return engine;
+      } catch (IOException | RuntimeException e) {
+        engine.close();
+        throw e;
+      }
+    } catch (CorruptDataException e) {
+      throw new EngineException(
+          EngineException.Kind.DATA_LOST,
+          "%s may have lost acknowledged writes or votes and must not rejoin the cluster: %s"
+              .formatted(describeOwner(), e.getMessage()),
+          e);
+    } catch (IOException e) {
+      throw RocksErrors.translate("verifying " + resolve(name), e);
+    }
+  }
+
+  private String describeOwner() {
+    return owner == null
+        ? "the node in " + root
+        : (owner.role().equals("pd") ? "PD member " : "store ")
+            + Long.toUnsignedString(owner.nodeId());
   }
 
   /** Whom a directory belongs to that may be in use; empty while it is new. */
@@ -170,13 +259,7 @@ public final class DataDirectory implements AutoCloseable {
    */
   public void claim(Owner claimant) {
     if (owner == null) {
-      writeMarker(
-          "format=%d%nrole=%s%ncluster=%s%nnode=%s%n"
-              .formatted(
-                  FORMAT_VERSION,
-                  claimant.role(),
-                  Long.toUnsignedString(claimant.clusterId()),
-                  Long.toUnsignedString(claimant.nodeId())));
+      writeMarker(markerText(claimant));
       owner = claimant;
       return;
     }
@@ -255,7 +338,7 @@ public final class DataDirectory implements AutoCloseable {
       throw CorruptDataException.unplaced(
           marker + " holds \"" + found + "\" for format, which is not a version", e);
     }
-    if (version == FORMAT_VERSION) {
+    if (version >= 1 && version <= FORMAT_VERSION) {
       return;
     }
     throw new EngineException(
@@ -264,12 +347,24 @@ public final class DataDirectory implements AutoCloseable {
             + root
             + " has format version "
             + version
-            + ", this program reads version "
+            + ", this program reads versions 1 to "
             + FORMAT_VERSION
             + (version > FORMAT_VERSION
                 ? "; start the program that wrote it, or a newer one"
                 : "; move the data with the last program that reads both, or use an empty"
                     + " directory and let the cluster fill it"));
+  }
+
+  private static String markerText(Owner owner) {
+    String format = "format=" + FORMAT_VERSION + "\n";
+    return owner == null
+        ? format
+        : "%srole=%s\ncluster=%s\nnode=%s\n"
+            .formatted(
+                format,
+                owner.role(),
+                Long.toUnsignedString(owner.clusterId()),
+                Long.toUnsignedString(owner.nodeId()));
   }
 
   private void writeMarker(String text) {

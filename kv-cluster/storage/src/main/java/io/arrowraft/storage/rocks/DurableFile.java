@@ -14,11 +14,20 @@ final class DurableFile {
 
   /** Writes or replaces a file; on return it is durable. */
   static void write(Path file, String text) throws IOException {
+    write(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  static void write(Path file, byte[] content) throws IOException {
     Path draft = file.resolveSibling(file.getFileName() + ".new");
-    Files.writeString(draft, text, StandardCharsets.UTF_8);
+    Files.write(draft, content);
     sync(draft, StandardOpenOption.WRITE);
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-    sync(file.toAbsolutePath().getParent(), StandardOpenOption.READ);
+    rename(draft, file);
+  }
+
+  /** Renames a file or directory atomically and durably. */
+  static void rename(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    sync(to.toAbsolutePath().getParent(), StandardOpenOption.READ);
   }
 
   private static void sync(Path path, StandardOpenOption access) throws IOException {

@@ -4,6 +4,9 @@ import io.arrowraft.storage.engine.ColumnFamily;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import org.rocksdb.AbstractEventListener;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -48,6 +51,7 @@ final class RocksConfiguration implements AutoCloseable {
   private static final long LOCK_DELETIONS_WINDOW = 1_024;
 
   private final List<AbstractNativeReference> owned = new ArrayList<>();
+  private final List<AbstractEventListener> listeners = new ArrayList<>();
   private final Statistics statistics;
   private final DBOptions database;
   private final List<ColumnFamily> families;
@@ -59,7 +63,7 @@ final class RocksConfiguration implements AutoCloseable {
     statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
     database =
         own(
-            new DBOptions()
+            verifyingOptions()
                 .setStatistics(statistics)
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
@@ -97,6 +101,16 @@ final class RocksConfiguration implements AutoCloseable {
           new ColumnFamilyDescriptor(
               family.familyName().getBytes(StandardCharsets.US_ASCII), familyOptions));
     }
+  }
+
+  /** Returns the options that RocksJava has no setters for. */
+  private static DBOptions verifyingOptions() {
+    Properties options = new Properties();
+    // Detects the loss or truncation of a closed WAL file. HighWaterMark covers the open one.
+    options.setProperty("track_and_verify_wals_in_manifest", "true");
+    options.setProperty("write_dbid_to_manifest", "true");
+    return Objects.requireNonNull(
+        DBOptions.getDBOptionsFromProps(options), "RocksDB rejected the options");
   }
 
   private ColumnFamilyOptions settlingSoon(ColumnFamilyOptions locks, long writeBufferBytes) {
@@ -140,9 +154,15 @@ final class RocksConfiguration implements AutoCloseable {
 
   /** Has an instance report to {@code tables}, and begin without compactions if it must. */
   void watch(UnreadableTables tables) {
-    database.setListeners(List.of(own(tables)));
+    listen(tables);
     boolean resting = tables.areSuspected();
     descriptors.forEach(family -> family.getOptions().setDisableAutoCompactions(resting));
+  }
+
+  /** Adds a listener, which is released with this configuration. */
+  void listen(AbstractEventListener listener) {
+    listeners.add(own(listener));
+    database.setListeners(listeners);
   }
 
   /** What the instance counts; released with it. */

@@ -43,6 +43,9 @@ public final class RocksEngine implements Engine {
   /** Null if nobody else has the data. */
   private final UnreadableTables unreadable;
 
+  /** Null for an instance outside a node's data directory. */
+  private final HighWaterMark highWater;
+
   private final RocksDB db;
   private final ColumnFamilyHandle[] handles = new ColumnFamilyHandle[ColumnFamily.values().length];
   private final List<ColumnFamily> families;
@@ -54,8 +57,13 @@ public final class RocksEngine implements Engine {
   private final MovableBound.Pool bounds = new MovableBound.Pool();
 
   private RocksEngine(
-      Path directory, List<ColumnFamily> families, RocksOptions options, RocksMemory memory)
+      Path directory,
+      List<ColumnFamily> families,
+      RocksOptions options,
+      RocksMemory memory,
+      HighWaterMark highWater)
       throws RocksDBException {
+    this.highWater = highWater;
     this.directory = directory;
     this.memory = memory;
     this.families = families;
@@ -67,10 +75,8 @@ public final class RocksEngine implements Engine {
     }
     List<ColumnFamilyHandle> opened = new ArrayList<>();
     try {
-      this.db =
-          RocksDB.open(
-              configuration.database(), directory.toString(), configuration.descriptors(), opened);
-    } catch (RocksDBException e) {
+      this.db = RocksOpening.open(directory, configuration, highWater, opened);
+    } catch (RocksDBException | RuntimeException e) {
       configuration.close();
       latest.close();
       throw e;
@@ -80,11 +86,13 @@ public final class RocksEngine implements Engine {
     }
     this.gate = new ReaderGate("the engine in " + directory, this::release);
     this.sortedFiles = new RocksSortedFiles(directory.resolve(STAGED), gate, configuration);
-    this.writer = new RocksWriter(this, directory, gate, sortedFiles, options.manualWalFlush());
+    this.writer =
+        new RocksWriter(this, directory, gate, sortedFiles, options.manualWalFlush(), highWater);
   }
 
   /**
-   * Opens or creates an instance.
+   * Opens or creates an instance without a high-water mark. Stores and PD members use {@link
+   * DataDirectory#openEngine}, which also detects lost files.
    *
    * @param families the families of the instance, {@link ColumnFamily#DEFAULT} among them; an
    *     existing instance is opened with those it was created with
@@ -92,15 +100,23 @@ public final class RocksEngine implements Engine {
    */
   public static RocksEngine open(
       Path directory, List<ColumnFamily> families, RocksOptions options, RocksMemory memory) {
+    return open(directory, families, options, memory, null);
+  }
+
+  static RocksEngine open(
+      Path directory,
+      List<ColumnFamily> families,
+      RocksOptions options,
+      RocksMemory memory,
+      HighWaterMark highWater) {
     if (!families.contains(ColumnFamily.DEFAULT)) {
       throw new IllegalArgumentException("an instance needs the family DEFAULT: " + families);
     }
     memory.enter();
     try {
       Files.createDirectories(directory);
-      WalAudit.check(directory);
       RocksSortedFiles.clean(directory.resolve(STAGED));
-      return new RocksEngine(directory, List.copyOf(families), options, memory);
+      return new RocksEngine(directory, List.copyOf(families), options, memory, highWater);
     } catch (EngineException e) {
       memory.leave();
       throw e;
@@ -349,6 +365,17 @@ public final class RocksEngine implements Engine {
     return db;
   }
 
+  /** Verifies what RocksDB has recovered, and starts recording the high-water mark. */
+  void startMarking() throws IOException {
+    highWater.requireReachedBy(db.getLatestSequenceNumber());
+    highWater.start();
+    writer.anchor();
+  }
+
+  boolean has(ColumnFamily family) {
+    return families.contains(family);
+  }
+
   ColumnFamilyHandle handle(ColumnFamily family) {
     ColumnFamilyHandle handle = handles[family.ordinal()];
     if (handle == null) {
@@ -431,6 +458,9 @@ public final class RocksEngine implements Engine {
       latest.close();
       configuration.close();
       memory.leave();
+      if (highWater != null) {
+        highWater.close();
+      }
     }
   }
 }

@@ -2,6 +2,7 @@ package io.arrowraft.storage.rocks;
 
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.EngineException;
+import java.io.IOException;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -25,6 +26,14 @@ final class RocksErrors {
     return kind == EngineException.Kind.CORRUPTION
         ? CorruptDataException.at(read, message, cause)
         : new EngineException(kind, message, cause);
+  }
+
+  static EngineException translate(String action, IOException cause) {
+    boolean full = String.valueOf(cause.getMessage()).contains("No space left");
+    return new EngineException(
+        full ? EngineException.Kind.DISK_FULL : EngineException.Kind.IO,
+        action + " failed: " + cause,
+        cause);
   }
 
   private static EngineException.Kind kind(Status status) {

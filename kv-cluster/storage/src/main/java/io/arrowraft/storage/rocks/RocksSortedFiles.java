@@ -1,7 +1,6 @@
 package io.arrowraft.storage.rocks;
 
 import io.arrowraft.storage.engine.CorruptDataException;
-import io.arrowraft.storage.engine.EngineException;
 import io.arrowraft.storage.engine.SortedFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -59,7 +58,7 @@ final class RocksSortedFiles implements SortedFiles {
       return new TableWriter(name);
     } catch (IOException e) {
       gate.leave();
-      throw failure("creating " + path(name.name(), UNFINISHED), e);
+      throw RocksErrors.translate("creating " + path(name.name(), UNFINISHED), e);
     } catch (RuntimeException e) {
       gate.leave();
       throw e;
@@ -90,7 +89,7 @@ final class RocksSortedFiles implements SortedFiles {
       } catch (NoSuchFileException gone) {
         continue; // deleted since it was listed
       } catch (IOException e) {
-        throw failure("looking at " + file, e);
+        throw RocksErrors.translate("looking at " + file, e);
       }
     }
     return sum;
@@ -101,7 +100,7 @@ final class RocksSortedFiles implements SortedFiles {
     try {
       Files.deleteIfExists(path(name, FINISHED));
     } catch (IOException e) {
-      throw failure("deleting " + path(name, FINISHED), e);
+      throw RocksErrors.translate("deleting " + path(name, FINISHED), e);
     }
   }
 
@@ -123,7 +122,7 @@ final class RocksSortedFiles implements SortedFiles {
     } catch (NoSuchFileException gone) {
       throw CorruptDataException.unplaced("there is no sorted file " + gone.getFile(), gone);
     } catch (IOException e) {
-      throw failure("linking " + link, e);
+      throw RocksErrors.translate("linking " + link, e);
     } finally {
       deleteQuietly(link);
     }
@@ -145,20 +144,12 @@ final class RocksSortedFiles implements SortedFiles {
     try (Stream<Path> files = Files.list(directory)) {
       return files.toList();
     } catch (IOException e) {
-      throw failure("listing " + directory, e);
+      throw RocksErrors.translate("listing " + directory, e);
     }
   }
 
   private Path path(String name, String suffix) {
     return directory.resolve(name + suffix);
-  }
-
-  private static EngineException failure(String action, IOException cause) {
-    boolean full = String.valueOf(cause.getMessage()).contains("No space left");
-    return new EngineException(
-        full ? EngineException.Kind.DISK_FULL : EngineException.Kind.IO,
-        action + " failed: " + cause,
-        cause);
   }
 
   private final class TableWriter implements Writer {
@@ -218,7 +209,7 @@ final class RocksSortedFiles implements SortedFiles {
       } catch (RocksDBException e) {
         throw RocksErrors.translate("finishing " + part, e);
       } catch (IOException e) {
-        throw failure("finishing " + part, e);
+        throw RocksErrors.translate("finishing " + part, e);
       }
       close();
     }

@@ -1,10 +1,12 @@
 package io.arrowraft.storage.rocks;
 
+import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.EngineException;
 import io.arrowraft.storage.engine.SortedFiles;
 import io.arrowraft.storage.engine.WriteBatch;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -19,12 +21,19 @@ import org.rocksdb.WriteOptions;
  * {@link WalAudit} what was durable. Safe for use by any thread.
  */
 final class RocksWriter {
+  /** A key that is only ever deleted. Records of stores and PD members never start with 0xFF. */
+  private static final byte[] ANCHOR_KEY = {(byte) 0xff, 'a', 'n', 'c', 'h', 'o', 'r'};
+
   private final RocksEngine engine;
   private final Path directory;
   private final ReaderGate gate;
   private final RocksSortedFiles sortedFiles;
   private final boolean manualWalFlush;
   private final RocksDB db;
+
+  /** Null for an instance outside a node's data directory. */
+  private final HighWaterMark highWater;
+
   private final WriteOptions buffered = new WriteOptions();
   private final WriteOptions synced = new WriteOptions().setSync(true);
   private final RangeDeletions rangeDeletions;
@@ -57,7 +66,9 @@ final class RocksWriter {
       Path directory,
       ReaderGate gate,
       RocksSortedFiles sortedFiles,
-      boolean manualWalFlush) {
+      boolean manualWalFlush,
+      HighWaterMark highWater) {
+    this.highWater = highWater;
     this.engine = engine;
     this.directory = directory;
     this.gate = gate;
@@ -90,7 +101,7 @@ final class RocksWriter {
       }
       if (sync) {
         // Its own numbers follow those of what was written before, if not at once.
-        durableSequence.accumulateAndGet(before + encoder.count(), Math::max);
+        recordSynced(durableSequence.accumulateAndGet(before + encoder.count(), Math::max));
       }
       if (timer != null) {
         timer.record(System.nanoTime() - begin, TimeUnit.NANOSECONDS);
@@ -111,6 +122,7 @@ final class RocksWriter {
       if (durableSequence.getAndAccumulate(before, Math::max) < before) {
         vouch();
       }
+      recordSynced(before);
     } catch (RocksDBException e) {
       throw fail(RocksErrors.translate("syncing " + directory, e));
     } finally {
@@ -140,12 +152,38 @@ final class RocksWriter {
           vouch();
           durableBound = Long.MAX_VALUE;
         }
+        if (highWater != null) {
+          highWater.advanceManifest();
+          anchor();
+        }
       }
     } catch (RocksDBException e) {
       EngineException failure = RocksErrors.translate("ingesting into " + directory, e);
       throw failure.kind() == EngineException.Kind.CORRUPTION ? failure : fail(failure);
+    } catch (IOException e) {
+      throw fail(RocksErrors.translate("ingesting into " + directory, e));
     } finally {
       gate.leave();
+    }
+  }
+
+  /**
+   * Moves the high-water mark to a sequence number that only the WAL holds. Recovery and ingestion
+   * record sequence numbers in the manifest, where they would hide the loss of the WAL.
+   */
+  void anchor() {
+    ColumnFamily family = engine.has(ColumnFamily.RAFT) ? ColumnFamily.RAFT : ColumnFamily.DEFAULT;
+    write(new WriteBatch().delete(family, ANCHOR_KEY), true);
+  }
+
+  /** Runs before the write returns, and therefore before anything is acknowledged. */
+  private void recordSynced(long sequence) {
+    if (highWater != null) {
+      try {
+        highWater.advance(sequence);
+      } catch (EngineException e) {
+        throw fail(e);
+      }
     }
   }
 

@@ -59,22 +59,24 @@ final class WalAudit {
   /**
    * Reads the logs of an instance that is not open.
    *
+   * @return the last sequence number in the readable part of the logs, or -1 if they are empty
    * @throws EngineException CORRUPTION if what was once durable cannot be read, IO if the disk
    *     fails
    */
-  static void check(Path directory) {
+  static long check(Path directory) {
     WalAudit audit = new WalAudit(directory);
     try {
       for (Path log : logs(directory)) {
         audit.readLog(log);
       }
+      return audit.last;
     } catch (IOException e) {
       throw new EngineException(
           EngineException.Kind.IO, "reading the log in " + directory + " failed: " + e, e);
     }
   }
 
-  private static List<Path> logs(Path directory) throws IOException {
+  static List<Path> logs(Path directory) throws IOException {
     List<Path> logs = new ArrayList<>();
     try (Stream<Path> files = Files.list(directory)) {
       files

@@ -63,7 +63,7 @@ class DataDirectoryTest {
   void theVersionIsThereBeforeAnythingElseIs() throws IOException {
     DataDirectory.open(root).close();
 
-    assertThat(root.resolve("ARROWRAFT")).hasContent("format=1");
+    assertThat(root.resolve("ARROWRAFT")).hasContent("format=2");
     try (DataDirectory directory = DataDirectory.open(root)) {
       assertThat(directory.owner()).isEmpty();
     }
@@ -74,7 +74,7 @@ class DataDirectoryTest {
     Files.writeString(root.resolve("ARROWRAFT"), "format=0\nrole=store\n");
 
     assertThatThrownBy(() -> DataDirectory.open(root))
-        .hasMessageContaining("has format version 0, this program reads version 1")
+        .hasMessageContaining("has format version 0, this program reads versions 1 to 2")
         .hasMessageContaining("let the cluster fill it");
   }
 
@@ -103,7 +103,7 @@ class DataDirectoryTest {
     Files.writeString(root.resolve("ARROWRAFT"), "format=99\nrole=store\n");
 
     assertThatThrownBy(() -> DataDirectory.open(root))
-        .hasMessageContaining("has format version 99, this program reads version 1");
+        .hasMessageContaining("has format version 99, this program reads versions 1 to 2");
     Files.delete(root.resolve("ARROWRAFT"));
     DataDirectory.open(root).close();
   }

@@ -1,0 +1,255 @@
+package io.arrowraft.storage.rocks;
+
+import io.arrowraft.storage.engine.CorruptDataException;
+import io.arrowraft.storage.engine.EngineException;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+
+/**
+ * Records, in a file outside a RocksDB instance's directory, how much of the instance is known to
+ * be durable. RocksDB treats a missing or shortened end of its write-ahead log (WAL) or manifest as
+ * the result of a crash and opens without it. The mark distinguishes that case from the loss of
+ * synced data.
+ *
+ * <p>The mark only names data that has already been synced, so it needs no fsync of its own: a
+ * power loss can leave an older mark, but never one that is ahead of the data. It is overwritten in
+ * place, within one disk sector. Thread-safe.
+ */
+final class HighWaterMark {
+  private static final int VERSION = 1;
+  private static final int BYTES = 4 * Integer.BYTES + 3 * Long.BYTES;
+  private static final String MANIFEST = "MANIFEST-";
+
+  private final Path file;
+  private final Path directory;
+
+  /** Checksum of the instance's {@code IDENTITY} file. */
+  private int identity;
+
+  /** Every write up to this RocksDB sequence number has been synced. */
+  private long sequence;
+
+  /** The number of the manifest, or 0 if there is no mark yet. */
+  private long manifest;
+
+  private long manifestBytes;
+  private int manifestChecksum;
+
+  /** The running checksum of the first {@link #manifestBytes} bytes of the manifest. */
+  private final CRC32C manifestDigest = new CRC32C();
+
+  /** Null unless recording. Not a channel, which the interrupt of any writer would close. */
+  private RandomAccessFile output;
+
+  private HighWaterMark(Path file, Path directory) {
+    this.file = file;
+    this.directory = directory;
+  }
+
+  /**
+   * Reads the mark of an instance that is not open, and verifies everything except the sequence
+   * number. Changes no file.
+   *
+   * @param mustExist whether the instance is known to have been created, even if it has no mark
+   * @throws CorruptDataException if a file of the instance is missing or is not the marked one
+   */
+  static HighWaterMark verify(Path file, Path directory, boolean mustExist) throws IOException {
+    HighWaterMark mark = new HighWaterMark(file, directory);
+    boolean marked = Files.exists(file);
+    if (marked) {
+      mark.read();
+    }
+    if (marked || mustExist) {
+      mark.verifyFiles();
+    }
+    return mark;
+  }
+
+  private void read() throws IOException {
+    ByteBuffer stored = ByteBuffer.wrap(Files.size(file) == BYTES ? content(file) : new byte[0]);
+    if (stored.limit() != BYTES
+        || stored.getInt() != checksum(stored.array(), Integer.BYTES)
+        || stored.getInt() != VERSION) {
+      throw lost(file + " is corrupt, so the completeness of " + directory + " cannot be verified");
+    }
+    identity = stored.getInt();
+    manifestChecksum = stored.getInt();
+    manifest = stored.getLong();
+    manifestBytes = stored.getLong();
+    sequence = stored.getLong();
+  }
+
+  private void verifyFiles() throws IOException {
+    requirePresent(directory);
+    long current = currentManifest();
+    Path manifestFile = requirePresent(manifestFile(current));
+    // RocksDB creates the next WAL file before it deletes the previous one.
+    if (WalAudit.logs(directory).isEmpty()) {
+      throw lost("the write-ahead log (the files NNNNNN.log) is missing from " + directory);
+    }
+    if (manifest == 0) {
+      return;
+    }
+    // RocksDB restores a missing IDENTITY file from the manifest.
+    if (Files.exists(identityFile()) && identity != checksum(content(identityFile()), 0)) {
+      throw lost(identityFile() + " is corrupt, or the directory was copied from another node");
+    }
+    if (current < manifest) {
+      throw lost(
+          "%s was replaced by an older copy: it uses %s, but %s was in use"
+              .formatted(
+                  directory, manifestFile.getFileName(), manifestFile(manifest).getFileName()));
+    }
+    if (current == manifest) {
+      byte[] synced = content(manifestFile, Math.toIntExact(manifestBytes));
+      if (synced.length != manifestBytes || checksum(synced, 0) != manifestChecksum) {
+        throw lost(
+            "%s is truncated, corrupt or an older copy: it lacks the %d bytes that were synced"
+                .formatted(manifestFile, manifestBytes));
+      }
+    }
+  }
+
+  /** Whether an instance that has all writes up to {@code recovered} has all synced writes. */
+  synchronized boolean isReachedBy(long recovered) {
+    return recovered >= sequence;
+  }
+
+  /**
+   * Verifies the last sequence number that RocksDB has recovered.
+   *
+   * @throws CorruptDataException if later writes had been synced
+   */
+  synchronized void requireReachedBy(long recovered) {
+    if (!isReachedBy(recovered)) {
+      throw lost(
+          ("the write-ahead log (the files NNNNNN.log) in %s is incomplete: it ends at sequence"
+                  + " number %d, but writes up to %d were synced")
+              .formatted(directory, recovered, sequence));
+    }
+  }
+
+  /** Starts recording for the instance, which has just been opened. */
+  synchronized void start() throws IOException {
+    identity = checksum(content(identityFile()), 0);
+    manifest = 0;
+    followManifest();
+    DurableFile.write(file, encode());
+    output = new RandomAccessFile(file.toFile(), "rw");
+  }
+
+  /** Records that all writes up to a sequence number have been synced. Does not sync. */
+  synchronized void advance(long synced) {
+    if (output != null && synced > sequence) {
+      sequence = synced;
+      try {
+        write();
+      } catch (IOException e) {
+        throw RocksErrors.translate("writing " + file, e);
+      }
+    }
+  }
+
+  /** Records what a flush or an ingestion has appended to the manifest. */
+  synchronized void advanceManifest() throws IOException {
+    if (output != null) {
+      followManifest();
+      write();
+    }
+  }
+
+  synchronized void close() {
+    if (output == null) {
+      return;
+    }
+    try (RandomAccessFile closing = output) {
+      output = null;
+      closing.getFD().sync();
+    } catch (IOException e) {
+      throw RocksErrors.translate("closing " + file, e);
+    }
+  }
+
+  private void followManifest() throws IOException {
+    long current = currentManifest();
+    if (current != manifest) {
+      manifestDigest.reset();
+      manifestChecksum = 0;
+      manifestBytes = 0;
+      manifest = current;
+    }
+    try (FileInputStream in = new FileInputStream(manifestFile(current).toFile())) {
+      // Another thread of RocksDB may have appended a record that it has not synced yet.
+      long size = Files.size(manifestFile(current));
+      in.getFD().sync();
+      in.skipNBytes(manifestBytes);
+      byte[] appended = in.readNBytes(Math.toIntExact(Math.max(0, size - manifestBytes)));
+      manifestDigest.update(appended);
+      manifestBytes += appended.length;
+      manifestChecksum = (int) manifestDigest.getValue();
+    }
+  }
+
+  private void write() throws IOException {
+    output.seek(0);
+    output.write(encode());
+  }
+
+  private byte[] encode() {
+    ByteBuffer bytes = ByteBuffer.allocate(BYTES).putInt(0).putInt(VERSION).putInt(identity);
+    bytes.putInt(manifestChecksum).putLong(manifest).putLong(manifestBytes).putLong(sequence);
+    return bytes.putInt(0, checksum(bytes.array(), Integer.BYTES)).array();
+  }
+
+  private long currentManifest() throws IOException {
+    Path current = requirePresent(directory.resolve("CURRENT"));
+    String name = new String(content(current), StandardCharsets.US_ASCII).strip();
+    if (!name.matches(MANIFEST + "\\d{1,18}")) {
+      throw lost(current + " is corrupt: it does not name a manifest");
+    }
+    return Long.parseLong(name.substring(MANIFEST.length()));
+  }
+
+  private Path manifestFile(long number) {
+    String digits = Long.toString(number);
+    return directory.resolve(MANIFEST + "0".repeat(Math.max(0, 6 - digits.length())) + digits);
+  }
+
+  private Path identityFile() {
+    return directory.resolve("IDENTITY");
+  }
+
+  /** Returns the start of a file that is a few dozen bytes long unless it is corrupt. */
+  private static byte[] content(Path small) throws IOException {
+    return content(small, 256);
+  }
+
+  private static byte[] content(Path path, int bytesMax) throws IOException {
+    try (FileInputStream in = new FileInputStream(path.toFile())) {
+      return in.readNBytes(bytesMax);
+    }
+  }
+
+  private static Path requirePresent(Path path) {
+    if (Files.notExists(path)) {
+      throw lost(path + " is missing");
+    }
+    return path;
+  }
+
+  private static int checksum(byte[] bytes, int from) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, from, bytes.length - from);
+    return (int) crc.getValue();
+  }
+
+  private static EngineException lost(String message) {
+    return CorruptDataException.unplaced(message, null);
+  }
+}
