@@ -25,6 +25,7 @@ import io.arrowraft.pd.tso.TimestampService;
 import io.arrowraft.raft.grpc.RaftRpcService;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.Telemetry;
+import io.arrowraft.rpc.limits.RequestLimits;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
@@ -156,8 +157,9 @@ public final class PlacementDriver {
         MemberService.of(book, changes, founding, loop, () -> http == null ? null : http.direct()));
     services.add(RaftRpcService.of(log::memberId, log.receiver()));
     services.addAll(etcd.services());
+    List<RpcService> limited = RequestLimits.guard(services, RequestLimits.InBand.NEVER);
     try {
-      server = servers.bind(config.host(), config.port(), cluster.guard(services, open()));
+      server = servers.bind(config.host(), config.port(), cluster.guard(limited, open()));
     } catch (RuntimeException refused) {
       started.completeExceptionally(refused);
       return started;

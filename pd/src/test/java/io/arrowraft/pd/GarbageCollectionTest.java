@@ -143,7 +143,8 @@ class GarbageCollectionTest {
     nested.addResolved(ResolvedRange.getDefaultInstance());
     CompletableFuture<?> tooMany = pd.call("ReportGarbageCollection", nested.build());
     pd.loop.advance(Duration.ofMillis(1));
-    assertThatThrownBy(tooMany::join).hasMessageContaining("at most 4096 are taken");
+    assertThatThrownBy(tooMany::join)
+        .hasMessageContaining("the limit RESOLVED_RANGES is 4096 items");
   }
 
   @Test

@@ -24,6 +24,7 @@ import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.pdpb.BootstrapRequest;
 import io.arrowraft.proto.pdpb.RequestHeader;
+import io.arrowraft.rpc.limits.RequestLimits;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -58,7 +59,8 @@ final class PdHarness {
       new MemberDirectory("pd-1", () -> "127.0.0.1:2379", "http", members, leader);
   final MemberCalls calls =
       new MemberCalls(book, new MemberChanges(book, members, leader), new NoClient(), loop);
-  private final List<RpcService> services = PdService.of(book, leader, loop, loop);
+  private final List<RpcService> services =
+      RequestLimits.guard(PdService.of(book, leader, loop, loop), RequestLimits.InBand.NEVER);
 
   PdHarness lead() {
     leadership.elected();

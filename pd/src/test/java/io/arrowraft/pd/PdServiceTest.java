@@ -46,6 +46,7 @@ import io.arrowraft.proto.pdpb.StoreHeartbeatRequest;
 import io.arrowraft.proto.pdpb.StoreHeartbeatResponse;
 import io.arrowraft.proto.pdpb.TsoRequest;
 import io.arrowraft.proto.pdpb.TsoResponse;
+import io.arrowraft.proto.pdpb.UpdateServiceGCSafePointRequest;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
@@ -507,9 +508,26 @@ class PdServiceTest {
     }
     CompletableFuture<AskBatchSplitResponse> call = pd.call("AskBatchSplit", request.build());
     pd.loop.advance(Duration.ofMillis(1));
-    assertRefused(call, RpcStatus.INVALID_ARGUMENT, "214748 peers");
+    assertRefused(call, RpcStatus.INVALID_ARGUMENT, "peers is too large: 214748 items");
     AllocIDRequest one = AllocIDRequest.newBuilder().setHeader(pd.header()).build();
     assertThat(pd.<AllocIDRequest, AllocIDResponse>await("AllocID", one).getId()).isPositive();
+  }
+
+  @Test
+  void rejectsServiceSafePointWithOversizedId() {
+    pd.lead().bootstrap();
+    CompletableFuture<?> call =
+        pd.call(
+            "UpdateServiceGCSafePoint",
+            UpdateServiceGCSafePointRequest.newBuilder()
+                .setHeader(pd.header())
+                .setServiceId(PdHarness.key("s".repeat(17_000)))
+                .setTTL(60)
+                .build());
+    pd.loop.advance(Duration.ofMillis(1));
+
+    assertRefused(call, RpcStatus.INVALID_ARGUMENT, "service_id is too large: 17000 bytes");
+    assertThat(pd.state.holds()).noneMatch(hold -> hold.service().size() == 17_000);
   }
 
   @Test

@@ -14,10 +14,8 @@ import java.util.stream.Stream;
 
 /** Rules that a request must keep whatever the state: checked before it is proposed. */
 public final class RequestRules {
-  /** Of one list of a transaction, as in etcd. */
-  private static final int OPERATIONS_MAX = 128;
 
-  /** With those of transactions inside it: each is compared with all deletions. */
+  /** Including nested transactions, because each operation is compared with all deletions. */
   private static final int ALL_OPERATIONS_MAX = 1024;
 
   private static final int DEPTH_MAX = 16;
@@ -82,13 +80,7 @@ public final class RequestRules {
 
   private Footprint footprint(TxnRequest request, int depth) {
     operations += request.getSuccessCount() + request.getFailureCount() + request.getCompareCount();
-    require(
-        request.getCompareCount() <= OPERATIONS_MAX
-            && request.getSuccessCount() <= OPERATIONS_MAX
-            && request.getFailureCount() <= OPERATIONS_MAX
-            && operations <= ALL_OPERATIONS_MAX
-            && depth < DEPTH_MAX,
-        Refusal.TOO_MANY_OPERATIONS);
+    require(operations <= ALL_OPERATIONS_MAX && depth < DEPTH_MAX, Refusal.TOO_MANY_OPERATIONS);
     for (Compare comparison : request.getCompareList()) {
       require(!comparison.getKey().isEmpty(), Refusal.EMPTY_KEY);
     }

@@ -24,8 +24,6 @@ import java.util.concurrent.CompletionStage;
 
 /** The cluster as a whole: bootstrap, ids, configuration. */
 final class ClusterHandlers {
-  /** Ids that one request may ask for. */
-  private static final int IDS_MAX = 10_000;
 
   private final LeaderState leader;
 
@@ -113,15 +111,6 @@ final class ClusterHandlers {
 
   private CompletionStage<AllocIDResponse> allocate(AllocIDRequest request, ResponseHeader ok) {
     int count = Math.max(1, request.getCount());
-    if (request.getCount() < 0 || count > IDS_MAX) {
-      throw new RpcException(
-          RpcStatus.INVALID_ARGUMENT,
-          "asked for "
-              + Integer.toUnsignedString(request.getCount())
-              + " ids, at most "
-              + IDS_MAX
-              + " are given at once");
-    }
     return leader
         .ids()
         .next(count)

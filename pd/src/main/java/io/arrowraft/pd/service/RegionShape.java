@@ -13,8 +13,6 @@ import java.util.Set;
  * everybody by them, so one that cannot be true is refused, whoever sends it.
  */
 final class RegionShape {
-  /** Replicas of one region, far above what anybody wants. */
-  static final int PEERS_MAX = 100;
 
   private RegionShape() {}
 
@@ -29,9 +27,8 @@ final class RegionShape {
         && Keys.compare(region.getStartKey(), region.getEndKey()) >= 0) {
       throw refused(region, "it ends before it begins");
     }
-    if (region.getPeersCount() == 0 || region.getPeersCount() > PEERS_MAX) {
-      throw refused(
-          region, "it has " + region.getPeersCount() + " peers, possible are 1 to " + PEERS_MAX);
+    if (region.getPeersCount() == 0) {
+      throw refused(region, "it has 0 peers");
     }
     Set<Long> ids = new HashSet<>();
     Set<Long> stores = new HashSet<>();

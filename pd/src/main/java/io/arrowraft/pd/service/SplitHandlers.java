@@ -35,7 +35,6 @@ import java.util.concurrent.CompletionStage;
  * users want.
  */
 final class SplitHandlers {
-  private static final int SPLIT_KEYS_MAX = 10_000;
 
   private static final Duration POLL = Duration.ofMillis(50);
   private static final Duration SPLIT_WAIT_MAX = Duration.ofSeconds(10);
@@ -79,11 +78,11 @@ final class SplitHandlers {
       AskBatchSplitRequest request, ResponseHeader ok) {
     int splits = request.getSplitCount();
     int peers = request.getRegion().getPeersCount();
-    if (splits < 1 || splits > SPLIT_KEYS_MAX || peers < 1 || peers > RegionShape.PEERS_MAX) {
+    if (splits < 1 || peers < 1) {
       throw new RpcException(
           RpcStatus.INVALID_ARGUMENT,
-          "ids for %d regions of %d peers were asked for, at most %d of %d are given"
-              .formatted(splits, peers, SPLIT_KEYS_MAX, RegionShape.PEERS_MAX));
+          "a split needs at least one new region and one peer, but the request has %d and %d"
+              .formatted(splits, peers));
     }
     RegionInfo known = leader.regions().find(request.getRegion().getId()).orElse(null);
     if (known != null
@@ -144,12 +143,10 @@ final class SplitHandlers {
   private CompletionStage<SplitRegionsResponse> split(
       SplitRegionsRequest request, ResponseHeader ok, RpcCall call) {
     List<ByteString> keys = request.getSplitKeysList();
-    if (keys.isEmpty()
-        || keys.size() > SPLIT_KEYS_MAX
-        || keys.stream().anyMatch(ByteString::isEmpty)) {
+    if (keys.isEmpty() || keys.stream().anyMatch(ByteString::isEmpty)) {
+
       throw new RpcException(
-          RpcStatus.INVALID_ARGUMENT,
-          "between 1 and " + SPLIT_KEYS_MAX + " split keys are needed, none of them empty");
+          RpcStatus.INVALID_ARGUMENT, "at least one split key is needed, and none may be empty");
     }
     Deadline deadline = Deadline.after(SPLIT_WAIT_MAX, time);
     if (call.deadline().isPresent()) {

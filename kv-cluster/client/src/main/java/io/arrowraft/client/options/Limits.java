@@ -1,5 +1,7 @@
 package io.arrowraft.client.options;
 
+import io.arrowraft.proto.limits.ItemsLimit;
+import io.arrowraft.rpc.limits.Limit;
 import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
@@ -42,6 +44,12 @@ public record Limits(
     Checks.positive("valueBytesMax", valueBytesMax);
     Checks.positive("batchBytesMax", batchBytesMax);
     Checks.positive("batchKeysMax", batchKeysMax);
+    Limit.of(ItemsLimit.KEYS)
+        .check("batchKeysMax", batchKeysMax)
+        .ifPresent(
+            violation -> {
+              throw new IllegalArgumentException(violation.message());
+            });
     Checks.positive("scanRowsPerRequest", scanRowsPerRequest);
     Checks.positive("scanRowsMax", scanRowsMax);
     Checks.positive("transactionBytesMax", transactionBytesMax);

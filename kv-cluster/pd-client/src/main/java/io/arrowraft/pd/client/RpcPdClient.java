@@ -2,6 +2,7 @@ package io.arrowraft.pd.client;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.proto.limits.ItemsLimit;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.metapb.StoreState;
@@ -30,6 +31,7 @@ import io.arrowraft.proto.pdpb.StoreHeartbeatResponse;
 import io.arrowraft.proto.pdpb.StoreStats;
 import io.arrowraft.proto.pdpb.UpdateGCSafePointRequest;
 import io.arrowraft.proto.pdpb.UpdateServiceGCSafePointRequest;
+import io.arrowraft.rpc.limits.Limit;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
@@ -43,6 +45,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** {@link PdClient} over the RPC port. */
 public final class RpcPdClient implements PdClient {
@@ -323,6 +326,18 @@ public final class RpcPdClient implements PdClient {
 
   @Override
   public CompletableFuture<List<Long>> splitRegions(List<Bytes> keys) {
+    int max = Limit.of(ItemsLimit.SPLIT_KEYS).max();
+    if (keys.size() <= max) {
+      return splitRegionsOnce(keys);
+    }
+    return splitRegionsOnce(keys.subList(0, max))
+        .thenCompose(
+            first ->
+                splitRegions(keys.subList(max, keys.size()))
+                    .thenApply(rest -> Stream.concat(first.stream(), rest.stream()).toList()));
+  }
+
+  private CompletableFuture<List<Long>> splitRegionsOnce(List<Bytes> keys) {
     return calls
         .call(
             PdKinds.SPLIT_REGIONS,

@@ -6,6 +6,7 @@ import io.arrowraft.proto.kvrpcpb.RawCoprocessorRequest;
 import io.arrowraft.proto.kvrpcpb.RawCoprocessorResponse;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.rpc.limits.RequestLimits;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcService;
@@ -48,7 +49,9 @@ record TikvService(
         .unary(RpcMethods.of(TikvGrpc.getGetStoreSafeTSMethod()), store::safeTs)
         .unary(RpcMethods.of(TikvGrpc.getGetHealthFeedbackMethod()), store::health)
         .unary(RpcMethods.of(TikvGrpc.getBroadcastTxnStatusMethod()), store::hint);
-    RpcService unary = memory.guard(slow.watch(service.build()));
+    // The store checks the limits of a batch as a whole; each request in it is checked here.
+    RpcService unary =
+        RequestLimits.guard(memory.guard(slow.watch(service.build())), LimitErrors::ofBatched);
     RpcService all =
         service.stream(RpcMethods.of(TikvGrpc.getCoprocessorStreamMethod()), coprocessor::stream)
             .stream(RpcMethods.of(TikvGrpc.getBatchCoprocessorMethod()), coprocessor::batch)

@@ -16,6 +16,7 @@ import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.raft.grpc.RaftRpcService;
 import io.arrowraft.raft.grpc.RpcPeerTransport;
 import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.rpc.limits.RequestLimits;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
@@ -33,6 +34,7 @@ import io.arrowraft.server.lockwait.WaitWatch;
 import io.arrowraft.server.peer.StoreRegions;
 import io.arrowraft.server.region.RegionObserver;
 import io.arrowraft.server.region.RegionStore;
+import io.arrowraft.server.service.LimitErrors;
 import io.arrowraft.server.service.StoreServices;
 import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.server.stream.ChangeStreams;
@@ -233,7 +235,9 @@ public final class StoreNode implements AutoCloseable {
         servers.bind(
             config.listen().host(),
             config.listen().port(),
-            identity.cluster().guard(bound, CALLED_BY_CLIENTS));
+            identity
+                .cluster()
+                .guard(RequestLimits.guard(bound, LimitErrors::ofCall), CALLED_BY_CLIENTS));
     return CompletableFuture.completedFuture(describe());
   }
 

@@ -23,6 +23,7 @@ import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.fakes.RecordingStream;
 import io.arrowraft.server.fakes.TestCall;
 import io.arrowraft.server.fakes.TikvFixture;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -83,6 +84,29 @@ class BatchCommandsTest {
     Map<Long, Response> byId = awaitAnswers(2);
     assertThat(byId.get(1L).getGet().hasRegionError()).isTrue();
     assertThat(byId.get(2L).getRawPut().getError()).isEmpty();
+  }
+
+  @Test
+  void requestThatExceedsLimitFailsAloneWithErrorThatClientsDoNotRetry() {
+    stream.onMessage(
+        BatchCommandsRequest.newBuilder()
+            .addAllRequestIds(List.of(1L, 2L, 3L, 4L))
+            .addRequests(
+                request()
+                    .setRawGet(
+                        RawGetRequest.newBuilder().setContext(context()).setCf("c".repeat(513))))
+            .addRequests(request().setPrewrite(prewrite(10, "k", put("k".repeat(20_000), "v"))))
+            .addRequests(request().setRawPut(rawPut("b", "v".repeat((32 << 20) + 1))))
+            .addRequests(request().setRawPut(rawPut("a", "1")))
+            .build());
+
+    Map<Long, Response> byId = awaitAnswers(4);
+    assertThat(byId.get(1L).getRawGet().getError()).contains("cf is too large: 513 bytes");
+    assertThat(byId.get(1L).getRawGet().hasRegionError()).isFalse();
+    assertThat(byId.get(2L).getPrewrite().getErrors(0).getAbort())
+        .startsWith("KeyTooLarge: PrewriteRequest.mutations[0].key is too large");
+    assertThat(byId.get(3L).getRawPut().getRegionError().hasRaftEntryTooLarge()).isTrue();
+    assertThat(byId.get(4L).getRawPut().getSerializedSize()).isZero();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.arrowraft.pd.etcd.rpc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.arrowraft.pd.etcd.Refusal;
 import io.arrowraft.pd.service.LeaderState;
 import io.arrowraft.pd.service.Member;
@@ -11,6 +12,8 @@ import io.arrowraft.proto.pd.ForwardRequest;
 import io.arrowraft.proto.pd.ForwardResponse;
 import io.arrowraft.proto.pd.ForwardingGrpc;
 import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.rpc.limits.RequestLimits;
+import io.arrowraft.rpc.limits.Violation;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.EventLoop;
@@ -27,6 +30,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -63,9 +67,13 @@ final class LeaderCalls {
 
   private record Served<Q, R>(RpcMethod<Q, R> method, Answer<Q, R> answer, boolean repeatable) {
     CompletionStage<ByteString> answerTo(ByteString request) {
-      return answer
-          .to(method.requests().decode(request.newInput()))
-          .thenApply(response -> bytes(method.responses().encode(response)));
+      Q decoded = method.requests().decode(request.newInput());
+      // It arrived as opaque bytes, so its fields have not been checked on this member.
+      Optional<Violation> violation = RequestLimits.check((Message) decoded);
+      if (violation.isPresent()) {
+        throw violation.get().exception();
+      }
+      return answer.to(decoded).thenApply(response -> bytes(method.responses().encode(response)));
     }
   }
 

@@ -1,0 +1,144 @@
+package io.arrowraft.rpc.limits;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Message;
+import io.arrowraft.runtime.rpc.RpcCodec;
+import io.arrowraft.runtime.rpc.RpcException;
+import io.arrowraft.runtime.rpc.RpcMethod;
+import io.arrowraft.runtime.rpc.RpcReceiver;
+import io.arrowraft.runtime.rpc.RpcService;
+import io.arrowraft.runtime.rpc.RpcStream;
+import java.io.ByteArrayInputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+
+/** Checks every request of a service against its declared limits before the handler runs. */
+public final class RequestLimits {
+  /** Compiled on first use; the result depends on the descriptor only. */
+  private static final ConcurrentMap<Descriptor, MessageLimits> COMPILED =
+      new ConcurrentHashMap<>();
+
+  /** Reports a violation inside the response of a unary method, where a protocol requires that. */
+  @FunctionalInterface
+  public interface InBand {
+    /** Always uses the status {@code INVALID_ARGUMENT}. */
+    InBand NEVER = (violation, empty) -> Optional.empty();
+
+    /**
+     * The response, or empty for the status {@code INVALID_ARGUMENT}.
+     *
+     * @param empty the default instance of the method's response type
+     */
+    Optional<Message> response(Violation violation, Message empty);
+  }
+
+  private RequestLimits() {}
+
+  /** The first field of {@code request} that exceeds its limit. */
+  public static Optional<Violation> check(Message request) {
+    Descriptor type = request.getDescriptorForType();
+    MessageLimits limits = COMPILED.get(type);
+    if (limits == null) {
+      limits = COMPILED.computeIfAbsent(type, MessageLimits::compile);
+    }
+    Violation violation = limits.check(request);
+    return violation == null ? Optional.empty() : Optional.of(violation.inside(type.getName()));
+  }
+
+  /**
+   * The same services with the check in front of each handler. A violation fails a unary call, or
+   * the whole of a stream, with {@code INVALID_ARGUMENT}.
+   */
+  public static List<RpcService> guard(List<RpcService> services, InBand inBand) {
+    return services.stream().map(service -> guard(service, inBand)).toList();
+  }
+
+  /** As {@link #guard(List, InBand)} for one service. */
+  public static RpcService guard(RpcService service, InBand inBand) {
+    RpcService.Builder guarded = RpcService.named(service.name());
+    service.bindings().values().forEach(binding -> add(guarded, binding, inBand));
+    return guarded.build();
+  }
+
+  private static <Q, R> void add(
+      RpcService.Builder guarded, RpcService.Binding<Q, R> binding, InBand inBand) {
+    RpcMethod<Q, R> method = binding.method();
+    if (binding.unary() == null) {
+      guarded.stream(
+          method,
+          (responses, call) ->
+              new CheckedReceiver<>(binding.stream().accept(responses, call), responses));
+      return;
+    }
+    guarded.unary(
+        method,
+        (request, call) -> {
+          Optional<Violation> violation = check((Message) request);
+          return violation.isEmpty()
+              ? binding.unary().handle(request, call)
+              : reject(violation.get(), method.responses(), inBand);
+        });
+  }
+
+  @SuppressWarnings("unchecked") // The response is built from an instance of R.
+  private static <R> CompletableFuture<R> reject(
+      Violation violation, RpcCodec<R> responses, InBand inBand) {
+    Message empty = (Message) responses.decode(new ByteArrayInputStream(new byte[0]));
+    return inBand
+        .response(violation, empty)
+        .map(response -> CompletableFuture.completedFuture((R) response))
+        .orElseGet(() -> CompletableFuture.failedFuture(violation.exception()));
+  }
+
+  /** Fails the stream at the first invalid message; the handler sees that as a broken stream. */
+  private static final class CheckedReceiver<Q> implements RpcReceiver<Q> {
+    private final RpcReceiver<Q> handler;
+    private final RpcStream<?> responses;
+    private volatile boolean rejected;
+
+    CheckedReceiver(RpcReceiver<Q> handler, RpcStream<?> responses) {
+      this.handler = handler;
+      this.responses = responses;
+    }
+
+    @Override
+    public void onMessage(Q message) {
+      if (rejected) {
+        return;
+      }
+      Optional<Violation> violation = check((Message) message);
+      if (violation.isEmpty()) {
+        handler.onMessage(message);
+        return;
+      }
+      rejected = true;
+      RpcException failure = violation.get().exception();
+      responses.fail(failure);
+      handler.onError(failure);
+    }
+
+    @Override
+    public void onComplete() {
+      if (!rejected) {
+        handler.onComplete();
+      }
+    }
+
+    @Override
+    public void onError(RpcException failure) {
+      if (!rejected) {
+        handler.onError(failure);
+      }
+    }
+
+    @Override
+    public void onReady() {
+      if (!rejected) {
+        handler.onReady();
+      }
+    }
+  }
+}
