@@ -14,6 +14,7 @@ import io.arrowraft.client.region.RegionCalls;
 import io.arrowraft.client.region.RegionSplits;
 import io.arrowraft.client.retry.BackoffKind;
 import io.arrowraft.client.table.Tables;
+import io.arrowraft.client.table.schema.TableIdFence;
 import io.arrowraft.client.txn.DistributedTransaction;
 import io.arrowraft.client.txn.GcBarrier;
 import io.arrowraft.client.txn.PessimisticTransaction;
@@ -88,7 +89,7 @@ public final class ArrowraftClient implements AutoCloseable {
     this.batched = new BatchedRpcClient(rpc, loop, environment.time(), environment.meters());
     this.calls =
         new RegionCalls(environment, loop, options.batchedCommands() ? batched : rpc, pd, options);
-    this.transactions = new Transactions(calls);
+    this.transactions = new Transactions(calls, TableIdFence::new);
     WorkerPool encoders =
         environment.loops().newPool("client-encode", ENCODER_THREADS, ENCODER_QUEUE_MAX);
     this.imports = new Imports(calls, transactions, pd, encoders);

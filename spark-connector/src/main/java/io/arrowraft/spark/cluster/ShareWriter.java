@@ -54,19 +54,20 @@ final class ShareWriter implements TaskWriter {
   private long bytesWritten;
 
   /**
+   * @param table pinned to the schema that the statement was planned with
    * @param onlyAdds whether the statement does nothing but add rows
    * @param state of the transaction
    */
   ShareWriter(
       ArrowraftClient client,
-      TableSchema schema,
+      TableHandle table,
       boolean onlyAdds,
       byte[] state,
       int task,
       long attempt) {
     this.client = client;
-    this.schema = schema;
-    this.table = client.tables().handle(schema);
+    this.schema = table.schema();
+    this.table = table;
     this.onlyAdds = onlyAdds;
     this.state = state;
     this.task = task;

@@ -7,6 +7,7 @@ import io.arrowraft.client.table.RowPage;
 import io.arrowraft.client.table.StoredRow;
 import io.arrowraft.client.table.TableStage;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ClusterLocation;
@@ -60,14 +61,15 @@ public final class StagedRows implements AutoCloseable {
   /** Adds them to a table that was empty: by a transaction, if others have added some meanwhile. */
   public void append(TikvCluster cluster) {
     boolean empty = cluster.table(schema().tableName()).filter(cluster::takesImport).isPresent();
-    if (empty && await(stage.replaceIfEmpty())) {
+    // A table that was dropped in the meantime is reported below.
+    if (empty && falseOn(stage.replaceIfEmpty(), ErrorCode.UNKNOWN_TABLE)) {
       return;
     }
     long now = cluster.timestamp();
     TableSchema table =
         cluster
             .tableAt(schema().tableName(), now)
-            .filter(found -> found.columns().equals(schema().columns()))
+            .filter(found -> await(stage.isOf(found, new Timestamp(now))))
             .orElseThrow(
                 () ->
                     TikvException.of(
@@ -115,14 +117,16 @@ public final class StagedRows implements AutoCloseable {
   }
 
   private boolean succeeds(CompletableFuture<?> work, ErrorCode refusal) {
+    return falseOn(work.thenApply(done -> true), refusal);
+  }
+
+  private boolean falseOn(CompletableFuture<Boolean> work, ErrorCode refusal) {
     return await(
-        work.thenApply(done -> true)
-            .exceptionallyCompose(
-                failure ->
-                    failure.getCause() instanceof ArrowraftException known
-                            && known.code() == refusal
-                        ? CompletableFuture.completedFuture(false)
-                        : CompletableFuture.failedFuture(failure)));
+        work.exceptionallyCompose(
+            failure ->
+                failure.getCause() instanceof ArrowraftException known && known.code() == refusal
+                    ? CompletableFuture.completedFuture(false)
+                    : CompletableFuture.failedFuture(failure)));
   }
 
   private <T> T await(CompletableFuture<T> work) {

@@ -3,6 +3,7 @@ package io.arrowraft.spark.cluster;
 import io.arrowraft.client.ArrowraftClient;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.OutcomeUnknownException;
+import io.arrowraft.client.table.TableHandle;
 import io.arrowraft.client.table.schema.MetaKeys;
 import io.arrowraft.client.txn.DistributedShare;
 import io.arrowraft.client.txn.DistributedTransaction;
@@ -11,12 +12,12 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.spark.error.ClusterFailures;
-import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ClusterLocation;
 import io.arrowraft.spark.write.RowSink;
 import io.arrowraft.spark.write.TaskWriter;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.TableSchemaCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -128,22 +129,13 @@ final class StoredRows implements RowTransaction {
   }
 
   private RowSink tasks(boolean onlyAdd) {
-    return new Tasks(
-        location,
-        transaction.state(),
-        table.tableName().toString(),
-        table.tableId(),
-        table.schemaVersion(),
-        onlyAdd);
+    return new Tasks(location, transaction.state(), TableSchemaCodec.encode(table), onlyAdd);
   }
 
-  private record Tasks(
-      ClusterLocation location,
-      byte[] state,
-      String table,
-      long tableId,
-      long schemaVersion,
-      boolean onlyAdd)
+  /**
+   * @param schema the encoded schema that the statement was planned with; tasks use no other
+   */
+  private record Tasks(ClusterLocation location, byte[] state, byte[] schema, boolean onlyAdd)
       implements RowSink {
     private static final long serialVersionUID = 1L;
 
@@ -152,13 +144,9 @@ final class StoredRows implements RowTransaction {
       return ClusterFailures.translated(
           () -> {
             ArrowraftClient client = SharedClients.instance().to(location).client();
-            TableSchema now = client.await(client.tables().open(table)).schema();
-            if (now.tableId() != tableId || now.schemaVersion() != schemaVersion) {
-              throw TikvException.of(
-                  TikvException.Code.CONFLICT,
-                  "table " + table + " was changed while the statement ran; run it again");
-            }
-            return new ShareWriter(client, now, onlyAdd, state, task, attempt);
+            TableHandle table =
+                client.await(client.tables().openPinned(TableSchemaCodec.decode(schema)));
+            return new ShareWriter(client, table, onlyAdd, state, task, attempt);
           });
     }
   }

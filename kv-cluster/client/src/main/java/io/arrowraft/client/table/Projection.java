@@ -33,7 +33,8 @@ final class Projection {
     }
     return new Projection(
         new RowShape(
-            java.util.Arrays.stream(positions).mapToObj(view.shape().columns()::get).toList()),
+            view.schema().tableId(),
+            java.util.Arrays.stream(positions).mapToObj(view.schema().columns()::get).toList()),
         positions);
   }
 

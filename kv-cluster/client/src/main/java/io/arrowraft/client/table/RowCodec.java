@@ -96,7 +96,17 @@ final class RowCodec {
 
   /** The primary key's values in a row that has them all. */
   Object[] primaryKeyOf(Row row) {
-    return keyColumns.stream().map(column -> row.get(column.name())).toArray();
+    Object[] key = new Object[keyPositions.length];
+    for (int i = 0; i < key.length; i++) {
+      int position = row.shape().position(shape, keyPositions[i]);
+      if (position < 0) {
+        throw new InvalidRequestException(
+            ErrorCode.UNKNOWN_COLUMN,
+            "the row has no column " + keyColumns.get(i).name() + ", only " + row.columns());
+      }
+      key[i] = row.at(position);
+    }
+    return key;
   }
 
   /** Whether the row leaves its primary key to the table. */
@@ -104,7 +114,7 @@ final class RowCodec {
     if (schema.autoId() instanceof AutoId.None) {
       return false;
     }
-    int position = row.shape().position(keyColumns.get(0).name());
+    int position = row.shape().position(shape, keyPositions[0]);
     return position < 0 || row.at(position) == null;
   }
 
@@ -128,8 +138,7 @@ final class RowCodec {
     int seen = schema.columns().size();
     for (int i = 0; i < values.length; i++) {
       Column column = columns.get(i);
-      int position =
-          sameShape && i < seen ? i : i < seen ? row.shape().position(column.name()) : -1;
+      int position = sameShape && i < seen ? i : i < seen ? row.shape().position(shape, i) : -1;
       Object value = position >= 0 ? row.at(position) : column.defaultValue().orElse(null);
       if (id != null && column.equals(keyColumns.get(0))) {
         value = id;
@@ -145,7 +154,7 @@ final class RowCodec {
     Object[] changed = values.clone();
     for (int i = 0; i < schema.columns().size(); i++) {
       Column column = schema.columns().get(i);
-      int position = changes.shape().position(column.name());
+      int position = changes.shape().position(shape, i);
       if (position >= 0) {
         changed[i] = canonical(column, changes.at(position));
       }
@@ -231,11 +240,20 @@ final class RowCodec {
   }
 
   private void requireKnownColumns(Row row) {
-    for (String name : row.columns()) {
-      if (shape.position(name) < 0) {
+    for (int i = 0; i < row.columns().size(); i++) {
+      if (shape.position(row.shape(), i) < 0) {
+        String name = row.columns().get(i);
         throw new InvalidRequestException(
             ErrorCode.UNKNOWN_COLUMN,
-            "table " + schema.tableName() + " has no column " + name + ", only " + shape.columns());
+            shape.position(name) < 0
+                ? "table "
+                    + schema.tableName()
+                    + " has no column "
+                    + name
+                    + ", only "
+                    + shape.columns()
+                : "column %s of table %s was dropped after the row was built, and another column has that name now; build the row again"
+                    .formatted(name, schema.tableName()));
       }
     }
   }

@@ -81,8 +81,9 @@ final class RowEdits {
     for (RowEdit edit : edits) {
       RowKeys.Keyed row = keyedRow(edit).isPresent() ? keyed.get(next++) : null;
       if (edit instanceof RowEdit.Delete delete) {
-        steps.add(new Step(Action.DELETE, delete.rowKey(), null, false));
+        steps.add(new Step(Action.DELETE, view.own(delete.rowKey()), null, false));
       } else if (edit instanceof RowEdit.Update update) {
+        view.own(update.rowKey());
         if (row == null) {
           Object[] values = codec.values(update.row());
           steps.add(new Step(Action.REPLACE, update.rowKey(), values, false));

@@ -27,6 +27,9 @@ import java.util.function.LongFunction;
  * when its transaction or snapshot began, and a transaction whose definition is overtaken before it
  * commits is aborted with {@link ErrorCode#SCHEMA_CHANGED}.
  *
+ * <p>A handle from {@link Tables#openPinned} uses one schema version only, and every call fails
+ * with {@link ErrorCode#SCHEMA_CHANGED} if its transaction or snapshot has another one.
+ *
  * <p>Rows that do not fit the definition are refused with {@link InvalidRequestException}, by the
  * call itself or by its future, before anything is buffered. A call's future must have ended before
  * the transaction commits.
@@ -37,16 +40,23 @@ public final class TableHandle {
   private final Imports imports;
   private final LongFunction<RowIds> rowIds;
   private final Executor encoders;
+  private final boolean pinned;
   private volatile TableView latest;
+
+  /** The column order in which the caller of {@link #row} is known to list its values. */
+  private volatile RowShape positional;
 
   TableHandle(
       TableSchema schema,
+      boolean pinned,
       SchemaCache definitions,
       Transactions transactions,
       Imports imports,
       LongFunction<RowIds> rowIds,
       Executor encoders) {
     this.latest = new TableView(schema);
+    this.positional = latest.shape();
+    this.pinned = pinned;
     this.definitions = definitions;
     this.transactions = transactions;
     this.imports = imports;
@@ -54,14 +64,32 @@ public final class TableHandle {
     this.encoders = encoders;
   }
 
-  /** The newest definition that this client has seen. */
+  /** The newest schema that this client has seen, or the schema that the handle is pinned to. */
   public TableSchema schema() {
     return newest().schema();
   }
 
-  /** A row from values in the order of the table's columns. */
+  /**
+   * Builds a row from values in the order of the table's columns. The values stay bound to those
+   * columns if the schema changes before the row is written.
+   *
+   * @throws InvalidRequestException {@link ErrorCode#SCHEMA_CHANGED} if columns have changed their
+   *     positions since the table was opened
+   */
   public Row row(Object... values) {
-    return newest().row(values.clone());
+    TableView view = newest();
+    Row row = view.row(values.clone());
+    RowShape known = positional;
+    if (view.shape() != known) {
+      if (!view.shape().isUnambiguousAfter(known)) {
+        throw new InvalidRequestException(
+            ErrorCode.SCHEMA_CHANGED,
+            "the columns of table %s changed from %s to %s, so values cannot be matched by position; open the table again, or build the row by column name"
+                .formatted(view.schema().tableName(), known.columns(), view.shape().columns()));
+      }
+      positional = view.shape();
+    }
+    return row;
   }
 
   /** Writes that each are a transaction. */
@@ -300,7 +328,9 @@ public final class TableHandle {
   /** The rows below {@code beyond}, a row key or the continuation of an earlier page, downwards. */
   public CompletableFuture<RowPage> scanDown(TransactionalReader reader, Bytes beyond, int limit) {
     return reading(
-        reader, view -> view.scanDown(reader, view.range().downwards().continuedAt(beyond), limit));
+        reader,
+        view ->
+            view.scanDown(reader, view.range().downwards().continuedAt(view.own(beyond)), limit));
   }
 
   /**
@@ -370,20 +400,41 @@ public final class TableHandle {
       TransactionalReader reader, Function<TableView, CompletableFuture<T>> body) {
     CompletableFuture<TableSchema> schema = definitions.at(reader);
     return schema.isDone() && !schema.isCompletedExceptionally()
-        ? body.apply(viewOf(schema.join()))
-        : schema.thenCompose(loaded -> body.apply(viewOf(loaded)));
+        ? body.apply(usable(schema.join()))
+        : schema.thenCompose(loaded -> body.apply(usable(loaded)));
+  }
+
+  private TableView usable(TableSchema schema) {
+    if (pinned) {
+      requirePinnedTo(schema);
+    }
+    return viewOf(schema);
+  }
+
+  void requirePinnedTo(TableSchema found) {
+    if (!latest.isOf(found)) {
+      TableSchema own = latest.schema();
+      throw new InvalidRequestException(
+          ErrorCode.SCHEMA_CHANGED,
+          "table %s was changed: the operation uses version %d of table id %d, but found version %d of table id %d"
+              .formatted(
+                  own.tableName(),
+                  own.schemaVersion(),
+                  own.tableId(),
+                  found.schemaVersion(),
+                  found.tableId()));
+    }
   }
 
   /** As this client has last heard. */
   TableView newest() {
-    return definitions.latest().map(this::viewOf).orElse(latest);
+    return pinned ? latest : definitions.latest().map(this::viewOf).orElse(latest);
   }
 
   /** The view of a definition; the last one is kept, since most calls go by it. */
   private TableView viewOf(TableSchema schema) {
     TableView known = latest;
-    if (known.schema().schemaVersion() == schema.schemaVersion()
-        && known.schema().tableId() == schema.tableId()) {
+    if (known.isOf(schema)) {
       return known;
     }
     TableView view = new TableView(schema);
@@ -404,8 +455,7 @@ public final class TableHandle {
     return with(
         transaction,
         view -> {
-          if (view.schema().schemaVersion() != encodedBy.schemaVersion()
-              || view.schema().tableId() != encodedBy.tableId()) {
+          if (!view.isOf(encodedBy)) {
             throw new InvalidRequestException(
                 ErrorCode.SCHEMA_CHANGED,
                 "table "

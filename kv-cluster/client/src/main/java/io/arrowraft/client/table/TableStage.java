@@ -14,6 +14,7 @@ import io.arrowraft.client.txn.GcBarrier;
 import io.arrowraft.client.txn.Transaction;
 import io.arrowraft.client.txn.Transactions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
@@ -148,7 +149,8 @@ public final class TableStage {
    * Puts it in the place of the table that has its name, which takes no writes for a lease.
    *
    * @return fails with {@link ErrorCode#UNKNOWN_TABLE} if there is none, and with {@link
-   *     ErrorCode#SCHEMA_CHANGED} if the stage was made like a table that has been altered since
+   *     ErrorCode#SCHEMA_CHANGED} if the stage was made like a table that has been altered,
+   *     truncated, replaced or re-created since
    */
   public CompletableFuture<Void> replace() {
     return swap(false)
@@ -165,13 +167,32 @@ public final class TableStage {
     return swap(true).thenApply(Optional::isEmpty);
   }
 
+  /**
+   * Whether {@code table}, as read at {@code timestamp}, is still the table that this stage was
+   * made like, with the same columns.
+   */
+  public CompletableFuture<Boolean> isOf(TableSchema table, Timestamp timestamp) {
+    if (!table.columns().equals(schema.columns())) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return table.tableId() == counter
+        ? CompletableFuture.completedFuture(true)
+        : tables
+            .changes()
+            .idAfterAppends(transactions.snapshotAt(timestamp), counter)
+            .thenApply(id -> id == table.tableId());
+  }
+
   /** Why it was not made, if it was not. */
   private CompletableFuture<Optional<String>> swap(boolean onlyIfEmpty) {
     requireSealed();
     boolean madeLikeIt = counter != schema.tableId();
     return tables
         .changes()
-        .submit(schema.tableName(), new SchemaChange.Swap(schema, reclaim, madeLikeIt, onlyIfEmpty))
+        .submit(
+            schema.tableName(),
+            new SchemaChange.Swap(
+                schema, reclaim, madeLikeIt, onlyIfEmpty, madeLikeIt ? counter : 0))
         .thenCompose(
             job -> job.done().exceptionallyCompose(failure -> undecided(job, Async.cause(failure))))
         .thenApply(done -> Optional.<String>empty())

@@ -8,7 +8,6 @@ import io.arrowraft.client.keyvalue.ScanRange;
 import io.arrowraft.client.txn.TransactionalReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.table.Column;
 import io.arrowraft.table.PrimaryKey;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
@@ -26,7 +25,7 @@ final class TableView {
   TableView(TableSchema schema) {
     this.schema = schema;
     this.written = schema.asWritten();
-    this.shape = new RowShape(schema.columns().stream().map(Column::name).toList());
+    this.shape = new RowShape(schema.tableId(), schema.columns());
   }
 
   /** As readers see it. */
@@ -78,6 +77,26 @@ final class TableView {
     return new Row(shape, values);
   }
 
+  /** Whether this is the given version of the given table. */
+  boolean isOf(TableSchema other) {
+    return schema.tableId() == other.tableId() && schema.schemaVersion() == other.schemaVersion();
+  }
+
+  /**
+   * Returns a row key or continuation that the caller supplied, after checking that it does not
+   * belong to another table, such as the one that had this name before a drop or truncate.
+   */
+  Bytes own(Bytes key) {
+    long owner = TableKeys.tableIdOf(key.unsafeArray()).orElse(schema.tableId());
+    if (owner != schema.tableId()) {
+      throw new InvalidRequestException(
+          ErrorCode.SCHEMA_CHANGED,
+          "key %s belongs to table id %d, but table %s has id %d; if the table was truncated or replaced, read its rows again"
+              .formatted(key, owner, schema.tableName(), schema.tableId()));
+    }
+    return key;
+  }
+
   /** The keys of all rows. */
   ScanRange range() {
     KeyRange range = TableKeys.tableRange(schema.tableId());
@@ -90,7 +109,7 @@ final class TableView {
 
   CompletableFuture<RowPage> scan(
       TransactionalReader reader, Bytes from, int limit, Projection projection) {
-    return reader.scan(from, range().end(), limit).thenApply(page -> page(page, projection));
+    return reader.scan(own(from), range().end(), limit).thenApply(page -> page(page, projection));
   }
 
   CompletableFuture<RowPage> scanDown(TransactionalReader reader, ScanRange range, int limit) {

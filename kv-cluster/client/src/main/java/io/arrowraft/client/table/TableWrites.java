@@ -146,7 +146,7 @@ final class TableWrites {
 
   private CompletableFuture<Optional<Object[]>> stored(Bytes rowKey) {
     return store
-        .current(List.of(rowKey))
+        .current(List.of(view.own(rowKey)))
         .thenApply(
             found ->
                 Optional.ofNullable(found.get(rowKey))

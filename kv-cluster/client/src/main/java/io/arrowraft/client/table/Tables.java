@@ -322,8 +322,48 @@ public final class Tables {
 
   /** A table whose schema the caller has read. */
   public TableHandle handle(TableSchema schema) {
+    return handle(schema, false);
+  }
+
+  /**
+   * Opens a table for an operation that was planned with {@code schema}. The handle never uses
+   * another schema version.
+   *
+   * @return fails with {@link ErrorCode#SCHEMA_CHANGED} if the table has been altered, replaced or
+   *     dropped since
+   */
+  public CompletableFuture<TableHandle> openPinned(TableSchema schema) {
+    reclaims.watch();
+    TableHandle table = handle(schema, true);
+    return definitionsOf(schema.tableName())
+        .reload()
+        .exceptionallyCompose(
+            failure -> CompletableFuture.failedFuture(asChange(schema.tableName(), failure)))
+        .thenApply(
+            loaded -> {
+              table.requirePinnedTo(loaded.schema());
+              return table;
+            });
+  }
+
+  /** For an operation that is in progress, a missing table is a concurrent change. */
+  private static Throwable asChange(TableName table, Throwable failure) {
+    return Async.cause(failure) instanceof InvalidRequestException rejected
+            && rejected.code() == ErrorCode.UNKNOWN_TABLE
+        ? new InvalidRequestException(
+            ErrorCode.SCHEMA_CHANGED, "table " + table + " was dropped or renamed", rejected)
+        : failure;
+  }
+
+  private TableHandle handle(TableSchema schema, boolean pinned) {
     return new TableHandle(
-        schema, definitionsOf(schema.tableName()), transactions, imports, this::rowIdsOf, encoders);
+        schema,
+        pinned,
+        definitionsOf(schema.tableName()),
+        transactions,
+        imports,
+        this::rowIdsOf,
+        encoders);
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.arrowraft.client.txn;
 
 import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.keys.Bytes;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -30,4 +32,12 @@ public interface CommitFence {
 
   /** The failure to report in place of one that names a key which exists. */
   InvalidRequestException explain(InvalidRequestException keyExists);
+
+  /**
+   * Encodes the condition that must still hold when a distributed transaction commits, possibly in
+   * another process. Empty if the locks of the transaction are sufficient protection.
+   */
+  default Optional<Bytes> guard() {
+    return Optional.empty();
+  }
 }

@@ -9,8 +9,10 @@ import io.arrowraft.keys.Timestamp;
 import io.arrowraft.runtime.Async;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -34,6 +36,7 @@ public final class DistributedShare {
   // Of the loop.
   private int next;
   private boolean finished;
+  private final Set<Bytes> recordedGuards = new HashSet<>();
   private boolean tookOver;
 
   private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
@@ -146,6 +149,7 @@ public final class DistributedShare {
             requireAbsent(mutations)
                 .thenCompose(absent -> prewrite(mutations, 0))
                 .thenCompose(prewritten -> requireFences(part.fences()))
+                .thenCompose(checked -> recordGuards(part.fences()))
                 .exceptionallyCompose(
                     failure -> unlessOver(part.fences().explain(Async.cause(failure)))));
   }
@@ -267,6 +271,13 @@ public final class DistributedShare {
     return fences.newestCommitTs() == Long.MAX_VALUE
         ? CompletableFuture.completedFuture(null)
         : step(0, backoff -> transactions.calls().timestamp(backoff).thenCompose(fences::permit));
+  }
+
+  private CompletableFuture<Void> recordGuards(Fences fences) {
+    List<Bytes> guards = fences.guards().stream().filter(recordedGuards::add).toList();
+    return guards.isEmpty() || finished
+        ? CompletableFuture.completedFuture(null)
+        : step(0, backoff -> new CommitGuards(writes).record(guards, backoff));
   }
 
   /**

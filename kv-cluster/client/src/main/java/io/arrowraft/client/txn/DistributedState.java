@@ -36,6 +36,7 @@ record DistributedState(long startTs, int shares, List<KeyRange> ranges) {
 
   private static final byte PRIMARY = 'a';
   private static final byte FINISHED = 'f';
+  private static final byte GUARD = 'g';
   private static final byte LOG = 'l';
   private static final byte TAKEN = 't';
 
@@ -73,6 +74,11 @@ record DistributedState(long startTs, int shares, List<KeyRange> ranges) {
   /** Some of the {@link TakenKeys} of a share, of which there are as many records as are there. */
   Bytes taken(int share, int index) {
     return key(TAKEN, share, index);
+  }
+
+  /** The keys of the {@link CommitGuards}. */
+  KeyRange guards() {
+    return KeyRange.prefix(key(GUARD, 0, 0).unsafeArray());
   }
 
   /** The transaction's own records. */

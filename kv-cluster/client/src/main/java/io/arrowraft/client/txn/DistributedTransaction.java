@@ -172,7 +172,8 @@ public final class DistributedTransaction implements AutoCloseable {
    * @return the commit timestamp. Fails with {@link ErrorCode#INVALID_ARGUMENT}, and has changed
    *     nothing, while a share has not finished; with {@link ErrorCode#KEY_EXISTS} if a key is
    *     there that was to be deleted ({@link Transaction#insertOnceDeleted}); with {@link
-   *     TransactionAbortedException} if the transaction was rolled back; with {@link
+   *     TransactionAbortedException} if the transaction was rolled back, or if a table that it
+   *     wrote to was dropped or replaced ({@link ErrorCode#SCHEMA_CHANGED}); with {@link
    *     OutcomeUnknownException} if the answer to the deciding request was lost: call it again to
    *     find out
    */
@@ -218,18 +219,46 @@ public final class DistributedTransaction implements AutoCloseable {
     if (status instanceof TransactionStatus.RolledBack rolledBack) {
       return CompletableFuture.failedFuture(over(rolledBack));
     }
-    PrimaryCommit deciding = new PrimaryCommit(calls, ends, new Fences(), state.primary());
+
     return requireFinished(backoff)
         .thenCompose(
             withTakenKeys -> {
               unsettled.addAll(withTakenKeys);
               return withTakenKeys.isEmpty()
-                  ? deciding
-                      .now(List.of(state.primary()), backoff)
-                      .thenCompose(decided -> sweep(decided.commitTs()))
-                      .thenApply(Optional::of)
+                  ? decide(backoff).thenApply(Optional::of)
                   : CompletableFuture.completedFuture(Optional.empty());
             });
+  }
+
+  private CompletableFuture<Timestamp> decide(Backoff backoff) {
+    return new CommitGuards(writes)
+        .load(transactions::fenceOf, backoff)
+        .thenCompose(
+            fences ->
+                new PrimaryCommit(calls, ends, fences, state.primary())
+                    .now(List.of(state.primary()), backoff))
+        .thenCompose(decided -> sweep(decided.commitTs()))
+        .exceptionallyCompose(
+            failure ->
+                Async.cause(failure) instanceof TransactionAbortedException aborted
+                        && aborted.code() == ErrorCode.SCHEMA_CHANGED
+                    ? abort(aborted, backoff)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /** An earlier commit call may still be in flight, so only a rollback makes the failure final. */
+  private CompletableFuture<Timestamp> abort(TransactionAbortedException reason, Backoff backoff) {
+    return ends.rollBackAll(List.of(state.primary()), backoff)
+        .thenCompose(rolledBack -> sweep(0))
+        .thenCompose(started -> CompletableFuture.<Timestamp>failedFuture(reason))
+        .exceptionallyCompose(
+            failure ->
+                status(backoff)
+                    .thenCompose(
+                        status ->
+                            status instanceof TransactionStatus.Committed committed
+                                ? sweep(committed.commitVersion())
+                                : CompletableFuture.failedFuture(failure)));
   }
 
   /** The shares that have {@link TakenKeys}, once all have finished. */

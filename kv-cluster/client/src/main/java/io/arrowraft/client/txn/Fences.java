@@ -2,7 +2,9 @@ package io.arrowraft.client.txn;
 
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.keys.Bytes;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -54,5 +56,10 @@ final class Fences {
       explained = best;
     }
     return explained;
+  }
+
+  /** See {@link CommitFence#guard}. */
+  synchronized List<Bytes> guards() {
+    return bySubject.values().stream().flatMap(fence -> fence.guard().stream()).toList();
   }
 }

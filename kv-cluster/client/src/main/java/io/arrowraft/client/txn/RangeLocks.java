@@ -13,6 +13,7 @@ import io.arrowraft.proto.kvrpcpb.ScanLockRequest;
 import io.arrowraft.proto.kvrpcpb.ScanLockResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Ends every transaction up to some timestamp that holds locks in a range: commits those whose
@@ -33,7 +34,33 @@ final class RangeLocks {
     this.maxTs = maxTs;
   }
 
+  /** One response, and the end of the range that it covers. */
+  private record Page(ScanLockResponse response, Bytes end) {}
+
   CompletableFuture<Void> clear(Bytes start, Bytes end, Backoff backoff) {
+    return page(start, end, backoff).thenCompose(page -> clear(page, start, end, backoff));
+  }
+
+  /** Visits the locks in a range without resolving them; a lock may be visited twice. */
+  CompletableFuture<Void> forEach(
+      Bytes start, Bytes end, Consumer<LockInfo> visitor, Backoff backoff) {
+    return page(start, end, backoff)
+        .thenCompose(
+            page -> {
+              if (page.response().hasError()) {
+                throw KeyErrors.failure(page.response().getError(), maxTs);
+              }
+              List<LockInfo> locks = page.response().getLocksList();
+              locks.forEach(visitor);
+
+              Bytes next = locks.size() < PAGE ? page.end() : Wire.of(locks.get(PAGE - 1).getKey());
+              return next.equals(end)
+                  ? CompletableFuture.completedFuture(null)
+                  : forEach(next, end, visitor, backoff);
+            });
+  }
+
+  private CompletableFuture<Page> page(Bytes start, Bytes end, Backoff backoff) {
     return calls
         .locate(KeySpace.TRANSACTIONAL.regionKey(start), backoff)
         .thenCompose(
@@ -47,18 +74,20 @@ final class RangeLocks {
                                     .setContext(context)
                                     .setMaxVersion(maxTs)
                                     .setStartKey(Wire.of(start))
-                                    .setEndKey(
-                                        Wire.of(
-                                            KeySpace.TRANSACTIONAL.endsIn(region, end)
-                                                ? end
-                                                : KeySpace.TRANSACTIONAL.keyAt(region.endKey())))
+                                    .setEndKey(Wire.of(endIn(region, end)))
                                     .setLimit(PAGE)
                                     .build()),
                         backoff)
                     .thenCompose(outcome -> answered(outcome, region, start, end, backoff)));
   }
 
-  private CompletableFuture<Void> answered(
+  private static Bytes endIn(Region region, Bytes end) {
+    return KeySpace.TRANSACTIONAL.endsIn(region, end)
+        ? end
+        : KeySpace.TRANSACTIONAL.keyAt(region.endKey());
+  }
+
+  private CompletableFuture<Page> answered(
       RegionOutcome<ScanLockResponse> outcome,
       Region region,
       Bytes start,
@@ -67,9 +96,14 @@ final class RangeLocks {
     if (outcome instanceof RegionOutcome.Moved<ScanLockResponse> moved) {
       return backoff
           .pause(BackoffKind.REGION_MOVED, moved.reason())
-          .thenCompose(paused -> clear(start, end, backoff));
+          .thenCompose(paused -> page(start, end, backoff));
     }
     ScanLockResponse response = ((RegionOutcome.Answer<ScanLockResponse>) outcome).response();
+    return CompletableFuture.completedFuture(new Page(response, endIn(region, end)));
+  }
+
+  private CompletableFuture<Void> clear(Page page, Bytes start, Bytes end, Backoff backoff) {
+    ScanLockResponse response = page.response();
     List<LockInfo> locks =
         response.hasError() && response.getError().hasLocked()
             ? List.of(response.getError().getLocked())
@@ -83,8 +117,8 @@ final class RangeLocks {
     if (response.hasError()) {
       return CompletableFuture.failedFuture(KeyErrors.failure(response.getError(), maxTs));
     }
-    return KeySpace.TRANSACTIONAL.endsIn(region, end)
+    return page.end().equals(end)
         ? CompletableFuture.completedFuture(null)
-        : clear(KeySpace.TRANSACTIONAL.keyAt(region.endKey()), end, backoff);
+        : clear(page.end(), end, backoff);
   }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Begins transactions and snapshots. Safe for use by any thread. */
@@ -40,7 +41,13 @@ public final class Transactions {
   /** Distributed transactions whose locks this client renews. */
   private final Set<DistributedTransaction> keptAliveHere = new LinkedHashSet<>();
 
-  public Transactions(RegionCalls calls) {
+  private final BiFunction<Transactions, Bytes, CommitFence> guards;
+
+  /**
+   * @param guards restores a fence from its {@link CommitFence#guard}
+   */
+  public Transactions(RegionCalls calls, BiFunction<Transactions, Bytes, CommitFence> guards) {
+    this.guards = guards;
     this.calls = calls;
     this.resolver = new LockResolver(calls);
     this.background = new BackgroundWork(calls);
@@ -266,6 +273,10 @@ public final class Transactions {
   /** What clears locks out of a reader's way. */
   public LockResolver resolver() {
     return resolver;
+  }
+
+  CommitFence fenceOf(Bytes guard) {
+    return guards.apply(this, guard);
   }
 
   RegionCalls calls() {

@@ -39,7 +39,11 @@ final class JobCodec {
   private static final int DROP_COLUMNS = 9;
   private static final int EDIT = 10;
   private static final int RENAME_TABLE = 11;
-  private static final int SWAP = 12;
+
+  /** Written by older versions, without the id of the replaced table. */
+  private static final int SWAP_BY_NAME = 12;
+
+  private static final int SWAP = 13;
 
   private JobCodec() {}
 
@@ -108,6 +112,7 @@ final class JobCodec {
       out.writeLong(swap.reclaim());
       out.writeBoolean(swap.sameDefinition());
       out.writeBoolean(swap.onlyIfEmpty());
+      out.writeLong(swap.replacedTableId());
     } else {
       out.writeByte(TRUNCATE);
     }
@@ -170,12 +175,13 @@ final class JobCodec {
               List.of(new DefinitionEdit.RenameColumn(in.readUTF(), in.readUTF())));
       case EDIT -> new SchemaChange.Edit(readList(in, () -> DefinitionEditCodec.read(in)));
       case RENAME_TABLE -> new SchemaChange.RenameTable(new TableName(in.readUTF(), in.readUTF()));
-      case SWAP ->
+      case SWAP, SWAP_BY_NAME ->
           new SchemaChange.Swap(
               TableSchemaCodec.decode(readBytes(in)),
               in.readLong(),
               in.readBoolean(),
-              in.readBoolean());
+              in.readBoolean(),
+              kind == SWAP ? in.readLong() : 0);
       case TRUNCATE -> new SchemaChange.Truncate();
       case REPLACE -> new SchemaChange.Replace(TableSchemaCodec.decode(readBytes(in)));
       default -> throw new IOException("unknown kind of change " + kind);

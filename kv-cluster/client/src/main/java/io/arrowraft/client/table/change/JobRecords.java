@@ -27,7 +27,15 @@ final class JobRecords {
 
   /** All jobs that have not ended, in the order in which they were asked for. */
   CompletableFuture<List<Job>> active(TransactionalReader reader) {
-    Bytes prefix = MetaKeys.jobs();
+    return jobs(reader, MetaKeys.jobs());
+  }
+
+  /** The completed jobs whose records are still kept, in the order of their submission. */
+  CompletableFuture<List<Job>> completed(TransactionalReader reader) {
+    return jobs(reader, MetaKeys.endedJobs());
+  }
+
+  private static CompletableFuture<List<Job>> jobs(TransactionalReader reader, Bytes prefix) {
     return reader
         .scan(prefix, MetaKeys.endOf(prefix), ACTIVE_MAX)
         .thenApply(

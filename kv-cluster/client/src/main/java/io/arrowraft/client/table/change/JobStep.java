@@ -70,6 +70,14 @@ record JobStep(Job job, TableSchema schema, Optional<KeyRange> dropped) {
       return atOnce(job, SchemaStep.renamed(before, rename.to()));
     }
     if (change instanceof SchemaChange.Swap swap
+        && swap.replacedTableId() != 0
+        && swap.replacedTableId() != before.tableId()) {
+      throw new SchemaException(
+          "table "
+              + before.tableName()
+              + " was truncated, replaced or re-created while its new rows were written");
+    }
+    if (change instanceof SchemaChange.Swap swap
         && swap.sameDefinition()
         && !SchemaStep.isDefinedAlike(before, swap.staged())) {
       throw new SchemaException(

@@ -111,8 +111,14 @@ public sealed interface SchemaChange {
    * @param reclaim the record by which these go unless the change is made
    * @param sameDefinition whether the table must be defined as the stage is
    * @param onlyIfEmpty whether the table must have no rows
+   * @param replacedTableId the id that the table must still have; 0 for any
    */
-  record Swap(TableSchema staged, long reclaim, boolean sameDefinition, boolean onlyIfEmpty)
+  record Swap(
+      TableSchema staged,
+      long reclaim,
+      boolean sameDefinition,
+      boolean onlyIfEmpty,
+      long replacedTableId)
       implements SchemaChange {
     @Override
     public String describe() {

@@ -7,6 +7,7 @@ import io.arrowraft.client.table.schema.MetaKeys;
 import io.arrowraft.client.table.schema.SchemaRecords;
 import io.arrowraft.client.txn.Snapshot;
 import io.arrowraft.client.txn.Transaction;
+import io.arrowraft.client.txn.TransactionalReader;
 import io.arrowraft.client.txn.Transactions;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.table.SchemaException;
@@ -214,6 +215,28 @@ public final class SchemaChanges {
   /** The dropped tables and indexes whose space is not given back yet, oldest first. */
   public CompletableFuture<List<DeleteRangeProgress>> reclaims() {
     return reclaims.progress();
+  }
+
+  /**
+   * The id that a table has after all imports that appended to it while it was empty. Such an
+   * import changes the id but, unlike a truncate or a replacement, not the identity of the table.
+   */
+  public CompletableFuture<Long> idAfterAppends(TransactionalReader reader, long tableId) {
+    return records
+        .completed(reader)
+        .thenApply(
+            jobs -> {
+              long id = tableId;
+              for (Job job : jobs) {
+                if (job.phase() == Job.Phase.DONE
+                    && job.tableId() == id
+                    && job.change() instanceof SchemaChange.Swap swap
+                    && swap.onlyIfEmpty()) {
+                  id = swap.staged().tableId();
+                }
+              }
+              return id;
+            });
   }
 
   private CompletableFuture<Snapshot> now() {

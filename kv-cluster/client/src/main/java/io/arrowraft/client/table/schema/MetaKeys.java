@@ -146,4 +146,9 @@ public final class MetaKeys {
   private static String text(Bytes key) {
     return new String(key.unsafeArray(), java.nio.charset.StandardCharsets.UTF_8);
   }
+
+  /** The prefix of the records of completed jobs. */
+  public static Bytes endedJobs() {
+    return Bytes.ofUtf8(ENDED);
+  }
 }

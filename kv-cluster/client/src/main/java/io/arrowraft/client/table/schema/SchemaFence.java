@@ -11,6 +11,7 @@ import io.arrowraft.table.KeyText;
 import io.arrowraft.table.SchemaState;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -124,6 +125,13 @@ public final class SchemaFence implements CommitFence {
             + relied.schema().tableName()
             + ", but "
             + now);
+  }
+
+  @Override
+  public synchronized Optional<Bytes> guard() {
+    return newestCommitTs == Long.MAX_VALUE
+        ? Optional.empty()
+        : Optional.of(TableIdFence.guardOf(pinned.join().schema()));
   }
 
   @Override
