@@ -2,6 +2,8 @@ package io.arrowraft.simulation.cluster;
 
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.FaultHandler;
+import io.arrowraft.server.columnar.ChunkFiles;
+import io.arrowraft.server.columnar.MemoryChunkFiles;
 import io.arrowraft.server.store.DiskSpace;
 import io.arrowraft.simulation.world.SimulatedNode;
 import io.arrowraft.simulation.world.SimulatedWorld;
@@ -10,6 +12,7 @@ import io.arrowraft.storage.engine.EnginePressure;
 import io.arrowraft.storage.raftlog.RaftLogEngine;
 import java.time.Duration;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /** The two disks of a machine that keeps data: that of the state and that of the logs. */
 public final class Disks {
@@ -18,12 +21,19 @@ public final class Disks {
   private final SimulatedWorld world;
   private final Disk data;
   private final Disk log;
+  private final RandomGenerator chunkFaults;
+  private MemoryChunkFiles chunks = new MemoryChunkFiles();
   private long roomBytes = CAPACITY_BYTES;
 
   Disks(SimulatedWorld world, SimulatedNode node) {
     this.world = world;
     this.data = new Disk(world, node, "data");
     this.log = new Disk(world, node, "log");
+    this.chunkFaults = world.newGenerator("disk/" + node.name() + "/chunks");
+  }
+
+  ChunkFiles chunks() {
+    return chunks;
   }
 
   Engine openData() {
@@ -56,12 +66,18 @@ public final class Disks {
   void crash(boolean losesPower) {
     data.crash(losesPower);
     log.crash(losesPower);
+    // A copy, so that the process that has crashed cannot change the files.
+    chunks = chunks.copy();
+    if (losesPower) {
+      chunks.crash(chunkFaults);
+    }
   }
 
   /** Puts empty disks in the place of both. */
   void wipe() {
     data.wipe();
     log.wipe();
+    chunks = new MemoryChunkFiles();
   }
 
   /** Holds up the syncs of one disk. */
@@ -88,6 +104,7 @@ public final class Disks {
   public void fill() {
     data.setFull(true);
     log.setFull(true);
+    chunks.setFailing(true);
   }
 
   /** Lets the data engine's background work be behind by so many files and buffers. */
@@ -98,6 +115,7 @@ public final class Disks {
   /** Ends every fault but a stall that has begun, which ends by itself. */
   public void repair() {
     roomBytes = CAPACITY_BYTES;
+    chunks.setFailing(false);
     for (Disk disk : List.of(data, log)) {
       disk.setFailsSyncs(false);
       disk.setFull(false);

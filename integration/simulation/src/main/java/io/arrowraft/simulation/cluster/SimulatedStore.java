@@ -312,7 +312,7 @@ final class SimulatedStore implements SimulatedMachine {
         new StoreNode(
             config(),
             environment,
-            new StoreRegions.Storage(disks.openData(), log),
+            new StoreRegions.Storage(disks.openData(), log, disks.chunks()),
             rpc,
             release.servers(world.network().servers(node)),
             pd,

@@ -4,6 +4,7 @@ import io.arrowraft.coprocessor.columnar.directory.Chunk;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.server.stream.ChangeStreams;
 import io.arrowraft.server.stream.StreamPosition;
+import io.arrowraft.storage.engine.WriteBatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,10 +63,9 @@ final class ChunkCheckpoints {
               .filter(found -> !found.directory.isEmpty())
               .flatMap(found -> found.stream.position());
       if (position.isPresent()) {
-        region
-            .get()
-            .stream
-            .checkpoint(ChunkStore.manifestOf(position.get(), region.get().directory.chunks()));
+        // A crash between the two leaves different indexes, and the chunks are rebuilt.
+        store.saveManifest(position.get(), region.get().directory.chunks());
+        region.get().stream.checkpoint(new WriteBatch());
         stored.add(regionId);
       } else if (stored.remove(regionId)) {
         streams.forgetCheckpoint(FollowedRegions.SUBSCRIBER, regionId);

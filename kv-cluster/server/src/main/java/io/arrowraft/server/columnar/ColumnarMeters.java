@@ -18,6 +18,7 @@ final class ColumnarMeters {
   final Counter refused;
   final Counter loads;
   final Counter damaged;
+  final Counter writeErrors;
   private final MeterRegistry registry;
 
   ColumnarMeters(MeterRegistry registry) {
@@ -37,6 +38,10 @@ final class ColumnarMeters {
     damaged =
         Counter.builder("arrowraft_columnar_damaged_total")
             .description("Stored parts and manifests that could not be read")
+            .register(registry);
+    writeErrors =
+        Counter.builder("arrowraft_columnar_write_errors_total")
+            .description("Chunk files that could not be written or deleted")
             .register(registry);
   }
 

@@ -37,6 +37,7 @@ public final class ColumnarTier {
    */
   public record Wiring(
       Engine engine,
+      ChunkFiles files,
       ChangeStreams streams,
       Executor background,
       EventLoop timers,
@@ -59,7 +60,7 @@ public final class ColumnarTier {
     this.config = config;
     this.time = wiring.time();
     this.meters = new ColumnarMeters(wiring.meters());
-    this.store = new ChunkStore(wiring.engine(), config.cacheBytesMax(), meters);
+    this.store = new ChunkStore(wiring.files(), config.cacheBytesMax(), meters);
     this.worker = new ColumnarWorker(config, wiring, store, meters);
     this.regions = worker.regions();
     meters.watch(regions, store);

@@ -7,7 +7,8 @@
  *   <li>The rows are the truth. For any range the tier may leave the answer to them.
  *   <li>A read takes its view first, and then feeds the deltas up to the view's entry.
  *   <li>Chunks are read only by views of the epoch version that their stream has reached.
- *   <li>A manifest is written with its stream's checkpoint, after the parts that it names.
+ *   <li>A manifest is used only if its index is that of its stream's checkpoint.
+ *   <li>No failure of a chunk file stops the store or fails a query.
  *   <li>A region without chunks and builds has no stream, and apply never waits for the tier.
  * </ol>
  *

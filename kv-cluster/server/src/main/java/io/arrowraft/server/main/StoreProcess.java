@@ -211,7 +211,7 @@ public final class StoreProcess implements AutoCloseable {
         new StoreNode(
             listening,
             environment,
-            new StoreRegions.Storage(data, log),
+            new StoreRegions.Storage(data, log, new LocalChunkFiles(directory.resolve("chunks"))),
             client,
             new GrpcRpcServers(name, transport, SystemTime.INSTANCE)
                 .withThreads(ioThreads)

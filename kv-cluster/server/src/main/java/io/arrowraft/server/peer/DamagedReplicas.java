@@ -5,7 +5,6 @@ import io.arrowraft.proto.store.RegionState;
 import io.arrowraft.server.replica.ReplicaHost;
 import io.arrowraft.server.state.KeyRanges;
 import io.arrowraft.server.state.RegionRecords;
-import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.engine.WriteBatch;
@@ -126,9 +125,6 @@ final class DamagedReplicas implements ReplicaHost.Damaged {
   }
 
   private void markOwners(CorruptDataException.Damage damage, Collection<RegionState> here) {
-    if (damage.family() == ColumnFamily.COLUMN) {
-      return; // chunks that are found missing are built again
-    }
     if (RegionRecords.areHere(damage)) {
       throw CorruptDataException.unplaced("records of the store cannot be read: " + damage, null);
     }

@@ -14,6 +14,8 @@ import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.LoopFactory;
 import io.arrowraft.runtime.WorkerPool;
+import io.arrowraft.server.columnar.ChunkFiles;
+import io.arrowraft.server.columnar.MemoryChunkFiles;
 import io.arrowraft.server.consistency.ConsistencyReport;
 import io.arrowraft.server.consistency.ReplicaHash;
 import io.arrowraft.server.flow.MemoryClaim;
@@ -95,8 +97,14 @@ public final class StoreRegions {
    *
    * @param data the data engine
    * @param logs the Raft logs of all regions
+   * @param chunks the column chunks, which are derived from the data
    */
-  public record Storage(Engine data, LogStore logs) {}
+  public record Storage(Engine data, LogStore logs, ChunkFiles chunks) {
+    /** Storage whose column chunks do not survive a restart. */
+    public Storage(Engine data, LogStore logs) {
+      this(data, logs, new MemoryChunkFiles());
+    }
+  }
 
   /**
    * The ways out of a store's regions.

@@ -10,6 +10,7 @@ import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.server.batch.BatchStreams;
 import io.arrowraft.server.changes.RecentChanges;
+import io.arrowraft.server.columnar.ChunkFiles;
 import io.arrowraft.server.columnar.ColumnarConfig;
 import io.arrowraft.server.columnar.ColumnarTier;
 import io.arrowraft.server.coprocessor.CoprocessorConfig;
@@ -60,7 +61,11 @@ public final class StoreServices implements AutoCloseable {
    * @param memoryLocks the same that the regions' leaders look at for readers of other replicas
    */
   public record Served(
-      RegionStore regions, ChangeStreams streams, Engine engine, MemoryLocks memoryLocks) {}
+      RegionStore regions,
+      ChangeStreams streams,
+      Engine engine,
+      ChunkFiles chunks,
+      MemoryLocks memoryLocks) {}
 
   /**
    * @param timestamps asks the placement driver for a new timestamp
@@ -149,6 +154,7 @@ public final class StoreServices implements AutoCloseable {
         config,
         new ColumnarTier.Wiring(
             served.engine(),
+            served.chunks(),
             served.streams(),
             environment.loops().newPool("columnar", 1, 2),
             timers,

@@ -71,7 +71,7 @@ public final class Mutations {
       case RAW -> Family.RAW;
       case RAW_LOCK -> Family.RAW_LOCK;
       case RAW_WRITE -> Family.RAW_WRITE;
-      case RAFT, COLUMN ->
+      case RAFT ->
           throw new IllegalArgumentException("the store's own records are not for writers");
     };
   }

@@ -199,7 +199,8 @@ public final class StoreNode implements AutoCloseable {
     services =
         new StoreServices(
             environment,
-            new StoreServices.Served(regions.regions(), streams, storage.data(), memoryLocks),
+            new StoreServices.Served(
+                regions.regions(), streams, storage.data(), storage.chunks(), memoryLocks),
             config.services(),
             () -> pd.timestamp().thenApply(Timestamp::value),
             () -> pd.gcSafePoint().thenApply(Timestamp::value),

@@ -15,6 +15,7 @@ import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.proto.coprocessor.Response;
 import io.arrowraft.server.columnar.ColumnarConfig;
 import io.arrowraft.server.columnar.ColumnarTier;
+import io.arrowraft.server.columnar.MemoryChunkFiles;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.flow.FlowLimits;
 import io.arrowraft.server.flow.MemoryLedger;
@@ -71,6 +72,7 @@ final class ColumnarFixture {
           .memory();
   private SimpleMeterRegistry meters;
   private long nextRegionId = 100;
+  MemoryChunkFiles files = new MemoryChunkFiles();
   ManualLoop loop;
   ColumnarTier tier;
   PlanCursor.Cost lastCost;
@@ -105,7 +107,7 @@ final class ColumnarFixture {
         new ColumnarTier(
             config,
             new ColumnarTier.Wiring(
-                store.engine, store.streams, loop, loop, loop, this::onBuild, meters));
+                store.engine, files, store.streams, loop, loop, loop, this::onBuild, meters));
     tier.start();
     loop.advance(Duration.ZERO);
   }

@@ -15,20 +15,20 @@ import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.server.columnar.MemoryChunkFiles;
 import io.arrowraft.server.coprocessor.ColumnarFixture.Answer;
-import io.arrowraft.storage.engine.ColumnFamily;
-import io.arrowraft.storage.engine.EngineIterator;
-import io.arrowraft.storage.engine.IterateOptions;
-import io.arrowraft.storage.engine.WriteBatch;
 import io.arrowraft.storage.mvcc.ReadView;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How chunks come, follow their regions, keep within their budgets and outlive a restart. */
 class ColumnarUpkeepTest {
@@ -112,7 +112,7 @@ class ColumnarUpkeepTest {
   }
 
   @Test
-  void chunksThatNobodyReadsAreDroppedAndNotFolded() {
+  void chunksThatNobodyReadsAreDroppedAndNotFolded() throws IOException {
     update(101, 40);
     table.put(5, 5, 40);
     table.settle();
@@ -121,7 +121,7 @@ class ColumnarUpkeepTest {
     table.loop.advance(Duration.ofDays(3));
     table.put(2000, 1, 50);
     table.checkpoint();
-    assertThat(storedKeys()).isEmpty();
+    assertThat(table.files.names()).isEmpty();
     assertThat(table.store.streams.checkpointsOf("columnar")).isEmpty();
     table.put(2000, 2, 60);
     assertThat(table.loop.isIdle()).isTrue();
@@ -211,8 +211,10 @@ class ColumnarUpkeepTest {
   void entriesThatComeAgainAfterARestartAreOneChange() {
     table.checkpoint();
     table.store.engine.sync();
+    MemoryChunkFiles durable = table.files.copy();
     table.put(15, 15, 40);
     table.checkpoint();
+    table.files = durable;
     table.powerCut();
     assertThat(table.checked(50).fromChunks()).isEqualTo(300);
 
@@ -235,34 +237,68 @@ class ColumnarUpkeepTest {
     assertThat(table.checked(80).fromChunks()).isZero();
   }
 
-  @Test
-  void whicheverStoredValueIsDamagedIsNoticedAndBuiltAgain() {
+  @ParameterizedTest
+  @ValueSource(strings = {"corrupt", "truncated", "empty", "deleted"})
+  void anyUnreadableFileIsReportedAndRebuilt(String fault) throws IOException {
     table.checkpoint();
-    int values = storedKeys().size();
+    int values = table.files.names().size();
     assertThat(values).as("a manifest, and keys and a column for each chunk").isEqualTo(7);
     for (int i = 0; i < values; i++) {
-      byte[] key = storedKeys().get(i);
-      byte[] value = table.store.engine.get(ColumnFamily.COLUMN, key).clone();
-      value[value.length / 2] ^= 1;
-      table.store.engine.write(new WriteBatch().put(ColumnFamily.COLUMN, key, value), false);
+      String name = table.files.names().get(i);
+      byte[] value = table.files.read(name, Integer.MAX_VALUE);
+      switch (fault) {
+        case "corrupt" -> {
+          value[value.length / 2] ^= 1;
+          table.files.write(name, value);
+        }
+        case "truncated" -> table.files.write(name, Arrays.copyOf(value, value.length - 1));
+        case "empty" -> table.files.write(name, new byte[0]);
+        default -> table.files.delete(name);
+      }
       table.restart();
 
       assertThat(table.checked(30).fromChunks()).isLessThan(300);
       assertThat(table.meter("damaged_total")).isOne();
       table.checkpoint();
       assertThat(table.checked(30).fromChunks()).isEqualTo(300);
-      assertThat(storedKeys()).hasSize(values);
+      assertThat(table.files.names()).hasSize(values);
     }
   }
 
-  private List<byte[]> storedKeys() {
-    List<byte[]> keys = new ArrayList<>();
-    try (EngineIterator records =
-        table.store.engine.iterator(ColumnFamily.COLUMN, IterateOptions.all())) {
-      for (boolean more = records.seekToFirst(); more; more = records.next()) {
-        keys.add(records.key());
-      }
+  @Test
+  void ignoresAManifestThatIsNewerOrOlderThanItsCheckpoint() {
+    table.checkpoint();
+    table.store.engine.sync();
+    MemoryChunkFiles older = table.files.copy();
+    table.put(15, 15, 40);
+    table.checkpoint();
+    table.powerCut();
+    assertThat(table.checked(50).fromChunks()).isZero();
+
+    table.put(15, 15, 40);
+    table.checkpoint();
+    table.files = older;
+    table.restart();
+    Answer answer = table.checked(50);
+    assertThat(answer.fromChunks()).isZero();
+    assertThat(answer.values()).hasSize(301);
+  }
+
+  @Test
+  void queriesSucceedWhileEveryFileOperationFails() {
+    table = ColumnarFixture.warm(SMALL.withCacheBytesMax(1));
+    table.checkpoint();
+    table.files.setFailing(true);
+    for (int round = 0; round < 2; round++) {
+      assertThat(table.checked(30).values()).hasSize(300);
+      assertThat(table.meter("damaged_total")).isPositive();
+      table.checkpoint();
+      assertThat(table.meter("write_errors_total")).isPositive();
+      table.restart();
     }
-    return keys;
+
+    table.files.setFailing(false);
+    table.warmUp(scan(2), 30);
+    assertThat(table.checked(30).fromChunks()).isEqualTo(300);
   }
 }

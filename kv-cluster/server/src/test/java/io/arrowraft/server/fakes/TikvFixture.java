@@ -18,6 +18,7 @@ import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.threads.SystemRandom;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.runtime.threads.ThreadLoopFactory;
+import io.arrowraft.server.columnar.MemoryChunkFiles;
 import io.arrowraft.server.lockwait.ClusterDeadlockDetector;
 import io.arrowraft.server.lockwait.WaitWatch;
 import io.arrowraft.server.region.RegionEvent;
@@ -66,7 +67,8 @@ public final class TikvFixture implements AutoCloseable {
                 threads,
                 (component, cause) -> fault.set(cause),
                 new SimpleMeterRegistry()),
-            new StoreServices.Served(regions, streams, regions.engine(), new MemoryLocks()),
+            new StoreServices.Served(
+                regions, streams, regions.engine(), new MemoryChunkFiles(), new MemoryLocks()),
             config,
             () ->
                 placementStopped

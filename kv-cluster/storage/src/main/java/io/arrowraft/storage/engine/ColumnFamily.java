@@ -17,9 +17,7 @@ public enum ColumnFamily {
   /** Raw data of clients that name the family "lock"; nothing of a transaction. */
   RAW_LOCK("raw-lock"),
   /** Raw data of clients that name the family "write"; nothing of a transaction. */
-  RAW_WRITE("raw-write"),
-  /** Column chunks that a store derives from its rows; neither replicated nor compared. */
-  COLUMN("column");
+  RAW_WRITE("raw-write");
 
   private final String familyName;
 
@@ -39,7 +37,7 @@ public enum ColumnFamily {
 
   /** The families of a store's data instance. */
   public static List<ColumnFamily> dataFamilies() {
-    return List.of(DEFAULT, LOCK, WRITE, RAW, RAFT, RAW_LOCK, RAW_WRITE, COLUMN);
+    return List.of(DEFAULT, LOCK, WRITE, RAW, RAFT, RAW_LOCK, RAW_WRITE);
   }
 
   /** The families of a store's log instance; every instance has {@link #DEFAULT}. */

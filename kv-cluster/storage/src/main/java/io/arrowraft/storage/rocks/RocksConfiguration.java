@@ -91,7 +91,7 @@ final class RocksConfiguration implements AutoCloseable {
                   .setTargetFileSizeBase(options.tableBytes())
                   .setLevelCompactionDynamicLevelBytes(true)
                   .setCompressionType(
-                      options.compress() && family != ColumnFamily.COLUMN
+                      options.compress()
                           ? CompressionType.LZ4_COMPRESSION
                           : CompressionType.NO_COMPRESSION));
       if (family == ColumnFamily.LOCK) {

@@ -1,12 +1,17 @@
 package io.arrowraft.storage.rocks;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.rocksdb.AbstractEventListener;
+import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushJobInfo;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -18,6 +23,11 @@ import org.slf4j.LoggerFactory;
  */
 final class RocksOpening {
   private static final Logger LOG = LoggerFactory.getLogger(RocksOpening.class);
+
+  /**
+   * In directory format 1, this family of the data engine held the column chunks. It is dropped.
+   */
+  private static final byte[] CHUNK_FAMILY = "column".getBytes(StandardCharsets.US_ASCII);
 
   private RocksOpening() {}
 
@@ -41,8 +51,29 @@ final class RocksOpening {
       }
       configuration.listen(new FlushListener(directory, highWater));
     }
-    return RocksDB.open(
-        configuration.database(), directory.toString(), configuration.descriptors(), handles);
+    if (!hasChunkFamily(directory)) {
+      return RocksDB.open(
+          configuration.database(), directory.toString(), configuration.descriptors(), handles);
+    }
+    List<ColumnFamilyDescriptor> all = new ArrayList<>(configuration.descriptors());
+    all.add(new ColumnFamilyDescriptor(CHUNK_FAMILY, all.get(0).getOptions()));
+    RocksDB db = RocksDB.open(configuration.database(), directory.toString(), all, handles);
+    try (ColumnFamilyHandle chunks = handles.remove(handles.size() - 1)) {
+      db.dropColumnFamily(chunks);
+    } catch (RocksDBException e) {
+      handles.forEach(ColumnFamilyHandle::close);
+      db.close();
+      throw e;
+    }
+    return db;
+  }
+
+  private static boolean hasChunkFamily(Path directory) throws RocksDBException {
+    try (Options options = new Options()) {
+      return Files.exists(directory.resolve("CURRENT"))
+          && RocksDB.listColumnFamilies(options, directory.toString()).stream()
+              .anyMatch(name -> Arrays.equals(name, CHUNK_FAMILY));
+    }
   }
 
   private static long recoverableSequence(Path directory, RocksConfiguration configuration)

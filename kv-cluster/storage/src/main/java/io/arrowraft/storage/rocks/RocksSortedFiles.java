@@ -116,6 +116,10 @@ final class RocksSortedFiles implements SortedFiles {
             .setWriteGlobalSeqno(false)) {
       Files.deleteIfExists(link);
       Files.createLink(link, path(file.name(), FINISHED));
+      // RocksDB reads only the metadata. A corrupt block would stop a later compaction.
+      if (!UnreadableTables.isReadable(link.toString())) {
+        throw CorruptDataException.unplaced(path(file.name(), FINISHED) + " is corrupt", null);
+      }
       engine
           .db()
           .ingestExternalFile(engine.handle(file.family()), List.of(link.toString()), options);

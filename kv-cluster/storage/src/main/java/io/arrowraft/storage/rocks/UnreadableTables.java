@@ -109,7 +109,7 @@ final class UnreadableTables extends AbstractEventListener {
     }
   }
 
-  private static boolean isReadable(String path) {
+  static boolean isReadable(String path) {
     try (Options options = new Options();
         SstFileReader table = new SstFileReader(options)) {
       table.open(path);

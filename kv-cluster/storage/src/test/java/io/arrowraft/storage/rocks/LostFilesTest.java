@@ -31,7 +31,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** A data directory either opens with every synced write, or is rejected. */
@@ -214,6 +218,43 @@ class LostFilesTest {
       Files.delete(wal);
     }
     assertLost(root, "is missing");
+  }
+
+  @Test
+  void dropsTheChunkFamilyOfFormat1() throws Exception {
+    Path root = temporary.resolve("old");
+    Path engine = Files.createDirectories(root.resolve(ENGINE));
+    byte[] chunks = "column".getBytes(StandardCharsets.US_ASCII);
+    try (Options options = new Options().setCreateIfMissing(true)) {
+      try (RocksDB db = RocksDB.open(options, engine.toString());
+          ColumnFamilyHandle family = db.createColumnFamily(new ColumnFamilyDescriptor(chunks))) {
+        db.put(key(synced), key(synced++));
+        db.put(family, key(0), key(0));
+      }
+      assertComplete(root);
+      assertComplete(root);
+      assertThat(RocksDB.listColumnFamilies(options, engine.toString())).hasSize(2);
+    }
+  }
+
+  @Test
+  void rejectsACorruptStagedFileBeforeIngestingIt() throws IOException {
+    Path root = temporary.resolve("node");
+    try (Node node = new Node(root)) {
+      SortedFiles.Name name = new SortedFiles.Name("file", DEFAULT);
+      try (SortedFiles.Writer file = node.engine.sortedFiles().create(name)) {
+        for (int i = 0; i < 100; i++) {
+          file.put(key(1_000 + i), new byte[2_000]);
+        }
+        file.finish();
+      }
+      flip(root.resolve(ENGINE).resolve("staged/file.sst"), 100_000);
+
+      assertThatThrownBy(() -> node.engine.ingest(List.of(name)))
+          .isInstanceOf(CorruptDataException.class);
+      assertThat(node.engine.get(DEFAULT, key(1_000))).isNull();
+      node.write(1);
+    }
   }
 
   private Path format1() throws IOException {
