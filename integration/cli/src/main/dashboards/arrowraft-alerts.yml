@@ -34,6 +34,21 @@ groups:
         annotations:
           summary: "{{ $value }} regions have no known leader"
           description: "Their keys cannot be read or written. Look for stores that are gone: a region needs a majority."
+      - alert: ArrowraftTaskFailed
+        expr: increase(arrowraft_runtime_failed_tasks_total[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A task failed with an unexpected exception on {{ $labels.instance }}"
+          description: "The log has the stack trace; report it as a bug. If it names a log entry, run arrowraft ctl check-consistency for that region."
+      - alert: ArrowraftReplicaUnavailable
+        expr: sum by (instance) (max_over_time(arrowraft_store_unavailable_replicas[2m])) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} replicas on {{ $labels.instance }} do not apply their Raft log"
+          description: "GET /status on the store lists each region with its state (restarting, stalled or damaged) and the reason."
       - alert: ArrowraftReplicasMissing
         expr: max(arrowraft_pd_missing_peer_regions) > 0
         for: 30m

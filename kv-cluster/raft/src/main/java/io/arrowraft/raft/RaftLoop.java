@@ -88,7 +88,7 @@ final class RaftLoop {
   private void runAlone(Runnable task) {
     try {
       task.run();
-    } catch (RuntimeException failure) {
+    } catch (RuntimeException | StackOverflowError failure) {
       loop.execute(
           () -> {
             throw failure;

@@ -58,6 +58,22 @@ public final class Async {
     }
   }
 
+  /**
+   * Wraps a task that is responsible for completing {@code result}. If the task throws, {@code
+   * result} fails with the same exception, which is then rethrown so that the loop or pool reports
+   * it. Without this, callers would wait for the result forever.
+   */
+  public static Runnable completing(CompletableFuture<?> result, Runnable task) {
+    return () -> {
+      try {
+        task.run();
+      } catch (RuntimeException | Error failure) {
+        result.completeExceptionally(failure);
+        throw failure;
+      }
+    };
+  }
+
   /** The failure itself, without the wrappers that futures put around it. */
   public static Throwable cause(Throwable failure) {
     Throwable current = failure;

@@ -121,9 +121,12 @@ public final class Mailbox<M> {
     if (taken > 0) {
       bytes.addAndGet(-taken);
     }
-    consumer.accept(batch);
-    if (!queue.isEmpty()) {
-      wake();
+    try {
+      consumer.accept(batch);
+    } finally {
+      if (!queue.isEmpty()) {
+        wake();
+      }
     }
   }
 }

@@ -16,6 +16,7 @@ import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpRoutes;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.EventLoop;
+import io.arrowraft.runtime.TaskFailures;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.ProtocolVersion;
 import java.util.ArrayList;
@@ -107,7 +108,8 @@ public final class PdHttp implements HttpHandler {
     status
         .put("regions", leader.regions().size())
         .put("stores", leader.stores().all().stream().filter(StoreStatus::isPresent).count())
-        .put("operators", leader.controller().size());
+        .put("operators", leader.controller().size())
+        .put("failed_tasks", TaskFailures.count(telemetry.meters()));
     return status;
   }
 

@@ -10,6 +10,7 @@ import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.FaultHandler;
+import io.arrowraft.runtime.TaskFailures;
 import io.arrowraft.runtime.threads.Blocking;
 import io.arrowraft.runtime.threads.OpenResources;
 import io.arrowraft.runtime.threads.SystemRandom;
@@ -84,7 +85,7 @@ public final class PdProcess implements AutoCloseable {
       Path root, PdConfig config, DiskOptions disk, FaultHandler faults, Telemetry telemetry) {
     PdProcess process = new PdProcess(config);
     try {
-      process.open(root, disk, faults, telemetry);
+      process.open(root, disk, new TaskFailures(faults, telemetry.meters()), telemetry);
       return process;
     } catch (RuntimeException failure) {
       process.opened.close();

@@ -95,7 +95,14 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans) {
       return new RegionFit(List.of(best), orphans);
     }
 
-    private void assign(int index, RuleFit[] chosen) {
+    private void assign(int first, RuleFit[] chosen) {
+      // Rules without a candidate are handled in a loop, so that the recursion depth is limited
+      // by the number of peers instead of the number of rules.
+      int index = first;
+      while (index < rules.size() && candidates(rules.get(index)).isEmpty()) {
+        chosen[index] = fit(rules.get(index), List.of());
+        index++;
+      }
       if (index == rules.size()) {
         if (best.length == 0 || isBetter(chosen)) {
           best = chosen.clone();

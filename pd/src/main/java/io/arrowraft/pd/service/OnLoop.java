@@ -1,5 +1,6 @@
 package io.arrowraft.pd.service;
 
+import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,24 +21,25 @@ public final class OnLoop {
    */
   public <R> CompletableFuture<R> run(Supplier<CompletionStage<R>> work) {
     CompletableFuture<R> answer = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          CompletionStage<R> stage;
-          try {
-            stage = work.get();
-          } catch (RuntimeException refused) {
-            answer.completeExceptionally(Headers.wire(refused));
-            return;
-          }
-          stage.whenComplete(
-              (value, failure) -> {
-                if (failure == null) {
-                  answer.complete(value);
-                } else {
-                  answer.completeExceptionally(Headers.wire(failure));
-                }
-              });
-        });
+    loop.execute(Async.completing(answer, () -> run(work, answer)));
     return answer;
+  }
+
+  private static <R> void run(Supplier<CompletionStage<R>> work, CompletableFuture<R> answer) {
+    CompletionStage<R> stage;
+    try {
+      stage = work.get();
+    } catch (RuntimeException refused) {
+      answer.completeExceptionally(Headers.wire(refused));
+      return;
+    }
+    stage.whenComplete(
+        (value, failure) -> {
+          if (failure == null) {
+            answer.complete(value);
+          } else {
+            answer.completeExceptionally(Headers.wire(failure));
+          }
+        });
   }
 }

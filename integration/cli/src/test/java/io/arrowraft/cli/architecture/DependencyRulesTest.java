@@ -1,5 +1,6 @@
 package io.arrowraft.cli.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,6 +28,23 @@ class DependencyRulesTest {
   private static final Map<String, String> MODULES = modules();
 
   private final JavaClasses classes = House.CLASSES;
+
+  @Test
+  void storesProposeOnlyValidatedCommands() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.arrowraft.server..")
+        .and()
+        .doNotHaveSimpleName("CommandProposals")
+        .should()
+        .callMethodWhere(
+            describe(
+                "RaftGroup.propose",
+                call ->
+                    call.getTargetOwner().getSimpleName().equals("RaftGroup")
+                        && call.getName().startsWith("propose")))
+        .check(classes);
+  }
 
   @Test
   void keysKnowsTheJdkAlone() {

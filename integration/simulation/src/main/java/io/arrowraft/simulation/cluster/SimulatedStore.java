@@ -160,6 +160,7 @@ final class SimulatedStore implements SimulatedMachine {
                         node.storeId(),
                         node.address(),
                         node.regions().regions(),
+                        node.replicas().unavailable(),
                         Optional.of(
                             new OnlineConfig(
                                 node.services().flow(),

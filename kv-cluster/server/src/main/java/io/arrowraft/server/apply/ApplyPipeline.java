@@ -20,6 +20,7 @@ import io.arrowraft.server.snapshot.SnapshotTraffic;
 import io.arrowraft.server.split.ExpectedChildren;
 import io.arrowraft.server.state.Counts;
 import io.arrowraft.server.state.Tombstones;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -72,14 +73,19 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
     this.host = store.host();
     this.store = store;
     this.listener = listener;
-    this.queue = new ApplyQueue(peer.applyLoop());
+    this.queue = new ApplyQueue(peer.applyLoop(), host.environment().time());
     this.applier = start.map(region -> newApplier(region, applied)).orElse(null);
   }
 
   private RegionApplier newApplier(Region region, ApplyState applied) {
     return new RegionApplier(
         new RegionApplier.Wiring(
-            host.engine(), host.observers(), host.storeId(), host.safePoint(), store.consistency()),
+            host.engine(),
+            host.observers(),
+            host.storeId(),
+            host.safePoint(),
+            store.consistency(),
+            host.environment().faults()),
         peer.peerId(),
         region,
         applied);
@@ -139,6 +145,11 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
     } else {
       applier.reset(region, applied);
     }
+  }
+
+  /** Returns how long applying has been suspended; zero if it is not. Any thread. */
+  public Duration suspendedFor() {
+    return queue.heldFor();
   }
 
   /** Replaces the estimates by what a scan found. */
@@ -226,10 +237,10 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
       store
           .children()
           .expect(children.regionIds())
-          .thenAccept(
-              none ->
+          .whenComplete(
+              (none, failure) ->
                   queue.resume(
-                      () -> split(children.regionIds(), rest),
+                      () -> split(children.regionIds(), rest, failure),
                       () -> store.children().done(children.regionIds())));
     } else if (awaited instanceof ApplyDependency.Replacement replacement) {
       // Nothing goes on here.
@@ -254,8 +265,14 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
     apply(rest);
   }
 
-  private void split(List<Long> children, List<CommittedEntry<Proposal>> rest) {
+  /**
+   * @param failure why the children could not be reserved, or null; it restarts this replica
+   */
+  private void split(List<Long> children, List<CommittedEntry<Proposal>> rest, Throwable failure) {
     try {
+      if (failure != null) {
+        throw new IllegalStateException("cannot reserve the new regions of a split", failure);
+      }
       if (!isDestroyed()) {
         applier.childrenAreReserved();
         apply(rest);

@@ -1,6 +1,8 @@
 package io.arrowraft.server.apply;
 
 import io.arrowraft.runtime.EventLoop;
+import io.arrowraft.runtime.TimeSource;
+import java.time.Duration;
 import java.util.ArrayDeque;
 
 /**
@@ -10,12 +12,23 @@ import java.util.ArrayDeque;
  */
 final class ApplyQueue {
   private final EventLoop loop;
+  private final TimeSource time;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-  private boolean held;
+
   private boolean closed;
 
-  ApplyQueue(EventLoop loop) {
+  /** When the current hold began, or null. Read by any thread. */
+  private volatile Long heldSinceNanos;
+
+  ApplyQueue(EventLoop loop, TimeSource time) {
     this.loop = loop;
+    this.time = time;
+  }
+
+  /** Returns the duration of the current hold; zero if there is none. Any thread. */
+  Duration heldFor() {
+    Long since = heldSinceNanos;
+    return since == null ? Duration.ZERO : Duration.ofNanos(time.nanos() - since);
   }
 
   /** Queues a task. Any thread. */
@@ -38,7 +51,7 @@ final class ApplyQueue {
   /** Within a task: nothing else happens until {@link #resume}. */
   void hold() {
     loop.requireInLoop();
-    held = true;
+    heldSinceNanos = time.nanos();
   }
 
   /** Goes on after a {@link #hold}, with this task. Any thread. */
@@ -53,7 +66,7 @@ final class ApplyQueue {
           if (closed) {
             ifClosed.run();
           } else {
-            held = false;
+            heldSinceNanos = null;
             waiting.addFirst(task);
             drain();
           }
@@ -68,7 +81,7 @@ final class ApplyQueue {
   }
 
   private void drain() {
-    while (!held && !waiting.isEmpty()) {
+    while (heldSinceNanos == null && !waiting.isEmpty()) {
       waiting.removeFirst().run();
     }
   }

@@ -12,15 +12,16 @@ import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.raft.core.Entry;
 import io.arrowraft.raft.core.EntryType;
 import io.arrowraft.raft.core.MembershipChange;
-import io.arrowraft.runtime.Invariant;
+import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.server.consistency.ConsistencyListener;
 import io.arrowraft.server.merge.MergeApply;
 import io.arrowraft.server.merge.MergeSource;
+import io.arrowraft.server.region.InvalidCommandException;
 import io.arrowraft.server.region.RegionEvent;
 import io.arrowraft.server.region.RegionObservers;
 import io.arrowraft.server.replica.ApplyContext;
-import io.arrowraft.server.replica.CommandCodec;
 import io.arrowraft.server.replica.PeerChanges;
+import io.arrowraft.server.replica.RegionCommandRules;
 import io.arrowraft.server.split.SplitApply;
 import io.arrowraft.server.state.Counts;
 import io.arrowraft.server.state.HeldSafePoint;
@@ -41,6 +42,7 @@ public final class RegionApplier {
   private final RegionObservers observers;
   private final HeldSafePoint safePoint;
   private final ConsistencyListener consistency;
+  private final FaultHandler faults;
   private final long peerId;
   private final ApplyContext context;
   private final SplitApply splits;
@@ -57,13 +59,15 @@ public final class RegionApplier {
    *
    * @param safePoint what the store knows of garbage collection: raised by what is applied
    * @param consistency told of consistency checks
+   * @param faults notified of invalid entries, which no correct leader proposes
    */
   public record Wiring(
       Engine engine,
       RegionObservers observers,
       long storeId,
       HeldSafePoint safePoint,
-      ConsistencyListener consistency) {}
+      ConsistencyListener consistency,
+      FaultHandler faults) {}
 
   /** What one call gathers. */
   private static final class Run {
@@ -81,6 +85,7 @@ public final class RegionApplier {
     this.observers = store.observers();
     this.safePoint = store.safePoint();
     this.consistency = store.consistency();
+    this.faults = store.faults();
     this.peerId = peerId;
     this.context = new ApplyContext(engine, observers, peerId, region, applied);
     this.splits = new SplitApply(engine, store.storeId(), context);
@@ -142,7 +147,13 @@ public final class RegionApplier {
       if (removed) {
         break;
       }
-      RegionCommand command = commandOf(entry);
+      RegionCommand command;
+      try {
+        command = validate(entry);
+      } catch (InvalidCommandException invalid) {
+        reject(entry, invalid);
+        continue;
+      }
       run.awaited = awaits(command);
       if (run.awaited.isEmpty() && ingests(command)) {
         // While the applied index is still that of the entries before.
@@ -175,11 +186,22 @@ public final class RegionApplier {
         run.keys);
   }
 
-  /** Null for an entry that carries none. */
-  private static RegionCommand commandOf(Entry entry) {
-    return entry.type() == EntryType.MEMBERSHIP || entry.data().length == 0
+  /** Validates an entry and returns its command; null for a membership change or an empty entry. */
+  private RegionCommand validate(Entry entry) {
+    if (entry.type() == EntryType.MEMBERSHIP) {
+      RegionCommandRules.membershipChange(context.region(), entry.data());
+      return null;
+    }
+    return entry.data().length == 0
         ? null
-        : CommandCodec.decode(entry.data());
+        : RegionCommandRules.command(context.region(), entry.index(), entry.data());
+  }
+
+  /** Every replica skips an invalid entry; throwing would stop the region at each restart. */
+  private void reject(Entry entry, InvalidCommandException invalid) {
+    context.advanceTo(entry);
+    context.refuse(entry);
+    faults.contained("entry " + entry.index() + " of region " + context.region().getId(), invalid);
   }
 
   /** Commands that are refused do not wait. */
@@ -222,14 +244,7 @@ public final class RegionApplier {
               command.getVerifyHash().getIndex(),
               command.getVerifyHash().getHash());
         }
-        case COMMAND_NOT_SET ->
-            Invariant.check(
-                false,
-                "unknown command in the log",
-                "region",
-                context.region().getId(),
-                "entry",
-                entry);
+        case COMMAND_NOT_SET -> throw new IllegalStateException("command was not validated");
       }
     }
   }

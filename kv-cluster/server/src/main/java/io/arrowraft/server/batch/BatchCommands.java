@@ -12,10 +12,12 @@ import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
+import io.arrowraft.server.region.ResponseErrors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -165,6 +167,15 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
   /** A status would end the stream for all: one request's failure goes into its own answer. */
   private static Message failed(FieldDescriptor kind, Throwable failure) {
     Message.Builder answer = BatchedMethods.blank(kind);
+    // Clients retry every region error, so a permanent failure uses the response's error field.
+    if (Async.cause(failure) instanceof RpcException rpc
+        && (rpc.status() == RpcStatus.INVALID_ARGUMENT
+            || rpc.status() == RpcStatus.PERMISSION_DENIED)) {
+      Optional<Message> rejection = ResponseErrors.withError(answer.build(), rpc.getMessage());
+      if (rejection.isPresent()) {
+        return rejection.get();
+      }
+    }
     FieldDescriptor regionError = answer.getDescriptorForType().findFieldByName("region_error");
     return answer
         .setField(

@@ -9,11 +9,13 @@ import io.arrowraft.proto.tikvpb.BatchCommandsResponse;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.runtime.Invariant;
 import io.arrowraft.runtime.rpc.RpcCall;
+import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
@@ -83,7 +85,11 @@ final class BatchedMethods {
 
   CompletionStage<Message> handle(
       FieldDescriptor kind, BatchCommandsRequest.Request request, RpcCall call) {
-    return handlers.get(kind.getNumber()).handle((Message) request.getField(kind), call);
+    try {
+      return handlers.get(kind.getNumber()).handle((Message) request.getField(kind), call);
+    } catch (RpcException rejection) {
+      return CompletableFuture.failedFuture(rejection);
+    }
   }
 
   /** An answer in the field that belongs to the request's. */

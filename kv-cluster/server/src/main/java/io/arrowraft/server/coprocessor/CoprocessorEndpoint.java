@@ -20,6 +20,7 @@ import io.arrowraft.runtime.rpc.RpcStream;
 import io.arrowraft.server.columnar.ColumnarTier;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.flow.MeteredCall;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.region.RegionSnapshot;
@@ -358,7 +359,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
     job.memory().grow(work.request().getSerializedSize());
     if (open.incrementAndGet() > config.requestsMax()) {
       release(job);
-      throw RegionErrors.serverIsBusy("too many plans are open");
+      throw RegionErrors.serverIsBusy(BusyCause.QUEUE_FULL, "too many plans are open");
     }
   }
 

@@ -13,6 +13,7 @@ import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.coprocessor.KeyRange;
 import io.arrowraft.runtime.InvariantViolation;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.txn.ReadCancelledException;
 import io.arrowraft.table.CorruptRowException;
@@ -85,7 +86,8 @@ final class EnginePlanCursor implements PlanCursor {
     } catch (CorruptRowException corrupt) {
       throw new CoprocessorRefusal("CORRUPT_ROW: " + corrupt.getMessage());
     } catch (OutOfMemoryException full) {
-      throw RegionErrors.serverIsBusy("the memory of the coprocessor is used up");
+      throw RegionErrors.serverIsBusy(
+          BusyCause.BUDGET_IN_USE, "the memory of the coprocessor is used up");
     }
   }
 

@@ -9,6 +9,7 @@ import io.arrowraft.proto.kvrpcpb.TimeDetailV2;
 import io.arrowraft.runtime.HoldingTask;
 import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.rpc.RpcException;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.QueryKind;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.region.RegionSnapshot;
@@ -99,7 +100,7 @@ final class PlanExecution {
       ticket.submit(new HoldingTask(this::run, this::end));
     } catch (RejectedExecutionException full) {
       if (!ended) {
-        refuse(RegionErrors.serverIsBusy("too many plans are waiting"));
+        refuse(RegionErrors.serverIsBusy(BusyCause.QUEUE_FULL, "too many plans are waiting"));
       }
       drainSignals();
     }

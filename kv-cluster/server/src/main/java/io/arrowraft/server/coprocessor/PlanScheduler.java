@@ -3,6 +3,7 @@ package io.arrowraft.server.coprocessor;
 import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.WorkerPool;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionErrors;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,7 +131,8 @@ final class PlanScheduler {
     } else if (waiting.contains(ticket) || waiting.size() < WAITING_PER_WORKER * threads) {
       waiting.add(ticket);
     } else {
-      throw RegionErrors.serverIsBusy(waiting.size() + " heavy plans wait already");
+      throw RegionErrors.serverIsBusy(
+          BusyCause.QUEUE_FULL, waiting.size() + " heavy plans wait already");
     }
   }
 

@@ -1,5 +1,6 @@
 package io.arrowraft.server.flow;
 
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
 import java.time.Duration;
@@ -18,8 +19,8 @@ public sealed interface Admission {
    * @param refusal one for many writes: in an overload it is the most frequent answer
    */
   record Busy(RegionErrorException refusal) implements Admission {
-    static Busy of(String reason, Duration backoff) {
-      return new Busy(RegionErrors.serverIsBusy(reason, backoff));
+    static Busy of(BusyCause cause, String reason, Duration backoff) {
+      return new Busy(RegionErrors.serverIsBusy(cause, reason, backoff));
     }
   }
 

@@ -2,6 +2,7 @@ package io.arrowraft.server.flow;
 
 import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.TimeSource;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.storage.engine.EnginePressure;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -93,6 +94,7 @@ public final class FlowController {
     Duration delay = changed.queueDelayMax();
     crowded =
         Admission.Busy.of(
+            BusyCause.QUEUE_FULL,
             "more writes wait than are done within " + delay.toMillis() + " ms",
             bounded(delay.dividedBy(2)));
   }
@@ -174,7 +176,8 @@ public final class FlowController {
     double now = severity;
     if (now >= 1) {
       refused.increment();
-      return Admission.Busy.of("the engine is behind: " + cause, BACKOFF_MAX);
+      return Admission.Busy.of(
+          BusyCause.ENGINE_BEHIND, "the engine is behind: " + cause, BACKOFF_MAX);
     }
     return now == 0 || urgent ? Admission.NOW : paced(bytes);
   }
@@ -185,7 +188,8 @@ public final class FlowController {
     Duration delay = Duration.ofNanos(turn - now);
     if (delay.compareTo(limits.delayMax()) > 0) {
       refused.increment();
-      return Admission.Busy.of("the engine is behind: " + cause, bounded(delay));
+      return Admission.Busy.of(
+          BusyCause.ENGINE_BEHIND, "the engine is behind: " + cause, bounded(delay));
     }
     paidUntilNanos = turn + (long) (bytes / allowedPerSecond * SECOND_NANOS);
     if (delay.isZero()) {

@@ -1,6 +1,7 @@
 package io.arrowraft.server.flow;
 
 import io.arrowraft.runtime.Invariant;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.Gathering;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
@@ -24,6 +25,7 @@ public final class MemoryClaim implements Gathering, AutoCloseable {
   /** Frequent in an overload, and always the same. */
   private static final RegionErrorException BUSY =
       RegionErrors.serverIsBusy(
+          BusyCause.BUDGET_IN_USE,
           "the memory for large requests and answers is in use; ask for less, or come again",
           Duration.ofMillis(200));
 

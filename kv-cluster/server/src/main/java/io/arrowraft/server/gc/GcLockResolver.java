@@ -6,6 +6,7 @@ import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.TimeSource;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.region.RegionSnapshot;
@@ -93,6 +94,7 @@ final class GcLockResolver {
     if (held.isPresent()) {
       return CompletableFuture.failedFuture(
           RegionErrors.serverIsBusy(
+              BusyCause.OPERATION_IN_PROGRESS,
               "a commit is under way at key "
                   + held.get().key()
                   + " that began before the target of garbage collection"));

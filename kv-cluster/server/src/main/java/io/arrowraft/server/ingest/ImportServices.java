@@ -31,6 +31,8 @@ import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
 import io.arrowraft.server.flow.FlowController;
+import io.arrowraft.server.region.BusyCause;
+import io.arrowraft.server.region.InvalidCommandException;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
@@ -242,6 +244,9 @@ public final class ImportServices {
     if (cause instanceof RpcException status) {
       return status;
     }
+    if (cause instanceof InvalidCommandException invalid) {
+      return new RpcException(RpcStatus.INVALID_ARGUMENT, invalid.getMessage(), invalid);
+    }
     if (cause instanceof SafePointPassedException passed) {
       return new RpcException(RpcStatus.FAILED_PRECONDITION, passed.getMessage(), passed);
     }
@@ -360,7 +365,9 @@ public final class ImportServices {
       return refusal(RegionErrors.diskFull(regions.storeId(), full));
     }
     return flow.severity() >= 1
-        ? refusal(RegionErrors.serverIsBusy("the engine is behind with compactions"))
+        ? refusal(
+            RegionErrors.serverIsBusy(
+                BusyCause.ENGINE_BEHIND, "the engine is behind with compactions"))
         : IngestResponse.getDefaultInstance();
   }
 

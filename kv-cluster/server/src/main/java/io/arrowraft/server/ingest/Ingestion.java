@@ -4,6 +4,7 @@ import io.arrowraft.proto.importsst.SSTMeta;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.store.Family;
 import io.arrowraft.proto.store.StagedFile;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
@@ -130,6 +131,7 @@ final class Ingestion {
     }
     if (answers.have() <= voters / 2) {
       throw RegionErrors.serverIsBusy(
+          BusyCause.DEPENDENCY_UNAVAILABLE,
           "only "
               + answers.have()
               + " of "

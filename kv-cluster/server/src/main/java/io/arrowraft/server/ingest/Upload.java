@@ -163,7 +163,7 @@ final class Upload implements AutoCloseable {
     long bytes = values.byteSize() + writes.byteSize() + raw.byteSize();
     if (bytes > config.streamBytesMax()) {
       throw new RpcException(
-          RpcStatus.RESOURCE_EXHAUSTED,
+          RpcStatus.INVALID_ARGUMENT,
           "a stream may bring "
               + config.streamBytesMax()
               + " bytes (streamBytesMax), this one brought "

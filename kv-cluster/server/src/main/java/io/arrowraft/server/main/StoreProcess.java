@@ -11,6 +11,7 @@ import io.arrowraft.rpc.grpc.IoThreads;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.FaultHandler;
+import io.arrowraft.runtime.TaskFailures;
 import io.arrowraft.runtime.rpc.RpcServer;
 import io.arrowraft.runtime.threads.Blocking;
 import io.arrowraft.runtime.threads.OpenResources;
@@ -99,7 +100,13 @@ public final class StoreProcess implements AutoCloseable {
       Consumer<String> logLevels) {
     StoreProcess process = new StoreProcess(logLevels);
     try {
-      process.open(root, config, pdAddresses, memory, faults, telemetry);
+      process.open(
+          root,
+          config,
+          pdAddresses,
+          memory,
+          new TaskFailures(faults, telemetry.meters()),
+          telemetry);
       return process;
     } catch (RuntimeException failure) {
       process.opened.close();
@@ -275,6 +282,7 @@ public final class StoreProcess implements AutoCloseable {
                     now.node().storeId(),
                     now.node().address(),
                     now.node().regions().regions(),
+                    now.node().replicas().unavailable(),
                     Optional.of(now.online())));
   }
 

@@ -16,7 +16,7 @@ import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.server.region.RegionView;
 import io.arrowraft.server.replica.CommandCodec;
-import io.arrowraft.server.replica.Proposal;
+import io.arrowraft.server.replica.CommandProposals;
 import io.arrowraft.server.replica.RangeMap;
 import io.arrowraft.server.replica.Replica;
 import io.arrowraft.server.replica.ReplicaHost;
@@ -105,11 +105,13 @@ public final class RegionMerges {
     Mergeable peer = source.get();
     peer.loop()
         .execute(
-            () ->
-                done.complete(
-                    peer.isServing() && peer.isLeader()
-                        ? begin(peer, wanted)
-                        : Optional.of("the region is not led on this store")));
+            Async.completing(
+                done,
+                () ->
+                    done.complete(
+                        peer.isServing() && peer.isLeader()
+                            ? begin(peer, wanted)
+                            : Optional.of("the region is not led on this store"))));
     return done;
   }
 
@@ -141,17 +143,14 @@ public final class RegionMerges {
       return problem;
     }
     ProposalResult proposed =
-        source
-            .group()
-            .propose(
-                CommandCodec.prepareMerge(
-                    region.getRegionEpoch(),
-                    PrepareMergeCommand.newBuilder()
-                        .setMinIndex(gap.minIndex())
-                        .setTarget(target.get())
-                        .build()),
-                Proposal.unwatched(),
-                0);
+        CommandProposals.propose(
+            source,
+            CommandCodec.prepareMerge(
+                region.getRegionEpoch(),
+                PrepareMergeCommand.newBuilder()
+                    .setMinIndex(gap.minIndex())
+                    .setTarget(target.get())
+                    .build()));
     boolean begun = proposed instanceof ProposalResult.Accepted;
     if (proposed instanceof ProposalResult.Accepted accepted) {
       source.onMergeProposed(accepted.index());
@@ -296,7 +295,7 @@ public final class RegionMerges {
         || !target.region().getRegionEpoch().equals(wanted.getRegionEpoch())) {
       return;
     }
-    ProposalResult proposed = target.group().propose(data, Proposal.unwatched(), 0);
+    ProposalResult proposed = CommandProposals.propose(target, data);
     if (proposed instanceof ProposalResult.Accepted accepted) {
       target.group().announceCommit(accepted.index());
     }
@@ -315,12 +314,9 @@ public final class RegionMerges {
     }
     prepared.stepTaken(now() + 5 * STEP_INTERVAL.toNanos());
     ProposalResult proposed =
-        source
-            .group()
-            .propose(
-                CommandCodec.rollbackMerge(source.region().getRegionEpoch(), merge.getCommit()),
-                Proposal.unwatched(),
-                0);
+        CommandProposals.propose(
+            source,
+            CommandCodec.rollbackMerge(source.region().getRegionEpoch(), merge.getCommit()));
     LOG.atInfo()
         .addKeyValue("source", source.regionId())
         .addKeyValue("target", merge.getTarget().getId())

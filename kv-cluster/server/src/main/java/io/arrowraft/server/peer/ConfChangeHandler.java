@@ -12,8 +12,8 @@ import io.arrowraft.raft.core.Membership;
 import io.arrowraft.raft.core.MembershipChange;
 import io.arrowraft.raft.core.RaftStatus;
 import io.arrowraft.server.replica.CommandCodec;
+import io.arrowraft.server.replica.CommandProposals;
 import io.arrowraft.server.replica.PeerChanges;
-import io.arrowraft.server.replica.Proposal;
 import io.arrowraft.server.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,8 +94,7 @@ final class ConfChangeHandler {
       LOG.debug("order is obsolete: region={}, not joint", region.getId());
       return;
     }
-    ProposalResult proposed =
-        peer.group().proposeMembership(MembershipChange.leaveJoint(), Proposal.unwatched(), 0);
+    ProposalResult proposed = CommandProposals.propose(peer, MembershipChange.leaveJoint());
     LOG.atInfo()
         .addKeyValue("region", region.getId())
         .addKeyValue("result", proposed)
@@ -104,7 +103,7 @@ final class ConfChangeHandler {
 
   private static void propose(
       Replica peer, Region region, MembershipChange change, List<ChangePeer> orders) {
-    ProposalResult proposed = peer.group().proposeMembership(change, Proposal.unwatched(), 0);
+    ProposalResult proposed = CommandProposals.propose(peer, change);
     LOG.atInfo()
         .addKeyValue("region", region.getId())
         .addKeyValue(

@@ -1,9 +1,16 @@
 package io.arrowraft.server.peer;
 
 import io.arrowraft.runtime.EventLoop;
+import io.arrowraft.runtime.NodeFailure;
+import io.arrowraft.server.region.UnavailableReplica;
+import io.arrowraft.server.region.UnavailableReplica.State;
+import io.micrometer.core.instrument.Gauge;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,12 +27,17 @@ final class FailedReplicas {
   /** The pause doubles so many times. */
   private static final int DOUBLINGS_MAX = 6;
 
+  private static final Duration STALLED_AFTER = Duration.ofMinutes(1);
+
   private final PeerContext context;
   private final EventLoop loop;
   private final Runnable recoverMissing;
 
   /** How often, by region; on the control loop. */
   private final Map<Long, Integer> times = new TreeMap<>();
+
+  /** The failure of each replica that is closed and not yet reopened, by region. */
+  private final Map<Long, String> restarting = new ConcurrentSkipListMap<>();
 
   /**
    * @param loop the control loop
@@ -35,6 +47,46 @@ final class FailedReplicas {
     this.context = context;
     this.loop = loop;
     this.recoverMissing = recoverMissing;
+    for (State state : State.values()) {
+      Gauge.builder(
+              "arrowraft_store_unavailable_replicas",
+              this,
+              self -> self.unavailable().stream().filter(each -> each.state() == state).count())
+          .tag("state", state.toString())
+          .description("Replicas that do not apply their log; GET /status lists them")
+          .register(context.environment().meters());
+    }
+  }
+
+  /** Returns the replicas that do not apply their log, ordered by region id. Any thread. */
+  List<UnavailableReplica> unavailable() {
+    List<UnavailableReplica> found = new ArrayList<>();
+    for (RegionPeer peer : context.directory().all()) {
+      long id = peer.regionId();
+      String failure = restarting.get(id);
+      Duration suspended = peer.pipeline().suspendedFor();
+      if (context.damaged().contains(id)) {
+        found.add(new UnavailableReplica(id, State.DAMAGED, "the replica waits to be replaced"));
+      } else if (failure != null) {
+        found.add(new UnavailableReplica(id, State.RESTARTING, failure));
+      } else if (suspended.compareTo(STALLED_AFTER) > 0) {
+        String reason = "no entry has been applied for " + suspended.toSeconds() + " s";
+        found.add(new UnavailableReplica(id, State.STALLED, reason));
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Handles a failed task of the control loop. The task may have been starting replicas, so every
+   * replica that is on disk and not running is started after a pause. On the control loop.
+   */
+  void onControlFailure(RuntimeException failure) {
+    if (NodeFailure.endsNode(failure)) {
+      throw failure;
+    }
+    context.environment().faults().contained("store control loop", failure);
+    loop.schedule(PAUSE, recoverMissing);
   }
 
   /** Closes the replica, and opens it again after a pause. Any thread. */
@@ -51,6 +103,7 @@ final class FailedReplicas {
               if (peer.isClosed()) {
                 return;
               }
+              restarting.put(peer.regionId(), cause.toString());
               peer.end().close();
               // Nothing of it may be on the way to log or engine when the next one looks at them.
               peer.end()
@@ -75,6 +128,7 @@ final class FailedReplicas {
         pause,
         () -> {
           context.directory().remove(peer);
+          restarting.remove(peer.regionId());
           recoverMissing.run();
         });
   }

@@ -7,6 +7,7 @@ import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.proto.store.StoreIdent;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.server.consistency.RegionHasher;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.CollectStep;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
@@ -152,7 +153,8 @@ final class LocalRegions implements RegionStore {
                 }
               });
     } catch (RejectedExecutionException full) {
-      result.completeExceptionally(RegionErrors.serverIsBusy("workers are busy"));
+      result.completeExceptionally(
+          RegionErrors.serverIsBusy(BusyCause.QUEUE_FULL, "workers are busy"));
     }
     return result;
   }

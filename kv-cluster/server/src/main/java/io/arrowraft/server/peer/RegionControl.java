@@ -6,6 +6,7 @@ import io.arrowraft.proto.store.RegionPhase;
 import io.arrowraft.proto.store.RegionState;
 import io.arrowraft.raft.core.Message;
 import io.arrowraft.raft.transport.RaftEnvelope;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.server.apply.ApplyPipeline;
 import io.arrowraft.server.replica.PeerChanges;
@@ -65,6 +66,10 @@ final class RegionControl implements PeerEvents {
     this.groups = newGroups.apply(this::onUnknownReplica);
   }
 
+  FailedReplicas failed() {
+    return failed;
+  }
+
   PeerGroups groups() {
     return groups;
   }
@@ -122,13 +127,15 @@ final class RegionControl implements PeerEvents {
       List<SplitApply.NewReplica> replicas, boolean campaign) {
     CompletableFuture<Void> started = new CompletableFuture<>();
     loop.execute(
-        () -> {
-          CompletableFuture<?>[] each = new CompletableFuture<?>[replicas.size()];
-          for (int i = 0; i < each.length; i++) {
-            each[i] = startChild(replicas.get(i), campaign);
-          }
-          CompletableFuture.allOf(each).whenComplete((none, failure) -> started.complete(null));
-        });
+        Async.completing(
+            started,
+            () -> {
+              CompletableFuture<?>[] each = new CompletableFuture<?>[replicas.size()];
+              for (int i = 0; i < each.length; i++) {
+                each[i] = startChild(replicas.get(i), campaign);
+              }
+              CompletableFuture.allOf(each).whenComplete((none, failure) -> started.complete(null));
+            }));
     return started;
   }
 

@@ -10,9 +10,11 @@ import io.arrowraft.raft.log.LogWrite;
 import io.arrowraft.raft.transport.PeerTransport;
 import io.arrowraft.raft.transport.RaftReceiver;
 import io.arrowraft.raft.transport.StoreUnreachable;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.LoopFactory;
+import io.arrowraft.runtime.OwnedLoop;
 import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.server.columnar.ChunkFiles;
 import io.arrowraft.server.columnar.MemoryChunkFiles;
@@ -23,6 +25,7 @@ import io.arrowraft.server.heartbeat.StoreStatistics;
 import io.arrowraft.server.region.ReadGuard;
 import io.arrowraft.server.region.RegionObservers;
 import io.arrowraft.server.region.RegionStore;
+import io.arrowraft.server.region.UnavailableReplica;
 import io.arrowraft.server.replica.StoreMeters;
 import io.arrowraft.server.snapshot.SnapshotBudget;
 import io.arrowraft.server.snapshot.SnapshotInstaller;
@@ -134,7 +137,7 @@ public final class StoreRegions {
     this.logWatch =
         new LogWatch(storage.logs(), environment.time(), config.supervision().logSyncSlow());
     this.logs = logWatch;
-    this.controlLoop = loops.newLoop("store-control");
+    this.controlLoop = new OwnedLoop(loops.newLoop("store-control"), this::onControlFailure);
     WorkerPool workers = loops.newPool("store-worker", threads.workers(), 256);
     RegionDirectory directory = new RegionDirectory();
     this.context =
@@ -170,6 +173,15 @@ public final class StoreRegions {
     this.local = new LocalRegions(context, features.splits());
   }
 
+  private void onControlFailure(RuntimeException failure) {
+    control.failed().onControlFailure(failure);
+  }
+
+  /** Returns the replicas that do not apply their log, ordered by region id. Any thread. */
+  public List<UnavailableReplica> unavailable() {
+    return control.failed().unavailable();
+  }
+
   private static List<EventLoop> named(LoopFactory loops, String name, int count) {
     List<EventLoop> made = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -194,13 +206,18 @@ public final class StoreRegions {
     context
         .workers()
         .execute(
-            () -> {
-              List<CompletableFuture<Void>> logsRemoved = new ArrayList<>();
-              List<RegionState> recovered = finishHalfDone(logsRemoved);
-              // A new replica must not find the log of one that is gone.
-              CompletableFuture.allOf(logsRemoved.toArray(new CompletableFuture<?>[0]))
-                  .thenRun(() -> controlLoop.execute(() -> recover(recovered, done)));
-            });
+            Async.completing(
+                done,
+                () -> {
+                  List<CompletableFuture<Void>> logsRemoved = new ArrayList<>();
+                  List<RegionState> recovered = finishHalfDone(logsRemoved);
+                  // A new replica must not find the log of one that is gone.
+                  CompletableFuture.allOf(logsRemoved.toArray(new CompletableFuture<?>[0]))
+                      .thenRun(
+                          () ->
+                              controlLoop.execute(
+                                  Async.completing(done, () -> recover(recovered, done))));
+                }));
     return done;
   }
 

@@ -72,16 +72,20 @@ public final class RegionErrors {
                     .setEndKey(region.getEndKey())));
   }
 
-  public static RegionErrorException serverIsBusy(String reason) {
-    return serverIsBusy(reason, BUSY_BACKOFF);
+  public static RegionErrorException serverIsBusy(BusyCause cause, String reason) {
+    return serverIsBusy(cause, reason, BUSY_BACKOFF);
   }
 
   /**
-   * @param backoff when the caller should come back
+   * Returns a retryable error.
+   *
+   * @param cause the temporary condition; see {@link BusyCause} for what must not be reported here
+   * @param backoff how long the client should wait before it retries
    */
-  public static RegionErrorException serverIsBusy(String reason, Duration backoff) {
+  public static RegionErrorException serverIsBusy(
+      BusyCause cause, String reason, Duration backoff) {
     return of(
-        "busy: " + reason,
+        "busy: " + reason + " (" + cause + ")",
         Error.newBuilder()
             .setServerIsBusy(
                 ServerIsBusy.newBuilder().setReason(reason).setBackoffMs(backoff.toMillis())));
@@ -97,7 +101,7 @@ public final class RegionErrors {
 
   /** For the short time in which a region becomes part of its neighbour. */
   public static RegionErrorException merging(long regionId) {
-    return serverIsBusy("region " + regionId + " is being merged");
+    return serverIsBusy(BusyCause.OPERATION_IN_PROGRESS, "region " + regionId + " is being merged");
   }
 
   public static RegionErrorException staleCommand(String reason) {

@@ -16,6 +16,7 @@ import io.arrowraft.proto.store.VerifyHashCommand;
 import io.arrowraft.raft.core.Entry;
 import io.arrowraft.raft.core.EntryType;
 import io.arrowraft.server.region.CollectStep;
+import io.arrowraft.server.region.InvalidCommandException;
 import io.arrowraft.server.state.Mutations;
 import io.arrowraft.server.state.Versioned;
 import io.arrowraft.storage.engine.WriteBatch;
@@ -27,8 +28,11 @@ public final class CommandCodec {
   private CommandCodec() {}
 
   public static byte[] data(RegionEpoch epoch, List<WriteBatch.Operation> mutations) {
-    return Versioned.encode(
-        RegionCommand.newBuilder().setEpoch(epoch).setData(Mutations.encode(mutations)).build());
+    return Versioned.encode(dataCommand(epoch, mutations));
+  }
+
+  static RegionCommand dataCommand(RegionEpoch epoch, List<WriteBatch.Operation> mutations) {
+    return RegionCommand.newBuilder().setEpoch(epoch).setData(Mutations.encode(mutations)).build();
   }
 
   public static byte[] collect(RegionEpoch epoch, CollectStep step) {
@@ -103,7 +107,12 @@ public final class CommandCodec {
     if (entry.data().length == 0) {
       return true;
     }
-    RegionCommand command = decode(entry.data());
+    RegionCommand command;
+    try {
+      command = RegionCommandRules.decode(entry.data());
+    } catch (InvalidCommandException rejected) {
+      return true; // The applier rejects it, which changes nothing.
+    }
     return command.hasData()
         || command.hasCollect()
         || command.hasComputeHash()
@@ -122,7 +131,13 @@ public final class CommandCodec {
     if (entry.type() == EntryType.MEMBERSHIP || entry.data().length == 0) {
       return Optional.of(List.of());
     }
-    RegionCommand command = decode(entry.data());
+    RegionCommand command;
+    try {
+      command = RegionCommandRules.decode(entry.data());
+      RegionCommandRules.checkMutations(command);
+    } catch (InvalidCommandException rejected) {
+      return Optional.of(List.of()); // The applier has rejected it.
+    }
     Optional<DataCommand> data =
         switch (command.getCommandCase()) {
           case DATA -> Optional.of(command.getData());

@@ -2,6 +2,7 @@ package io.arrowraft.server.replica;
 
 import io.arrowraft.raft.RaftGroup;
 import io.arrowraft.raft.ReadOutcome;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.ReadBlockedException;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
@@ -65,7 +66,8 @@ final class IndexReads {
       return RegionErrors.notLeader(peer.regionId(), peer.peerById(noLeader.leaderPeer()));
     }
     if (outcome instanceof ReadOutcome.Overloaded) {
-      return RegionErrors.serverIsBusy("too many reads wait for confirmation");
+      return RegionErrors.serverIsBusy(
+          BusyCause.QUEUE_FULL, "too many reads wait for confirmation");
     }
     if (outcome instanceof ReadOutcome.Closed) {
       return RegionErrors.regionNotFound(peer.regionId());

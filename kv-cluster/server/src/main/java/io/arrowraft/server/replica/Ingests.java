@@ -1,6 +1,7 @@
 package io.arrowraft.server.replica;
 
 import io.arrowraft.proto.store.StagedFile;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.storage.engine.EngineReader;
@@ -50,7 +51,8 @@ final class Ingests {
     underWay.headMap(peer.appliedIndex(), true).clear();
     for (StagedFile file : files) {
       if (underWay.values().stream().anyMatch(others -> others.contains(file))) {
-        throw RegionErrors.serverIsBusy("file " + file.getName() + " is being taken in");
+        throw RegionErrors.serverIsBusy(
+            BusyCause.OPERATION_IN_PROGRESS, "file " + file.getName() + " is being taken in");
       }
       if (RegionRecords.stagedFile(engine, file.getName()).isEmpty()) {
         throw RegionErrors.other(

@@ -1,11 +1,14 @@
 package io.arrowraft.server.replica;
 
 import io.arrowraft.proto.metapb.RegionEpoch;
+import io.arrowraft.proto.store.RegionCommand;
 import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.raft.CommittedEntry;
 import io.arrowraft.raft.ProposalResult;
 import io.arrowraft.raft.RaftGroup;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.CollectStep;
+import io.arrowraft.server.region.InvalidCommandException;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
@@ -13,6 +16,7 @@ import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.region.RequestTimes;
 import io.arrowraft.server.region.SafePointPassedException;
 import io.arrowraft.server.region.UndeterminedResultException;
+import io.arrowraft.server.state.Versioned;
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.EngineException;
 import io.arrowraft.storage.engine.WriteBatch;
@@ -101,12 +105,13 @@ public final class RegionRequests {
   public CompletableFuture<Void> write(
       RegionContext request, long term, List<WriteBatch.Operation> mutations) {
     peer.traffic().load().onWrite(mutations);
-    byte[] command = CommandCodec.data(request.epoch(), mutations);
+    RegionCommand command = CommandCodec.dataCommand(request.epoch(), mutations);
+    byte[] encoded = Versioned.encode(command);
     return this.<EntryOutcome>admit(
             result -> {
               check(request);
               RequestChecks.version(request, peer.region(), host.directory());
-              propose(request, command, term, result);
+              propose(request, command, encoded, term, result);
             })
         .thenApply(outcome -> null);
   }
@@ -179,27 +184,48 @@ public final class RegionRequests {
       underWay.decrementAndGet();
       host.meters().onBusy();
       result.completeExceptionally(
-          RegionErrors.serverIsBusy("too many requests to region " + regionId));
+          RegionErrors.serverIsBusy(
+              BusyCause.QUEUE_FULL, "too many requests to region " + regionId));
       return result;
     }
     result.whenComplete((value, failure) -> underWay.decrementAndGet());
-    peer.loop()
-        .execute(
-            () -> {
-              try {
-                if (!peer.isServing()) {
-                  throw RegionErrors.regionNotFound(regionId);
-                }
-                peer.group().wake();
-                action.run(result);
-              } catch (RegionErrorException refusal) {
-                result.completeExceptionally(refusal);
-              } catch (CorruptDataException unreadable) {
-                result.completeExceptionally(RegionErrors.regionNotFound(regionId));
-                throw unreadable;
-              }
-            });
+    execute(action, result);
     return result;
+  }
+
+  /**
+   * Runs one step of an admitted request on the region's loop. If the step throws, {@code result}
+   * fails; an unexpected exception also restarts the replica. Any thread.
+   */
+  public <T> void execute(Action<T> action, CompletableFuture<T> result) {
+    peer.loop().execute(() -> run(action, result));
+  }
+
+  private <T> void run(Action<T> action, CompletableFuture<T> result) {
+    try {
+      if (!peer.isServing()) {
+        throw RegionErrors.regionNotFound(regionId);
+      }
+      peer.group().wake();
+      action.run(result);
+    } catch (RegionErrorException | InvalidCommandException rejection) {
+      result.completeExceptionally(rejection);
+    } catch (CorruptDataException unreadable) {
+      result.completeExceptionally(RegionErrors.regionNotFound(regionId));
+      throw unreadable;
+    } catch (RuntimeException | StackOverflowError failure) {
+      // The step may have proposed an entry. The replica must be closed before the caller releases
+      // its latches (correctness rule 51), so the restart is queued first.
+      peer.guard(
+          () -> {
+            throw failure;
+          });
+      String message = "region " + regionId + " restarts after an internal error: " + failure;
+      peer.loop()
+          .execute(
+              () ->
+                  result.completeExceptionally(new UndeterminedResultException(regionId, message)));
+    }
   }
 
   // Requests.
@@ -243,16 +269,25 @@ public final class RegionRequests {
    */
   public long propose(
       RegionContext request, byte[] command, long term, CompletableFuture<EntryOutcome> result) {
+    return propose(request, RegionCommandRules.decode(command), command, term, result);
+  }
+
+  private long propose(
+      RegionContext request,
+      RegionCommand command,
+      byte[] encoded,
+      long term,
+      CompletableFuture<EntryOutcome> result) {
     long bytesMax = host.config().entryBytesMax();
-    if (command.length > bytesMax) {
-      throw RegionErrors.entryTooLarge(regionId, command.length, bytesMax);
+    if (encoded.length > bytesMax) {
+      throw RegionErrors.entryTooLarge(regionId, encoded.length, bytesMax);
     }
     if (request.deadline().isExpired(host.environment().time())) {
       throw RegionErrors.staleCommand("the deadline passed before the proposal");
     }
     Proposal proposal = new Proposal(result, request.times());
     request.times().mark(RequestTimes.Stage.PROPOSED);
-    ProposalResult proposed = peer.group().propose(command, proposal, term);
+    ProposalResult proposed = CommandProposals.propose(peer, command, encoded, proposal, term);
     if (proposed instanceof ProposalResult.Refused refused) {
       throw RequestChecks.refusal(peer, refused);
     }

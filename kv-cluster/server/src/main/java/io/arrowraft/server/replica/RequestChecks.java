@@ -6,6 +6,7 @@ import io.arrowraft.proto.metapb.RegionEpoch;
 import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.raft.ProposalResult;
 import io.arrowraft.raft.core.ProposeResult;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
@@ -78,7 +79,8 @@ final class RequestChecks {
       return RegionErrors.entryTooLarge(peer.regionId(), large.bytes(), large.bytesMax());
     }
     if (refused instanceof ProposalResult.Overloaded) {
-      return RegionErrors.serverIsBusy("too many writes wait to be committed");
+      return RegionErrors.serverIsBusy(
+          BusyCause.BUDGET_IN_USE, "too many writes wait to be committed");
     }
     if (refused instanceof ProposalResult.Rejected rejected) {
       return rejection(rejected.reason());
@@ -88,10 +90,12 @@ final class RequestChecks {
 
   private static RegionErrorException rejection(ProposeResult.Refused reason) {
     if (reason instanceof ProposeResult.Transferring) {
-      return RegionErrors.serverIsBusy("leadership is being handed over");
+      return RegionErrors.serverIsBusy(
+          BusyCause.OPERATION_IN_PROGRESS, "leadership is being handed over");
     }
     if (reason instanceof ProposeResult.MembershipChangePending) {
-      return RegionErrors.serverIsBusy("another membership change is under way");
+      return RegionErrors.serverIsBusy(
+          BusyCause.OPERATION_IN_PROGRESS, "another membership change is under way");
     }
     if (reason instanceof ProposeResult.MembershipChangeInvalid invalid) {
       return RegionErrors.other(invalid.problem());

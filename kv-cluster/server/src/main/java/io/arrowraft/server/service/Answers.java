@@ -6,9 +6,10 @@ import io.arrowraft.proto.kvrpcpb.KeyError;
 import io.arrowraft.proto.kvrpcpb.SafePointPassed;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.FaultHandler;
-import io.arrowraft.runtime.InvariantViolation;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.server.region.BusyCause;
+import io.arrowraft.server.region.InvalidCommandException;
 import io.arrowraft.server.region.ReadBlockedException;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
@@ -22,15 +23,12 @@ import io.arrowraft.storage.engine.EngineException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Turns every way in which a request can fail into the response that clients understand. The one
  * place where failures become protocol.
  */
 final class Answers {
-  private static final Logger LOG = LoggerFactory.getLogger(Answers.class);
 
   /** A step of a request that may throw. */
   @FunctionalInterface
@@ -74,6 +72,7 @@ final class Answers {
               answered -> {
                 if (!answered) {
                   throw RegionErrors.serverIsBusy(
+                      BusyCause.DEPENDENCY_UNAVAILABLE,
                       "the placement driver does not answer, and without it: "
                           + ahead.getMessage());
                 }
@@ -99,8 +98,8 @@ final class Answers {
     if (failure instanceof UndeterminedResultException unknown) {
       return form.regionError().apply(undetermined(unknown));
     }
-    if (failure instanceof InvalidRequestException invalid) {
-      return form.invalid().apply(invalid.getMessage());
+    if (failure instanceof InvalidRequestException || failure instanceof InvalidCommandException) {
+      return form.invalid().apply(failure.getMessage());
     }
     if (failure instanceof ResponseTooLargeException tooLarge) {
       throw new RpcException(RpcStatus.RESOURCE_EXHAUSTED, tooLarge.getMessage());
@@ -121,11 +120,9 @@ final class Answers {
     if (failure instanceof EngineException) {
       // What cannot be read must not be served from.
       faults.fatal("request", failure);
-    } else if (failure instanceof InvariantViolation) {
-      // Whatever was asked for must not be served; others ask for other things.
-      faults.contained("request", failure);
     } else {
-      LOG.error("request failed for a reason that no response describes", failure);
+      // Only this request fails. The failure is logged and counted.
+      faults.report("request", failure);
     }
     return new RpcException(
         RpcStatus.INTERNAL, "the store could not serve this request: " + failure, failure);

@@ -5,6 +5,7 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.TimeSource;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.region.RegionSnapshot;
@@ -112,7 +113,8 @@ final class RegionLocks {
     CompletionStage<TxnResult<Done>> settled =
         walks.size() > WALKS_MAX
             ? CompletableFuture.failedFuture(
-                RegionErrors.serverIsBusy("locks of too many transactions are being settled"))
+                RegionErrors.serverIsBusy(
+                    BusyCause.QUEUE_FULL, "locks of too many transactions are being settled"))
             : settle(own, settling, KeyRange.ALL);
     settled.whenComplete(
         (done, failure) -> {

@@ -4,6 +4,7 @@ import io.arrowraft.proto.store.SnapshotManifest;
 import io.arrowraft.raft.transport.SnapshotSink;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.storage.engine.Engine;
 import java.io.ByteArrayOutputStream;
@@ -108,6 +109,7 @@ final class IncomingSnapshot implements SnapshotSink {
       end();
       result.completeExceptionally(
           RegionErrors.serverIsBusy(
+              BusyCause.OPERATION_IN_PROGRESS,
               "the range of region " + manifest.getRegion().getId() + " is not free"));
     } else if (hasEnded()) {
       if (!destroyed.getAsBoolean()) {

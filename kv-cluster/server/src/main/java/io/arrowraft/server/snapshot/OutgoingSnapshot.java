@@ -6,6 +6,7 @@ import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.HoldingTask;
 import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.server.flow.MemoryClaim;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.EngineException;
@@ -67,7 +68,8 @@ final class OutgoingSnapshot implements SnapshotSource {
     try {
       workers.execute(new HoldingTask(() -> read(result), this::close));
     } catch (RejectedExecutionException full) {
-      result.completeExceptionally(RegionErrors.serverIsBusy("workers are busy"));
+      result.completeExceptionally(
+          RegionErrors.serverIsBusy(BusyCause.QUEUE_FULL, "workers are busy"));
     }
     return result;
   }

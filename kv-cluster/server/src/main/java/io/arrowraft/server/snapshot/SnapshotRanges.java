@@ -158,27 +158,29 @@ public final class SnapshotRanges implements IncomingSnapshot.Reservations {
    * been a split.
    */
   private void stopNext(Clearing clearing) {
-    Optional<Region> next =
-        ranges.holders(clearing.incoming().getRegion()).stream()
-            .filter(region -> !clearing.seen().contains(region.getId()))
-            .findFirst();
-    if (next.isEmpty()) {
-      clearing.done().complete(clearing.ended());
-      return;
-    }
-    Region region = next.get();
-    Optional<? extends Replica> peer = host.directory().find(region.getId());
-    if (peer.isEmpty()) {
+    for (Region region : ranges.holders(clearing.incoming().getRegion())) {
+      if (clearing.seen().contains(region.getId())) {
+        continue;
+      }
+      Optional<? extends Replica> peer = host.directory().find(region.getId());
+      if (peer.isPresent()) {
+        stopHolder(peer.get(), region, clearing);
+        return;
+      }
       clearing.seen().add(region.getId());
-      stopNext(clearing);
-    } else if (MergedRegions.contains(clearing.incoming().getMergedList(), region.getId())) {
-      stop(peer.get(), region, clearing);
+    }
+    clearing.done().complete(clearing.ended());
+  }
+
+  private void stopHolder(Replica peer, Region region, Clearing clearing) {
+    if (MergedRegions.contains(clearing.incoming().getMergedList(), region.getId())) {
+      stop(peer, region, clearing);
     } else {
       // Made by a split of one that has been stopped, whose data it will want: that is a deadlock.
       host.damaged()
           .report(
               region.getId(),
-              peer.get().peerId(),
+              peer.peerId(),
               "what it needs is part of region " + clearing.incoming().getRegion().getId());
       stopLater(clearing);
     }

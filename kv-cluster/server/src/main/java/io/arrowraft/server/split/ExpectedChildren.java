@@ -1,5 +1,6 @@
 package io.arrowraft.server.split;
 
+import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.server.replica.Replica;
 import io.arrowraft.server.replica.ReplicaHost;
@@ -37,14 +38,21 @@ public final class ExpectedChildren {
     return expected.contains(regionId);
   }
 
-  /** Any thread; completes when nothing else touches the regions' replicas. */
+  /**
+   * Reserves the regions. Callable from any thread. The caller must call {@link #done} afterwards,
+   * even if the result fails.
+   *
+   * @return completes when nothing else touches the replicas of these regions
+   */
   public CompletableFuture<Void> expect(List<Long> regionIds) {
     CompletableFuture<Void> quiet = new CompletableFuture<>();
     loop.execute(
-        () -> {
-          expected.addAll(regionIds);
-          settleNext(new ArrayDeque<>(regionIds), quiet);
-        });
+        Async.completing(
+            quiet,
+            () -> {
+              expected.addAll(regionIds);
+              settleNext(new ArrayDeque<>(regionIds), quiet);
+            }));
     return quiet;
   }
 
@@ -60,35 +68,39 @@ public final class ExpectedChildren {
   public void done(List<Long> regionIds) {
     loop.execute(
         () -> {
-          expected.removeAll(regionIds);
           for (long regionId : regionIds) {
+            expected.remove(regionId);
             Optional.ofNullable(stopped.remove(regionId)).ifPresent(directory::remove);
           }
         });
   }
 
   private void settleNext(ArrayDeque<Long> regionIds, CompletableFuture<Void> quiet) {
-    Long regionId = regionIds.peekFirst();
-    if (regionId == null) {
-      quiet.complete(null);
-      return;
+    for (; !regionIds.isEmpty(); regionIds.removeFirst()) {
+      Optional<? extends Replica> present = directory.find(regionIds.peekFirst());
+      if (present.isPresent()) {
+        settleFirst(present.get(), regionIds, quiet);
+        return;
+      }
     }
-    Optional<? extends Replica> present = directory.find(regionId);
-    if (present.isEmpty()) {
-      regionIds.removeFirst();
-      settleNext(regionIds, quiet);
-      return;
-    }
-    settle(present.get())
-        .thenAccept(
-            busy ->
+    quiet.complete(null);
+  }
+
+  private void settleFirst(
+      Replica peer, ArrayDeque<Long> regionIds, CompletableFuture<Void> quiet) {
+    Runnable next = Async.completing(quiet, () -> settleNext(regionIds, quiet));
+    settle(peer)
+        .whenComplete(
+            (busy, failure) ->
                 loop.execute(
                     () -> {
-                      if (busy) {
-                        loop.schedule(LOOK_AGAIN, () -> settleNext(regionIds, quiet));
+                      if (failure != null) {
+                        quiet.completeExceptionally(failure);
+                      } else if (busy) {
+                        loop.schedule(LOOK_AGAIN, next);
                       } else {
                         regionIds.removeFirst();
-                        settleNext(regionIds, quiet);
+                        next.run();
                       }
                     }));
   }
@@ -103,18 +115,20 @@ public final class ExpectedChildren {
     CompletableFuture<Boolean> settled = new CompletableFuture<>();
     peer.loop()
         .execute(
-            () -> {
-              boolean empty = peer.region() == null;
-              boolean busy = peer.end().isLeaving() || (empty && peer.group().awaitsSnapshot());
-              CompletableFuture<Void> atRest = CompletableFuture.completedFuture(null);
-              if (!busy && empty) {
-                peer.end().close();
-                loop.execute(() -> stopped.put(peer.regionId(), peer));
-                // A vote that it gives now is for its successor to know.
-                atRest = peer.end().settled();
-              }
-              atRest.thenRun(() -> peer.applyLoop().execute(() -> settled.complete(busy)));
-            });
+            Async.completing(
+                settled,
+                () -> {
+                  boolean empty = peer.region() == null;
+                  boolean busy = peer.end().isLeaving() || (empty && peer.group().awaitsSnapshot());
+                  CompletableFuture<Void> atRest = CompletableFuture.completedFuture(null);
+                  if (!busy && empty) {
+                    peer.end().close();
+                    loop.execute(() -> stopped.put(peer.regionId(), peer));
+                    // A vote that it gives now is for its successor to know.
+                    atRest = peer.end().settled();
+                  }
+                  atRest.thenRun(() -> peer.applyLoop().execute(() -> settled.complete(busy)));
+                }));
     return settled;
   }
 }

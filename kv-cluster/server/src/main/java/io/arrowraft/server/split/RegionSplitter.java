@@ -9,9 +9,12 @@ import io.arrowraft.proto.store.NewRegion;
 import io.arrowraft.proto.store.SplitCommand;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Deadline;
+import io.arrowraft.runtime.rpc.RpcException;
+import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.server.region.BusyCause;
+import io.arrowraft.server.region.InvalidCommandException;
 import io.arrowraft.server.region.LoadCounts;
 import io.arrowraft.server.region.RegionContext;
-import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.replica.CommandCodec;
 import io.arrowraft.server.replica.EntryOutcome;
@@ -99,21 +102,31 @@ public final class RegionSplitter {
       Region region,
       List<byte[]> keys,
       CompletableFuture<List<Region>> result) {
-    Async.on(peer.loop(), host.pd().askBatchSplit(region, keys.size()))
+    host.pd()
+        .askBatchSplit(region, keys.size())
         .whenComplete(
             (ids, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(
-                    RegionErrors.serverIsBusy(
-                        "no ids for the split: " + Async.cause(failure).getMessage()));
-                return;
-              }
-              try {
-                propose(peer, request, region, keys, ids, result);
-              } catch (RegionErrorException refusal) {
-                result.completeExceptionally(refusal);
+              if (failure == null) {
+                peer.requests()
+                    .execute(
+                        admitted -> propose(peer, request, region, keys, ids, admitted), result);
+              } else {
+                result.completeExceptionally(withoutIds(keys.size(), Async.cause(failure)));
               }
             });
+  }
+
+  /** A split is retried only if the placement driver can return a different result next time. */
+  private static RuntimeException withoutIds(int keys, Throwable failure) {
+    if (failure.getCause() instanceof RpcException rpc
+        && rpc.status() == RpcStatus.INVALID_ARGUMENT) {
+      return new InvalidCommandException(
+          "cannot split a region at %d keys; use fewer keys per request: %s"
+              .formatted(keys, failure.getMessage()),
+          failure);
+    }
+    return RegionErrors.serverIsBusy(
+        BusyCause.DEPENDENCY_UNAVAILABLE, "no ids for the split: " + failure.getMessage());
   }
 
   private void propose(
@@ -123,19 +136,19 @@ public final class RegionSplitter {
       List<byte[]> keys,
       List<SplitIds> ids,
       CompletableFuture<List<Region>> result) {
-    if (peer.isClosed()) {
-      throw RegionErrors.regionNotFound(peer.regionId());
-    }
+
     peer.requests().requireLeader();
     peer.requests().requireNotMerging();
     // The ids are for the peers of then.
     peer.requests().requireEpoch(region.getRegionEpoch());
     if (PeerChanges.isJoint(region)) {
-      throw RegionErrors.serverIsBusy("the region's peers are changing");
+      throw RegionErrors.serverIsBusy(
+          BusyCause.OPERATION_IN_PROGRESS, "the region's peers are changing");
     }
     if (ids.size() != keys.size() || !areNew(ids, region)) {
       // Once committed they are for good.
       throw RegionErrors.serverIsBusy(
+          BusyCause.DEPENDENCY_UNAVAILABLE,
           "the placement driver gave ids that no split can use: " + ids);
     }
     SplitCommand.Builder command = SplitCommand.newBuilder();

@@ -57,10 +57,7 @@ public final class SplitApply {
       return List.of();
     }
     childrenReserved = false;
-    if (!SplitParts.fits(context.region(), command)) {
-      context.refuse(entry);
-      return List.of();
-    }
+
     SplitParts parts = SplitParts.of(context.region(), command);
     Counts countsOfPart = context.counts().dividedBy(parts.children().size() + 1);
     // It reads, and may fail: until then the whole range is this replica's.

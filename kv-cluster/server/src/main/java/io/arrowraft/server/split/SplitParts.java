@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.store.NewRegion;
 import io.arrowraft.proto.store.SplitCommand;
-import io.arrowraft.server.state.KeyRanges;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,23 +15,7 @@ import java.util.List;
  * @param remainder the old region with what is left of its range
  */
 record SplitParts(List<Region> children, Region remainder) {
-  /**
-   * Whether the command can be carried out. One that does not fit is refused alike by every
-   * replica: none was ever able to apply it.
-   */
-  static boolean fits(Region region, SplitCommand command) {
-    Region rest = region;
-    for (NewRegion part : command.getPartsList()) {
-      if (part.getPeerIdsCount() != region.getPeersCount()
-          || !KeyRanges.containsInside(rest, part.getSplitKey().toByteArray())) {
-        return false;
-      }
-      rest = rest.toBuilder().setStartKey(part.getSplitKey()).build();
-    }
-    return true;
-  }
-
-  /** The parts, if the command fits. */
+  /** Returns the parts for a command that has passed validation. */
   static SplitParts of(Region region, SplitCommand command) {
     long version = region.getRegionEpoch().getVersion() + command.getPartsCount();
     List<Region> children = new ArrayList<>(command.getPartsCount());

@@ -12,8 +12,10 @@ import io.arrowraft.rpc.http.HttpAnswer;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpRoutes;
+import io.arrowraft.runtime.TaskFailures;
 import io.arrowraft.runtime.security.SecurityOptions;
 import io.arrowraft.server.region.RegionView;
+import io.arrowraft.server.region.UnavailableReplica;
 import io.arrowraft.server.store.StoreConfig;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.HexFormat;
@@ -44,13 +46,15 @@ public final class StoreStatusHttp implements HttpHandler {
       long storeId,
       String address,
       List<RegionView> regions,
+      List<UnavailableReplica> unavailable,
       Optional<OnlineConfig> online) {
     public Serving {
       regions = List.copyOf(regions);
+      unavailable = List.copyOf(unavailable);
     }
 
     public Serving(long clusterId, long storeId, String address, List<RegionView> regions) {
-      this(clusterId, storeId, address, regions, Optional.empty());
+      this(clusterId, storeId, address, regions, List.of(), Optional.empty());
     }
   }
 
@@ -59,6 +63,7 @@ public final class StoreStatusHttp implements HttpHandler {
   private final Supplier<Optional<Serving>> store;
   private final Supplier<String> exposition;
   private final StoreGauges gauges;
+  private final MeterRegistry meters;
   private final Executor pool;
   private final HttpRoutes routes;
 
@@ -81,6 +86,7 @@ public final class StoreStatusHttp implements HttpHandler {
     this.store = store;
     this.exposition = exposition;
     this.gauges = new StoreGauges(meters);
+    this.meters = meters;
     this.pool = pool;
     this.routes =
         HttpRoutes.builder()
@@ -193,15 +199,26 @@ public final class StoreStatusHttp implements HttpHandler {
 
   private ObjectNode status(Serving serving) {
     long leaders = serving.regions().stream().filter(RegionView::isLeader).count();
-    return object()
-        .put("version", version)
-        // A number of 64 bits, unsigned, is more than most readers of JSON take.
-        .put("cluster_id", Long.toUnsignedString(serving.clusterId()))
-        .put("store_id", serving.storeId())
-        .put("address", serving.address())
-        .put("status_address", config.listen().statusAddress())
-        .put("region_count", serving.regions().size())
-        .put("leader_count", leaders);
+    ObjectNode status =
+        object()
+            .put("version", version)
+            // A number of 64 bits, unsigned, is more than most readers of JSON take.
+            .put("cluster_id", Long.toUnsignedString(serving.clusterId()))
+            .put("store_id", serving.storeId())
+            .put("address", serving.address())
+            .put("status_address", config.listen().statusAddress())
+            .put("region_count", serving.regions().size())
+            .put("leader_count", leaders)
+            .put("failed_tasks", TaskFailures.count(meters));
+    ArrayNode unavailable = status.putArray("unavailable_replicas");
+    for (UnavailableReplica replica : serving.unavailable()) {
+      unavailable
+          .addObject()
+          .put("region_id", replica.regionId())
+          .put("state", replica.state().toString())
+          .put("reason", replica.reason());
+    }
+    return status;
   }
 
   private static ObjectNode regions(Serving serving) {

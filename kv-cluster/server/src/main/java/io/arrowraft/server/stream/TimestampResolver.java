@@ -8,6 +8,7 @@ import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.HoldingTask;
 import io.arrowraft.runtime.WorkerPool;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.ReadBlockedException;
 import io.arrowraft.server.region.ReadGuard;
 import io.arrowraft.server.region.RegionContext;
@@ -86,7 +87,8 @@ public final class TimestampResolver {
                   () -> {
                     view.close();
                     done.completeExceptionally(
-                        RegionErrors.serverIsBusy("no worker reads the locks"));
+                        RegionErrors.serverIsBusy(
+                            BusyCause.QUEUE_FULL, "no worker reads the locks"));
                   };
               try {
                 workers.execute(

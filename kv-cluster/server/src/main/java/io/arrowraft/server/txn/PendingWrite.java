@@ -62,6 +62,9 @@ final class PendingWrite<R> {
       outcome = command.evaluate(snapshot);
     } catch (RuntimeException failure) {
       undecided = regions.readFailure(request.regionId(), failure);
+    } catch (StackOverflowError overflow) {
+      // The command must complete, or its latches would block its keys forever.
+      undecided = overflow;
     }
   }
 

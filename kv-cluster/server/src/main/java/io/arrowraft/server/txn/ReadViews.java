@@ -2,8 +2,8 @@ package io.arrowraft.server.txn;
 
 import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.storage.mvcc.ReadView;
+import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 
 /** Factory of read views: what a request's context lets a read see. */
 public final class ReadViews {
@@ -21,8 +21,8 @@ public final class ReadViews {
                 new ReadView(
                     readTs,
                     isolation,
-                    Set.copyOf(context.getResolvedLocksList()),
-                    Set.copyOf(context.getCommittedLocksList())));
+                    new HashSet<>(context.getResolvedLocksList()),
+                    new HashSet<>(context.getCommittedLocksList())));
   }
 
   private static Optional<ReadView.Isolation> isolation(Context context) {

@@ -1,6 +1,7 @@
 package io.arrowraft.server.txn;
 
 import com.google.protobuf.MessageLite;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.HoldingTask;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.WorkerPool;
@@ -8,6 +9,7 @@ import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.flow.MeteredCall;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.Gathering;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrors;
@@ -73,11 +75,14 @@ public final class SnapshotReads {
           }
           try {
             workers.execute(
-                new HoldingTask(() -> run(request, call, snapshot, work, result), snapshot::close),
+                new HoldingTask(
+                    Async.completing(result, () -> run(request, call, snapshot, work, result)),
+                    snapshot::close),
                 request.priority());
           } catch (RejectedExecutionException full) {
             snapshot.close();
-            result.completeExceptionally(RegionErrors.serverIsBusy("too many reads are waiting"));
+            result.completeExceptionally(
+                RegionErrors.serverIsBusy(BusyCause.QUEUE_FULL, "too many reads are waiting"));
           }
         });
     return result;

@@ -12,6 +12,7 @@ import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.flow.Admission;
 import io.arrowraft.server.flow.FlowController;
+import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
@@ -127,11 +128,16 @@ public final class WriteScheduler {
     long pending = pendingCommands.incrementAndGet();
     long bytes = pendingBytes.addAndGet(byteSize);
     if (pending > limits.pendingCommandsMax()) {
-      return refuse(request, byteSize, RegionErrors.serverIsBusy("too many pending writes"));
+      return refuse(
+          request,
+          byteSize,
+          RegionErrors.serverIsBusy(BusyCause.QUEUE_FULL, "too many pending writes"));
     }
     if (bytes > limits.pendingBytesMax() && bytes > byteSize) {
       return refuse(
-          request, byteSize, RegionErrors.serverIsBusy("too many bytes of pending writes"));
+          request,
+          byteSize,
+          RegionErrors.serverIsBusy(BusyCause.BUDGET_IN_USE, "too many bytes of pending writes"));
     }
     Admission admission = flow.admit(byteSize, command.addsData(), pending, request.priority());
     if (admission instanceof Admission.Busy busy) {
@@ -166,7 +172,8 @@ public final class WriteScheduler {
       return false;
     }
     if (!inbox.offer(task)) {
-      RegionErrorException full = RegionErrors.serverIsBusy("too many pending writes");
+      RegionErrorException full =
+          RegionErrors.serverIsBusy(BusyCause.QUEUE_FULL, "too many pending writes");
       task.result.completeExceptionally(refusal(task.request, task.byteSize, full));
       return false;
     }
@@ -319,7 +326,9 @@ public final class WriteScheduler {
     } catch (RejectedExecutionException full) {
       snapshot.close();
       refused.increment(group.writes().size());
-      finishOnLoop(group.writes(), RegionErrors.serverIsBusy("too many reads are waiting"));
+      finishOnLoop(
+          group.writes(),
+          RegionErrors.serverIsBusy(BusyCause.QUEUE_FULL, "too many reads are waiting"));
     }
   }
 

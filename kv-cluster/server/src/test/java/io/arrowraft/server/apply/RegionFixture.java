@@ -10,6 +10,7 @@ import io.arrowraft.proto.store.RegionPhase;
 import io.arrowraft.proto.store.RegionState;
 import io.arrowraft.proto.store.SplitCommand;
 import io.arrowraft.raft.core.Entry;
+import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.server.consistency.ConsistencyListener;
 import io.arrowraft.server.region.RegionObservers;
 import io.arrowraft.server.replica.CommandCodec;
@@ -40,6 +41,11 @@ public final class RegionFixture {
 
         @Override
         public void verifyHash(long regionId, long peerId, long index, long hash) {}
+      };
+
+  private static final FaultHandler NO_FATAL_FAULTS =
+      (component, cause) -> {
+        throw new AssertionError(component, cause);
       };
 
   private RegionFixture() {}
@@ -108,9 +114,12 @@ public final class RegionFixture {
   public static RegionApplier applier(
       Engine engine, RegionObservers observers, Region region, ApplyState applied) {
     return new RegionApplier(
-        new RegionApplier.Wiring(engine, observers, STORE, HeldSafePoint.of(engine), NO_CHECKS),
-        PEER,
-        region,
-        applied);
+        wiring(engine, observers, STORE, NO_FATAL_FAULTS), PEER, region, applied);
+  }
+
+  static RegionApplier.Wiring wiring(
+      Engine engine, RegionObservers observers, long storeId, FaultHandler faults) {
+    return new RegionApplier.Wiring(
+        engine, observers, storeId, HeldSafePoint.of(engine), NO_CHECKS, faults);
   }
 }

@@ -201,6 +201,8 @@ class ImportServicesTest {
         imports.write(meta("b", region()), versions(TS, "k", "x".repeat(200)));
     assertThat(large.await(1)).isEmpty();
     assertThat(large.failure().getMessage()).contains("streamBytesMax");
+    // Clients retry RESOURCE_EXHAUSTED, and this stream can never succeed.
+    assertThat(large.failure().status()).isEqualTo(RpcStatus.INVALID_ARGUMENT);
     assertThat(imports.write(meta("c", region()), versions(TS, "k", "x".repeat(100))).await(1))
         .hasSize(1);
     RecordingStream<WriteResponse> further =

@@ -26,6 +26,9 @@ public final class PowerCut {
     }
   }
 
+  /** Runs before each point read of the data engine; a test can throw from it. */
+  Runnable beforeRead = () -> {};
+
   private long left = Long.MAX_VALUE;
   private boolean lost;
   private TestWorld.Life life;
@@ -109,6 +112,7 @@ public final class PowerCut {
 
     @Override
     public byte[] get(ColumnFamily family, byte[] key) {
+      beforeRead.run();
       return engine.get(family, key);
     }
 

@@ -515,4 +515,20 @@ public final class TestCluster {
       return nodes.get(store).store.receiver();
     }
   }
+
+  /** A cluster whose region 1 has a single replica, on store 1. */
+  public static TestCluster single(long seed, RegionConfig config) {
+    TestCluster cluster = new TestCluster(seed, config);
+    cluster.nodes.tailMap(2L).clear();
+    Node node = cluster.nodes.get(1L);
+    Region region = wholeRegion().toBuilder().removePeers(2).removePeers(1).build();
+    RegionFixture.create(node.engine, region, RegionFixture.PEER);
+    cluster.start(node);
+    return cluster;
+  }
+
+  /** Appends an entry to the log of a stopped store, bypassing all checks of proposals. */
+  public void appendToLog(Node node, long regionId, byte[] data) {
+    node.logs.append(regionId, data);
+  }
 }

@@ -88,6 +88,17 @@ public final class TestLogs implements LogStore {
     }
   }
 
+  /** Appends an entry in the term of the last one. */
+  void append(long groupId, byte[] data) {
+    GroupLogState state = states.get(groupId);
+    long index = state.lastIndex() + 1;
+    long term = entries.get(groupId).get(state.lastIndex()).term();
+    entries.get(groupId).put(index, Entry.normal(term, index, data));
+    states.put(
+        groupId,
+        new GroupLogState(state.hardState(), state.truncatedIndex(), state.truncatedTerm(), index));
+  }
+
   /** Term, vote and bounds of a group can no longer be read. */
   void loseState(long groupId) {
     lostStates.add(groupId);

@@ -22,6 +22,8 @@ import io.arrowraft.proto.pdpb.StoreHeartbeatResponse;
 import io.arrowraft.proto.pdpb.StoreStats;
 import io.arrowraft.proto.pdpb.TransferLeader;
 import io.arrowraft.runtime.rpc.ProtocolVersion;
+import io.arrowraft.runtime.rpc.RpcException;
+import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.state.KeyRanges;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 /** A placement driver in memory that remembers what it is told and orders what a test wants. */
 public final class TestPd {
   public static final long CLUSTER = 77;
+  public static final int SPLIT_KEYS_MAX = 10_000;
 
   private final TreeMap<Long, RegionHeartbeatRequest> reports = new TreeMap<>();
   private final TreeSet<Long> lost = new TreeSet<>();
@@ -370,6 +373,11 @@ public final class TestPd {
 
     @Override
     public CompletableFuture<List<SplitIds>> askBatchSplit(Region region, int count) {
+      if (count > SPLIT_KEYS_MAX) {
+        RpcException status = new RpcException(RpcStatus.INVALID_ARGUMENT, "too many ids");
+        return CompletableFuture.failedFuture(
+            new PdException(PdException.Code.REJECTED, status.getMessage(), status));
+      }
       synchronized (TestPd.this) {
         List<SplitIds> ids = new ArrayList<>();
         for (int i = 0; i < count; i++) {

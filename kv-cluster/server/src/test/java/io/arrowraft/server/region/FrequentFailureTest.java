@@ -10,7 +10,7 @@ class FrequentFailureTest {
   /** A busy store spent much of its I/O threads' time on the stack traces of wrappers. */
   @Test
   void futuresPassARefusalOnAsItIs() {
-    RegionErrorException refusal = RegionErrors.serverIsBusy("too many");
+    RegionErrorException refusal = RegionErrors.serverIsBusy(BusyCause.QUEUE_FULL, "too many");
     AtomicReference<Throwable> seen = new AtomicReference<>();
 
     CompletableFuture.<Integer>failedFuture(refusal)

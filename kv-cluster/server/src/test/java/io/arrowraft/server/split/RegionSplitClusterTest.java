@@ -198,6 +198,8 @@ class RegionSplitClusterTest {
       fresh.nodes.values().forEach(fresh::start);
 
       fresh.leaderOf(1);
+      // A split that survived in the log is applied only after the election.
+      fresh.world.run(Duration.ofSeconds(1));
       long left = fresh.regionOf("a");
       assertThat(fresh.get(fresh.leaderOf(left), left, "a")).contains("1");
       assertThat(fresh.get(fresh.leaderOf(1), 1, "z")).contains("2");

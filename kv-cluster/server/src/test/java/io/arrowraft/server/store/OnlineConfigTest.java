@@ -51,7 +51,8 @@ class OnlineConfigTest {
             "6.5.0",
             () ->
                 Optional.of(
-                    new StoreStatusHttp.Serving(77, 1, "a:1", List.of(), Optional.of(online))),
+                    new StoreStatusHttp.Serving(
+                        77, 1, "a:1", List.of(), List.of(), Optional.of(online))),
             new SimpleMeterRegistry(),
             () -> "",
             Runnable::run);

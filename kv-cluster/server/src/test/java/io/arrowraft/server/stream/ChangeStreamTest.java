@@ -150,8 +150,8 @@ class ChangeStreamTest {
   @Test
   void whatWasRefusedAtApplyIsRefusedInTheLogToo() {
     RegionEpoch old = store.epoch(1);
-    store.split("m");
     store.prepareMerge();
+    store.split("m");
     StreamPosition split = follow(1, 0).position().orElseThrow();
     StreamPosition merging = follow(2, 0).position().orElseThrow();
     store.apply(1, CommandCodec.data(old, List.of(put("x", "v"))));

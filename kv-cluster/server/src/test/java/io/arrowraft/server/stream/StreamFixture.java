@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.arrowraft.proto.metapb.RegionEpoch;
 import io.arrowraft.proto.store.ApplyState;
 import io.arrowraft.proto.store.CommitMergeCommand;
+import io.arrowraft.proto.store.LoggedEntry;
 import io.arrowraft.proto.store.NewRegion;
 import io.arrowraft.proto.store.PrepareMergeCommand;
 import io.arrowraft.proto.store.RegionPhase;
@@ -123,7 +124,10 @@ public final class StreamFixture implements LogStore {
         source,
         CommandCodec.prepareMerge(
             epoch(source),
-            PrepareMergeCommand.newBuilder().setTarget(applier(1).region()).build()));
+            PrepareMergeCommand.newBuilder()
+                .setMinIndex(applier(source).appliedIndex() + 1)
+                .setTarget(applier(1).region())
+                .build()));
   }
 
   /** Region 2 becomes part of region 1. */
@@ -143,6 +147,8 @@ public final class StreamFixture implements LogStore {
                 .setSource(applier(source).region())
                 .setCommit(applier(source).appliedIndex())
                 .setCommitTerm(TERM)
+                .setMinIndex(applier(source).appliedIndex())
+                .addEntries(LoggedEntry.newBuilder().setTerm(TERM))
                 .build()));
   }
 

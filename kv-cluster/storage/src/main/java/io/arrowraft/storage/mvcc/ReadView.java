@@ -2,8 +2,10 @@ package io.arrowraft.storage.mvcc;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamps;
+import java.util.Collections;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * View of a read: what it may see.
@@ -38,8 +40,8 @@ public record ReadView(
 
   public ReadView {
     Objects.requireNonNull(isolation, "isolation");
-    bypassLocks = Set.copyOf(bypassLocks);
-    accessLocks = Set.copyOf(accessLocks);
+    bypassLocks = copyOf(bypassLocks);
+    accessLocks = copyOf(accessLocks);
   }
 
   /** A snapshot read without knowledge of any lock. */
@@ -74,5 +76,10 @@ public record ReadView(
       return Verdict.IGNORE;
     }
     return Verdict.BLOCKED;
+  }
+
+  /** {@link Set#copyOf} probes linearly: timestamps chosen to collide would take quadratic time. */
+  private static Set<Long> copyOf(Set<Long> timestamps) {
+    return timestamps.isEmpty() ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(timestamps));
   }
 }

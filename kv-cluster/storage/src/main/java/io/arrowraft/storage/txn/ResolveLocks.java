@@ -3,8 +3,10 @@ package io.arrowraft.storage.txn;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.MvccReader;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Settles locks that a {@link ScanLocks} found, by the fates of their transactions. A lock that has
@@ -16,7 +18,8 @@ public record ResolveLocks(List<Bytes> keys, Map<Long, Long> commitTsByStartTs)
     implements Command<Done> {
   public ResolveLocks {
     keys = List.copyOf(keys);
-    commitTsByStartTs = Map.copyOf(commitTsByStartTs);
+    // Not Map.copyOf: it probes linearly, so colliding timestamps would take quadratic time.
+    commitTsByStartTs = Collections.unmodifiableMap(new TreeMap<>(commitTsByStartTs));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.arrowraft.keys.Timestamps;
 import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.LockedKey;
 import io.arrowraft.storage.mvcc.MvccReader;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public record ScanLocks(KeyRange range, Predicate<Lock> wanted, int limit) {
 
   /** Locks of given transactions. */
   public static ScanLocks of(Set<Long> startTimestamps, KeyRange range, int limit) {
-    Set<Long> wanted = Set.copyOf(startTimestamps);
+    Set<Long> wanted = new HashSet<>(startTimestamps);
     return new ScanLocks(range, lock -> wanted.contains(lock.startTs()), limit);
   }
 

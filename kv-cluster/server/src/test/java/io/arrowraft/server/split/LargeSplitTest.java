@@ -1,0 +1,59 @@
+package io.arrowraft.server.split;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.arrowraft.proto.metapb.Region;
+import io.arrowraft.server.apply.RegionFixture;
+import io.arrowraft.server.peer.RegionConfig;
+import io.arrowraft.server.peer.TestCluster;
+import io.arrowraft.server.peer.TestPd;
+import io.arrowraft.server.region.InvalidCommandException;
+import io.arrowraft.server.state.RegionRecords;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class LargeSplitTest {
+  private static final int KEYS = 10_000;
+
+  /** The log of such a region is what a store finds after the split has overflowed its stack. */
+  @Test
+  void regionRecoversFromALogThatHoldsASplitWithTenThousandKeys() {
+    TestCluster cluster = TestCluster.single(1, RegionConfig.defaults());
+    TestCluster.Node node = cluster.leaderOf(1);
+    cluster.mustPut(1, "a", "first");
+    cluster.mustPut(1, "z", "last");
+    Region region = node.regions().region(1).orElseThrow().region();
+    String[] keys = IntStream.range(0, KEYS).mapToObj("k%05d"::formatted).toArray(String[]::new);
+    // The fake placement driver takes linear time for each heartbeat.
+    LongStream.range(100, 100 + KEYS).forEach(cluster.pd::loseReportsOf);
+    cluster.crash(node);
+    cluster.appendToLog(node, 1, RegionFixture.split(1, region, keys).data());
+
+    cluster.start(node);
+    cluster.world.until(
+        "the split", Duration.ofSeconds(30), () -> node.regions().region(100).isPresent());
+
+    assertThat(RegionRecords.allRegionStates(node.engine)).hasSize(KEYS + 1);
+    assertThat(cluster.get(cluster.leaderOf(100), 100, "a")).contains("first");
+    assertThat(cluster.get(cluster.leaderOf(1), 1, "z")).contains("last");
+    cluster.mustPut(1, "z", "written after the split");
+  }
+
+  @Test
+  void splitThatThePlacementDriverAlwaysRejectsIsNotRetryable() {
+    TestCluster cluster = TestCluster.started(1, RegionConfig.defaults());
+    String[] keys =
+        IntStream.rangeClosed(0, TestPd.SPLIT_KEYS_MAX)
+            .mapToObj("k%05d"::formatted)
+            .toArray(String[]::new);
+
+    assertThatThrownBy(() -> cluster.split(1, keys))
+        .cause()
+        .isInstanceOf(InvalidCommandException.class)
+        .hasMessageContaining("10001 keys");
+    assertThat(cluster.split(1, "m")).hasSize(2);
+  }
+}
