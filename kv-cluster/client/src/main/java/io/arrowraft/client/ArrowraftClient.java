@@ -12,7 +12,6 @@ import io.arrowraft.client.raw.RawClient;
 import io.arrowraft.client.region.KeySpace;
 import io.arrowraft.client.region.RegionCalls;
 import io.arrowraft.client.region.RegionSplits;
-import io.arrowraft.client.retry.BackoffKind;
 import io.arrowraft.client.table.Tables;
 import io.arrowraft.client.table.schema.TableIdFence;
 import io.arrowraft.client.txn.DistributedTransaction;
@@ -28,7 +27,6 @@ import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.pd.client.PdClientConfig;
 import io.arrowraft.pd.client.RpcPdClient;
 import io.arrowraft.runtime.Async;
-import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.WorkerPool;
@@ -51,7 +49,6 @@ public final class ArrowraftClient implements AutoCloseable {
   private static final int ENCODER_THREADS = 2;
   private static final int ENCODER_QUEUE_MAX = 1024;
 
-  private final Environment environment;
   private final ClientOptions options;
   private final PdClient pd;
   private final BatchedRpcClient batched;
@@ -82,7 +79,6 @@ public final class ArrowraftClient implements AutoCloseable {
   public ArrowraftClient(
       Environment environment, RpcClient rpc, ClientOptions options, Runnable afterClose) {
     EventLoop loop = environment.loops().newLoop("client");
-    this.environment = environment;
     this.options = options;
     this.pd =
         new RpcPdClient(PdClientConfig.defaults(options.pdAddresses()), rpc, environment, loop);
@@ -226,30 +222,12 @@ public final class ArrowraftClient implements AutoCloseable {
   }
 
   /**
-   * Runs {@code body} on the calling thread in a transaction and commits it; runs it again, with a
-   * new start timestamp, as long as it loses against others and the deadline permits. The body may
-   * {@link #await}; it must take nothing along from an earlier run.
+   * Runs {@code body} on the calling thread in a transaction and commits it. After a conflict the
+   * body is retried in a new transaction, with the backoff and the limits of {@link #retrying}. The
+   * body may call {@link #await}; it must not keep state from an earlier attempt.
    */
   public <T> T transact(Function<Transaction, T> body) {
-    Deadline deadline = Deadline.after(options.timeouts().operation(), environment.time());
-    for (int attempt = 1; ; attempt++) {
-      Transaction transaction = await(begin());
-      try {
-        T value = body.apply(transaction);
-        await(transaction.commit());
-        return value;
-      } catch (ArrowraftException failure) {
-        if (!Transactions.worthAnotherRun(failure)
-            || attempt >= options.limits().transactionAttemptsMax()
-            || deadline.isExpired(environment.time())) {
-          throw failure;
-        }
-        await(
-            calls.operation(backoff -> backoff.pause(BackoffKind.CONFLICT, failure.getMessage())));
-      } finally {
-        transaction.rollback();
-      }
-    }
+    return new BlockingAttempts<>(this, body).run();
   }
 
   /**

@@ -5,6 +5,7 @@ import io.arrowraft.client.retry.Backoff;
 import io.arrowraft.client.retry.BackoffKind;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.runtime.Async;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -109,9 +110,14 @@ final class RetriedRuns<X extends WritableTransaction, T> {
     if (turn.isPresent()) {
       return CompletableFuture.completedFuture(false);
     }
+    // The queue always advances, so leaving it early only adds conflicts. Half of the remaining
+    // time
+    // is kept for attempts without a turn.
+    Duration remaining =
+        backoff.attemptTimeout(transactions.calls().options().timeouts().operation());
     return transactions
         .turns()
-        .await(lost.get(), backoff.attemptTimeout(ContentionQueue.LONGEST))
+        .await(lost.get(), remaining.dividedBy(2))
         .thenApply(
             came -> {
               turn = came;

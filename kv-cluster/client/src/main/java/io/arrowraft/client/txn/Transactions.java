@@ -222,6 +222,16 @@ public final class Transactions {
     return calls.operation(backoff -> new RetriedRuns<>(this, this::beginRun, body, backoff).run());
   }
 
+  /**
+   * As {@link #retrying}, for a body that hands the transaction to another thread. The commit is
+   * ordered after everything that this thread may have observed, as with {@link #begin()}.
+   */
+  public <T> CompletableFuture<T> retryingOffLoop(
+      Function<Transaction, CompletableFuture<T>> body) {
+    return calls.operation(
+        backoff -> new RetriedRuns<Transaction, T>(this, this::begin, body, backoff).run());
+  }
+
   /** Nobody knows of a moment between its begin and its commit. */
   private CompletableFuture<Transaction> beginRun() {
     return begin(defaultShape, CommitOrder.AFTER_BEGIN);
