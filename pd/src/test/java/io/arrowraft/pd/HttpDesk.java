@@ -27,6 +27,7 @@ final class HttpDesk {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   final PdHarness harness = new PdHarness();
+  private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   private final PdHttp http =
       new PdHttp(
           harness.config,
@@ -35,7 +36,7 @@ final class HttpDesk {
           harness.loop,
           Runnable::run,
           harness.loop,
-          new Telemetry(new SimpleMeterRegistry(), () -> ""));
+          new Telemetry(meters, () -> ""));
 
   HttpDesk() {
     harness.lead().bootstrap();
@@ -105,6 +106,12 @@ final class HttpDesk {
     } catch (JsonProcessingException broken) {
       throw new AssertionError(broken);
     }
+  }
+
+  /** Returns the value of a gauge after a scrape. */
+  double gauge(String name) {
+    harness.loop.await(http.handle(HttpRequest.of("GET", "/metrics", "")).toCompletableFuture());
+    return meters.get(name).gauge().value();
   }
 
   HttpAnswer get(String path) {

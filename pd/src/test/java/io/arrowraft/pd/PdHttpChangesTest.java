@@ -131,6 +131,30 @@ class PdHttpChangesTest {
   }
 
   @Test
+  void secondEvictLeaderSchedulerAddsItsStore() {
+    String evict = "{\"name\":\"evict-leader-scheduler\",\"store_id\":%d}";
+    String config = "/scheduler-config/evict-leader-scheduler";
+    var first = desk.begin("POST", "/schedulers", evict.formatted(1));
+    var concurrent = desk.begin("POST", "/schedulers", evict.formatted(2));
+    assertThat(harness.loop.await(first).status()).isEqualTo(200);
+    assertThat(harness.loop.await(concurrent).status()).isEqualTo(200);
+    assertThat(desk.json(config).path("store_ids")).hasToString("[1,2]");
+
+    desk.assertDone("POST", "/schedulers/evict-leader-scheduler", "{\"delay\":60}");
+    desk.assertDone("POST", config + "/config", "{\"store_id\":3}");
+    assertThat(desk.json(config).path("store_ids")).hasToString("[1,2,3]");
+    assertThat(desk.json("/schedulers?status=paused")).hasSize(1);
+    desk.assertRefused("POST", "/schedulers", evict.formatted(77), "Store 77 does not exist");
+
+    desk.assertDone("POST", config + "/config", "{\"store_ids\":[1,3]}");
+    desk.assertDone("DELETE", "/schedulers/evict-leader-scheduler-1", "");
+    assertThat(desk.json(config).path("store_ids")).hasToString("[3]");
+    desk.assertRefused("DELETE", "/schedulers/evict-leader-scheduler-1", "", "its stores are [3]");
+    desk.assertDone("DELETE", "/schedulers/evict-leader-scheduler-3", "");
+    assertThat(desk.get(config).status()).isEqualTo(404);
+  }
+
+  @Test
   void placementRulesAreSetAndHold() {
     assertThat(desk.json("/config/rules").at("/0/count").asInt()).isEqualTo(3);
     desk.assertDone(

@@ -56,6 +56,7 @@ class PdHttpTest {
     assertThat(get("/pd/api/v1/stores").status()).isEqualTo(503);
     assertThat(json("/pd/api/v1/members").has("leader")).isFalse();
     assertThat(json("/pd/api/v1/health").at("/0/health").asBoolean()).isFalse();
+    assertThat(get("/health").status()).isEqualTo(503);
 
     harness.lead();
 

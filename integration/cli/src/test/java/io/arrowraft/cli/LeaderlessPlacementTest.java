@@ -30,6 +30,9 @@ class LeaderlessPlacementTest {
   private HttpServer server;
   private boolean refusesChanges;
 
+  /** Addresses that precede that of {@link #server} in {@code --pd}. */
+  private String otherMembers = "";
+
   @BeforeEach
   void start() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -55,7 +58,7 @@ class LeaderlessPlacementTest {
   private int ctl(String... arguments) {
     List<String> all = new ArrayList<>(List.of("ctl"));
     all.addAll(List.of(arguments));
-    all.addAll(List.of("--pd", "127.0.0.1:" + server.getAddress().getPort()));
+    all.addAll(List.of("--pd", otherMembers + "127.0.0.1:" + server.getAddress().getPort()));
     return Arrowraft.commandLine(all.toArray(String[]::new))
         .setOut(new PrintWriter(out))
         .setErr(new PrintWriter(err))
@@ -69,9 +72,7 @@ class LeaderlessPlacementTest {
     assertThat(ctl("scheduler", "config", "x")).isZero();
 
     assertThat(asked).hasSize(3);
-    assertThat(err.toString())
-        .contains("nobody leads; asking again for up to 10 s")
-        .hasLineCount(1);
+    assertThat(err.toString()).contains("nobody leads; retrying for up to 10 s").hasLineCount(1);
   }
 
   @Test
@@ -94,5 +95,43 @@ class LeaderlessPlacementTest {
 
     assertThat(asked).hasSize(2);
     assertThat(err.toString()).contains("nobody leads");
+  }
+
+  @Test
+  void skipsUnreachableAndLeaderlessMembersOfAnAddressList() throws IOException {
+    HttpServer isolated =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    isolated.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(503, -1);
+          exchange.close();
+        });
+    isolated.start();
+    try {
+      otherMembers = "127.0.0.1:1, 127.0.0.1:" + isolated.getAddress().getPort() + ",";
+
+      assertThat(ctl("scheduler", "pause", "x")).as(err.toString()).isZero();
+    } finally {
+      isolated.stop(0);
+    }
+
+    assertThat(asked).containsExactly("GET /pd/api/v1/leader", "POST /pd/api/v1/schedulers/x");
+  }
+
+  @Test
+  void healthCommandFailsWhenAMemberIsUnhealthy() {
+    server.createContext(
+        "/pd/api/v1/health",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 0);
+          exchange
+              .getResponseBody()
+              .write("[{\"health\":true},{\"health\":false}]".getBytes(StandardCharsets.UTF_8));
+          exchange.close();
+        });
+
+    assertThat(ctl("health")).isEqualTo(1);
+    assertThat(out.toString()).contains("yes", "no");
   }
 }

@@ -6,7 +6,9 @@ import io.arrowraft.pd.state.NotLeaderException;
 import io.arrowraft.rpc.http.HttpAnswer;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -17,10 +19,14 @@ import java.util.function.Supplier;
 /** Looks on the loop, and writes the answer on the pool. */
 final class HttpTasks {
   private static final String NOT_LEADER = "this member of the placement driver does not lead";
+  private static final int QUEUED_CHANGES_MAX = 1024;
 
   private final LeaderState leader;
   private final EventLoop loop;
   private final Executor pool;
+
+  /** The running change, followed by those that wait for it. Owned by the loop. */
+  private final Queue<Runnable> changes = new ArrayDeque<>();
 
   HttpTasks(LeaderState leader, EventLoop loop, Executor pool) {
     this.leader = leader;
@@ -60,31 +66,62 @@ final class HttpTasks {
     CompletionStage<T> begin();
   }
 
-  /** What only the leader does. The answer comes when it is done. */
+  /**
+   * Runs a change of the replicated state on the leader, and responds when it has been applied.
+   * Changes run one at a time: most read the state and propose a modified copy, so concurrent ones
+   * would overwrite each other.
+   */
   <T> CompletionStage<HttpAnswer> changing(Change<T> change, Function<T, JsonNode> form) {
     CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
     loop.execute(
         () -> {
-          if (!leader.serving()) {
-            answer.complete(HttpAnswer.error(503, NOT_LEADER));
+          if (changes.size() >= QUEUED_CHANGES_MAX) {
+            answer.complete(
+                HttpAnswer.error(
+                    503, QUEUED_CHANGES_MAX + " changes are already queued. Retry later."));
             return;
           }
-          try {
-            change
-                .begin()
-                .whenComplete(
-                    (done, failure) -> {
-                      if (failure == null) {
-                        answer.complete(json(form.apply(done)));
-                      } else {
-                        fail(answer, Async.cause(failure));
-                      }
-                    });
-          } catch (RuntimeException refused) {
-            fail(answer, refused);
+          changes.add(() -> begin(change, form, answer));
+          answer.whenComplete((response, failure) -> loop.execute(this::beginNextChange));
+          if (changes.size() == 1) {
+            changes.element().run();
           }
         });
+    // A caller that cancels its stage must not start the next change early.
+    return answer.copy();
+  }
+
+  /** As {@link #changing}, for work that may take long and does not modify the replicated state. */
+  <T> CompletionStage<HttpAnswer> scheduling(Change<T> change, Function<T, JsonNode> form) {
+    CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
+    loop.execute(() -> begin(change, form, answer));
     return answer;
+  }
+
+  private void beginNextChange() {
+    changes.remove();
+    if (!changes.isEmpty()) {
+      changes.element().run();
+    }
+  }
+
+  private <T> void begin(
+      Change<T> change, Function<T, JsonNode> form, CompletableFuture<HttpAnswer> answer) {
+    if (!leader.serving()) {
+      answer.complete(HttpAnswer.error(503, NOT_LEADER));
+      return;
+    }
+    CompletableFuture.completedFuture(change)
+        .thenCompose(Change::begin)
+        .thenApply(done -> json(form.apply(done)))
+        .whenComplete(
+            (response, failure) -> {
+              if (failure == null) {
+                answer.complete(response);
+              } else {
+                fail(answer, Async.cause(failure));
+              }
+            });
   }
 
   private static void fail(CompletableFuture<HttpAnswer> answer, Throwable failure) {

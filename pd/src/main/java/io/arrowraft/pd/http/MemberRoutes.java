@@ -144,7 +144,10 @@ final class MemberRoutes {
   }
 
   private static HttpAnswer plainHealth(Picture picture) {
-    return json(Json.object().put("health", Boolean.toString(picture.leader().isPresent())));
+    // Load balancers and probes read the status code, not the body.
+    return picture.leader().isPresent()
+        ? json(Json.object().put("health", "true"))
+        : HttpAnswer.error(503, Json.object().put("health", "false").toString());
   }
 
   private static ObjectNode described(Member member) {

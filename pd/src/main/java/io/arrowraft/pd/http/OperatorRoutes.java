@@ -37,7 +37,7 @@ final class OperatorRoutes {
             operators,
             (request, parts) -> {
               Body body = OperatorRequests.parse(request.body());
-              return tasks.changing(
+              return tasks.scheduling(
                   () -> new OperatorRequests(leader, loop, body).begin(), said -> said);
             })
         .get(

@@ -39,7 +39,10 @@ final class PdGauges {
     leads = gauge(meters, "arrowraft_pd_leads", "1 while this member leads and serves, else 0");
     regions = gauge(meters, "arrowraft_pd_regions", "Regions of the cluster");
     leaderless =
-        gauge(meters, "arrowraft_pd_leaderless_regions", "Regions whose leader is not known");
+        gauge(
+            meters,
+            "arrowraft_pd_leaderless_regions",
+            "Regions without a leader, including those that have lost their majority");
     withDownPeers =
         gauge(meters, "arrowraft_pd_down_peer_regions", "Regions with a peer that is silent");
     withPendingPeers =

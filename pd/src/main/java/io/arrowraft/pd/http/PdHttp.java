@@ -118,6 +118,7 @@ public final class PdHttp implements HttpHandler {
       boolean serving,
       List<StoreStatus> stores,
       List<RegionInfo> regions,
+      RegionHealth health,
       ScheduleConfig config,
       GarbageCollection.Progress gc,
       int services,
@@ -130,6 +131,7 @@ public final class PdHttp implements HttpHandler {
         serving,
         serving ? leader.stores().all() : List.of(),
         serving ? new ArrayList<>(leader.regions().all()) : List.of(),
+        new RegionHealth(leader),
         leader.scheduling().settings().config(),
         leader.gc().progress(),
         leader.state().holds().size(),
@@ -139,7 +141,9 @@ public final class PdHttp implements HttpHandler {
   private HttpAnswer metrics(Picture picture) {
     gauges.refresh(
         picture.serving(),
-        new RegionCounts(picture.regions(), picture.config().count(Option.MAX_REPLICAS)),
+        new RegionCounts(
+            picture.regions().stream().map(picture.health()::current).toList(),
+            picture.config().count(Option.MAX_REPLICAS)),
         picture.stores(),
         picture.config(),
         picture.operators());

@@ -21,7 +21,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** The regions: by id, by key, of a store, the largest, and those with something wrong. */
@@ -117,13 +119,13 @@ final class RegionRoutes {
             Paths.API + "/region/id/{id}",
             (request, parts) -> {
               long id = Paths.number("region id", parts.get(0));
-              return tasks.leading(() -> leader.regions().find(id), RegionRoutes::regionOrNull);
+              return one(() -> leader.regions().find(id));
             })
         .get(
             Paths.API + "/region/key/{key}",
             (request, parts) -> {
               ByteString key = RequestKeys.ofPath(request, parts.get(0));
-              return tasks.leading(() -> leader.regions().find(key), RegionRoutes::regionOrNull);
+              return one(() -> leader.regions().find(key));
             });
     ORDERS.forEach(
         (name, order) -> routes.get(regions + "/" + name, (request, parts) -> top(request, order)));
@@ -138,7 +140,7 @@ final class RegionRoutes {
   private CompletionStage<HttpAnswer> scan(
       HttpRequest request, ByteString start, ByteString end, Predicate<RegionInfo> wanted) {
     long most = limit(request, REGIONS_DEFAULT);
-    return tasks.leading(
+    return several(
         () -> leader.regions().scan(start, end, Integer.MAX_VALUE),
         regions -> {
           List<RegionInfo> fitting = regions.stream().filter(wanted).toList();
@@ -153,12 +155,15 @@ final class RegionRoutes {
           "there is no check '" + what + "'; there are " + CHECKS.keySet());
     }
     long most = limit(request, REGIONS_DEFAULT);
-    record Look(List<RegionInfo> regions, Norm norm) {}
+    record Look(List<RegionInfo> regions, RegionHealth health, Norm norm) {}
     return tasks.leading(
-        () -> new Look(new ArrayList<>(leader.regions().all()), norm()),
+        () -> new Look(new ArrayList<>(leader.regions().all()), new RegionHealth(leader), norm()),
         look -> {
           List<RegionInfo> fitting =
-              look.regions().stream().filter(region -> check.test(region, look.norm())).toList();
+              look.regions().stream()
+                  .map(look.health()::current)
+                  .filter(region -> check.test(region, look.norm()))
+                  .toList();
           return RegionJson.list(fitting.size(), fitting.stream().limit(most).toList());
         });
   }
@@ -173,7 +178,7 @@ final class RegionRoutes {
 
   private CompletionStage<HttpAnswer> top(HttpRequest request, ToDoubleFunction<RegionInfo> order) {
     long most = limit(request, TOP_DEFAULT);
-    return tasks.leading(
+    return several(
         () -> new ArrayList<>(leader.regions().all()),
         regions -> {
           List<RegionInfo> first =
@@ -197,7 +202,7 @@ final class RegionRoutes {
                       List<RegionInfo> both = new ArrayList<>();
                       leader.regions().before(region).ifPresent(both::add);
                       leader.regions().after(region).ifPresent(both::add);
-                      return both;
+                      return both.stream().map(new RegionHealth(leader)::current).toList();
                     }),
         both -> RegionJson.list(both.size(), both),
         "there is no region " + Long.toUnsignedString(id));
@@ -217,7 +222,19 @@ final class RegionRoutes {
     return limit < 0 || limit > REGIONS_MAX ? REGIONS_MAX : limit;
   }
 
-  private static JsonNode regionOrNull(Optional<RegionInfo> region) {
-    return region.<JsonNode>map(RegionJson::of).orElseGet(JsonNodeFactory.instance::nullNode);
+  private CompletionStage<HttpAnswer> one(Supplier<Optional<RegionInfo>> find) {
+    return several(
+        () -> find.get().stream().toList(),
+        found ->
+            found.isEmpty() ? JsonNodeFactory.instance.nullNode() : RegionJson.of(found.get(0)));
+  }
+
+  /** Finds regions on the loop, and formats their current state on the pool. */
+  private CompletionStage<HttpAnswer> several(
+      Supplier<List<RegionInfo>> find, Function<List<RegionInfo>, JsonNode> format) {
+    record Found(List<RegionInfo> regions, RegionHealth health) {}
+    return tasks.leading(
+        () -> new Found(find.get(), new RegionHealth(leader)),
+        found -> format.apply(found.regions().stream().map(found.health()::current).toList()));
   }
 }

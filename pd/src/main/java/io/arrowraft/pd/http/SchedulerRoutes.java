@@ -62,7 +62,17 @@ final class SchedulerRoutes {
             (request, parts) -> {
               Body body = Body.object(request.body(), "{\"store_id\":1}");
               return tasks.changing(
-                  () -> leader.log().propose(catalog().add(parts.get(0), body.node())),
+                  () -> {
+                    String name = parts.get(0);
+                    requireStores(name, body.node());
+                    // As in TiKV's PD, "store_id" adds a store; "store_ids" sets the whole list.
+                    return leader
+                        .log()
+                        .propose(
+                            body.node().has("store_ids")
+                                ? catalog().replace(name, body.node())
+                                : catalog().add(name, body.node()));
+                  },
                   done -> JsonNodeFactory.instance.textNode("The config is updated."));
             });
   }
@@ -91,8 +101,21 @@ final class SchedulerRoutes {
     ObjectNode settings = body.node().deepCopy();
     settings.remove("name");
     return tasks.changing(
-        () -> leader.log().propose(catalog().add(name, settings)),
+        () -> {
+          requireStores(name, settings);
+          return leader.log().propose(catalog().add(name, settings));
+        },
         done -> JsonNodeFactory.instance.textNode("The scheduler is created."));
+  }
+
+  private void requireStores(String scheduler, JsonNode settings) {
+    for (long store : SchedulerCatalog.storesIn(scheduler, settings)) {
+      if (leader.stores().status(store).isEmpty()) {
+        throw new IllegalArgumentException(
+            "Store %d does not exist. List the stores with `arrowraft ctl store`."
+                .formatted(store));
+      }
+    }
   }
 
   private JsonNode settings() {

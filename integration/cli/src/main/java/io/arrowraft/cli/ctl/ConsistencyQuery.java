@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.arrowraft.proto.store.CheckConsistencyRequest;
 import io.arrowraft.proto.store.CheckConsistencyResponse;
+import io.arrowraft.proto.store.HashState;
 import io.arrowraft.proto.store.ReplicaDigest;
 import io.arrowraft.proto.store.StoreAdminGrpc;
 import io.arrowraft.rpc.RpcMethods;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description =
         "Compare the replicas of a region at one log index. A minority that differs is stopped and"
-            + " replaced.")
+            + " replaced. Exits with 0 only if every replica returned the same hash.")
 final class ConsistencyQuery implements Callable<Integer> {
   private static final RpcMethod<CheckConsistencyRequest, CheckConsistencyResponse> CHECK =
       RpcMethods.of(StoreAdminGrpc.getCheckConsistencyMethod());
@@ -83,7 +84,11 @@ final class ConsistencyQuery implements Callable<Integer> {
           .put("peer", replica.getPeer().getId())
           .put("store", replica.getPeer().getStoreId())
           .put("state", replica.getState().name().substring(5).toLowerCase(Locale.ROOT))
-          .put("hash", "%016x".formatted(replica.getHash()));
+          .put(
+              "hash",
+              replica.getState() == HashState.HASH_KNOWN
+                  ? "%016x".formatted(replica.getHash())
+                  : null);
     }
     return json;
   }

@@ -9,13 +9,16 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "health",
     mixinStandardHelpOptions = true,
-    description = "Show whether the members of the placement driver serve.")
+    description =
+        "Show the health of the placement driver's members. Exits with 1 if any is unhealthy.")
 final class HealthQuery implements Callable<Integer> {
   @Mixin private PdQuestions pd;
 
   @Override
   public Integer call() {
-    return pd.print("/health", "no members", HealthQuery::table);
+    JsonNode members = pd.ask("/health");
+    pd.print(members, HealthQuery::table);
+    return members.findValues("health").stream().allMatch(JsonNode::asBoolean) ? 0 : 1;
   }
 
   private static Table table(JsonNode members) {

@@ -48,7 +48,7 @@ final class SchedulerActions {
       description = {
         "Add a scheduler: evict-leader-scheduler STORE, grant-leader-scheduler STORE,",
         "shuffle-leader-scheduler, shuffle-region-scheduler, shuffle-hot-region-scheduler,",
-        "or one that was removed."
+        "or one that was removed. Adding a scheduler for another store keeps the existing stores."
       })
   static final class Add extends OfStores {
     @Override
@@ -57,7 +57,10 @@ final class SchedulerActions {
     }
   }
 
-  @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a scheduler.")
+  @Command(
+      name = "remove",
+      mixinStandardHelpOptions = true,
+      description = "Remove a scheduler, or one store from it: evict-leader-scheduler-STORE.")
   static final class Remove extends OfOne {
     @Override
     public Integer call() {

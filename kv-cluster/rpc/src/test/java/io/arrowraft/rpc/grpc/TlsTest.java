@@ -9,7 +9,9 @@ import io.arrowraft.proto.pdpb.PDGrpc;
 import io.arrowraft.proto.pdpb.PutStoreRequest;
 import io.arrowraft.proto.pdpb.PutStoreResponse;
 import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.rpc.grpc.tls.ClientTls;
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;
+import io.arrowraft.rpc.grpc.tls.ServerTls;
 import io.arrowraft.rpc.grpc.tls.TlsContexts;
 import io.arrowraft.rpc.http.HttpAnswer;
 import io.arrowraft.rpc.http.HttpHandler;
@@ -31,7 +33,10 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.KeyStore;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +46,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TlsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -157,6 +164,49 @@ class TlsTest {
       assertThatThrownBy(() -> call(certificates.options(Role.CLIENT), FOR_CLIENTS, request))
           .isInstanceOf(RpcException.class);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-3d, expired at", "+3d, is not valid before"})
+  void certificateOutsideItsValidityIsNeverLoaded(String start, String problem, @TempDir Path mine)
+      throws Exception {
+    copy(shared, mine);
+    LocalCertificates changing = LocalCertificates.in(mine);
+    SecurityOptions member = changing.options(Role.MEMBER);
+    serve(member);
+
+    replaceMemberCertificate(changing, start);
+
+    assertThatThrownBy(() -> new ServerTls(member))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll(member.certPath(), problem);
+    assertThatThrownBy(() -> new ClientTls(member)).hasMessageContaining(problem);
+    // Running servers reload through the same check, and keep their certificate.
+    call(certificates.options(Role.CLIENT), FOR_CLIENTS, GetMembersRequest.getDefaultInstance());
+  }
+
+  /** Writes a key and a matching certificate that is valid for one day from {@code start}. */
+  private static void replaceMemberCertificate(LocalCertificates files, String start)
+      throws Exception {
+    Path store = files.authority().resolveSibling("replacement.p12");
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+    command.addAll(List.of("-genkeypair", "-alias", "a", "-dname", "CN=member", "-keyalg", "EC"));
+    command.addAll(List.of("-startdate", start, "-validity", "1"));
+    command.addAll(List.of("-storepass", "secret", "-keystore", store.toString()));
+    assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+    KeyStore keys = KeyStore.getInstance(store.toFile(), "secret".toCharArray());
+    writePem(
+        files.key(Role.MEMBER),
+        "PRIVATE KEY",
+        keys.getKey("a", "secret".toCharArray()).getEncoded());
+    writePem(files.certificate(Role.MEMBER), "CERTIFICATE", keys.getCertificate("a").getEncoded());
+  }
+
+  private static void writePem(Path file, String type, byte[] der) throws IOException {
+    String body = Base64.getMimeEncoder().encodeToString(der);
+    Files.writeString(
+        file, "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(type, body, type));
   }
 
   @Test

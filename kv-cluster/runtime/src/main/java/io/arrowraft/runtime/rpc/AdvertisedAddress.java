@@ -35,11 +35,11 @@ public final class AdvertisedAddress {
   /**
    * What others are told.
    *
-   * @param bound {@code host:port} where the server listens
+   * @param bound {@code host:port} where the server listens; empty if the endpoint is disabled
    * @param advertisedHost in place of its host; empty: none
    */
   public static String of(String bound, String advertisedHost) {
-    return advertisedHost.isEmpty()
+    return advertisedHost.isEmpty() || bound.isEmpty()
         ? bound
         : advertisedHost + bound.substring(bound.lastIndexOf(':'));
   }

@@ -35,4 +35,9 @@ class AdvertisedAddressTest {
     assertThat(AdvertisedAddress.of("0.0.0.0:20160", "store-1")).isEqualTo("store-1:20160");
     assertThat(AdvertisedAddress.of("127.0.0.1:20160", "")).isEqualTo("127.0.0.1:20160");
   }
+
+  @Test
+  void advertisesNothingForADisabledEndpoint() {
+    assertThat(AdvertisedAddress.of("", "h")).isEmpty();
+  }
 }

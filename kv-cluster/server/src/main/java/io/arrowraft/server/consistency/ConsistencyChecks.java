@@ -301,6 +301,11 @@ public final class ConsistencyChecks implements ConsistencyListener, BackgroundH
     Long majority = ConsistencyReport.majorityOf(report.hashes());
     switch (report.verdict()) {
       case CONSISTENT -> LOG.debug("replicas are equal: region={}", report.regionId());
+      case INCOMPLETE ->
+          LOG.atInfo()
+              .addKeyValue("region", report.regionId())
+              .addKeyValue("hashes", report.hashes())
+              .log("consistency check is incomplete: a replica returned no hash");
       case UNDECIDED -> {
         if (!ConsistencyReport.isDisputed(report.hashes())) {
           LOG.atInfo()

@@ -17,8 +17,10 @@ import java.util.Optional;
 public record ConsistencyReport(
     long regionId, long index, Map<Peer, ReplicaHash> hashes, Verdict verdict) {
   public enum Verdict {
-    /** All replicas that answered are equal, a majority of voters among them. */
+    /** Every replica returned a hash, and all hashes are equal. */
     CONSISTENT,
+    /** A majority of voters is equal and no hash differs, but some replica returned no hash. */
+    INCOMPLETE,
     /** A majority of voters is equal; what differs is damaged and is taken out of the region. */
     MINORITY_DAMAGED,
     /** A majority is equal and the leader differs: another one leads first, then checks again. */

@@ -125,7 +125,8 @@ final class ConsistencyRounds {
     underWay = false;
     if (failure != null) {
       LOG.debug("consistency not checked: region={}", regionId, failure);
-    } else if (report.verdict() != ConsistencyReport.Verdict.UNDECIDED) {
+    } else if (report.verdict() != ConsistencyReport.Verdict.UNDECIDED
+        && report.verdict() != ConsistencyReport.Verdict.INCOMPLETE) {
       compared.increment();
       looked.computeIfPresent(regionId, (id, before) -> new Looked(before.turnNanos(), now()));
     }

@@ -102,7 +102,9 @@ final class ConsistencyRun {
     }
     List<Peer> damaged = ConsistencyReport.damaged(hashes, majority);
     if (damaged.isEmpty()) {
-      return ConsistencyReport.Verdict.CONSISTENT;
+      return hashes.values().stream().allMatch(hash -> hash.state() == ReplicaHash.State.KNOWN)
+          ? ConsistencyReport.Verdict.CONSISTENT
+          : ConsistencyReport.Verdict.INCOMPLETE;
     }
     return damaged.stream().anyMatch(each -> each.getId() == peer.peerId())
         ? ConsistencyReport.Verdict.LEADER_DAMAGED

@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /** Reports the store, and from time to time all regions it leads. Owned by its loop. */
 final class StoreHeartbeats {
+  private static final int LEADERLESS_REGIONS_MAX = 4096;
   private static final Logger LOG = LoggerFactory.getLogger(StoreHeartbeats.class);
 
   private final StoreConfig config;
@@ -39,6 +41,7 @@ final class StoreHeartbeats {
   private final Executor worker;
   private final News news;
   private final long startSeconds;
+  private Set<Long> leaderless = Set.of();
   private long lastSeconds;
   private final CompletableFuture<PdException> removed = new CompletableFuture<>();
 
@@ -216,11 +219,25 @@ final class StoreHeartbeats {
             .setQueryStats(load.toProto())
             .addAllPeerStats(did.hot())
             .addAllDamagedRegionsId(did.damagedRegions())
+            .addAllLeaderlessRegionIds(stillLeaderless(views))
             .setSlowScore(slowScore)
             .setInterval(
                 TimeInterval.newBuilder().setStartTimestamp(lastSeconds).setEndTimestamp(now));
     lastSeconds = now;
     return stats.build();
+  }
+
+  /** Requires two consecutive observations, so that an ordinary election is not reported. */
+  private List<Long> stillLeaderless(List<RegionView> views) {
+    List<Long> current =
+        views.stream()
+            .filter(view -> view.leader().isEmpty())
+            .map(view -> view.region().getId())
+            .toList();
+    List<Long> both =
+        current.stream().filter(leaderless::contains).limit(LEADERLESS_REGIONS_MAX).toList();
+    leaderless = Set.copyOf(current);
+    return both;
   }
 
   private void reportRegions() {

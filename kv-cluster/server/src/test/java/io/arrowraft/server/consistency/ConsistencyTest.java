@@ -163,7 +163,7 @@ class ConsistencyTest {
 
     ConsistencyReport report = check();
 
-    assertThat(report.verdict()).isEqualTo(ConsistencyReport.Verdict.CONSISTENT);
+    assertThat(report.verdict()).isEqualTo(ConsistencyReport.Verdict.INCOMPLETE);
     assertThat(peers()).isEqualTo(3);
   }
 

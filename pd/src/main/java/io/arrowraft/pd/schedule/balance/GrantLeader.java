@@ -11,13 +11,13 @@ import java.util.Set;
 public final class GrantLeader implements Scheduler {
   public static final String NAME = "grant-leader-scheduler";
 
-  private final StoreList stores;
+  private final SchedulerStores stores;
 
   /**
    * @throws IllegalArgumentException if the settings name no store
    */
   public GrantLeader(JsonNode settings) {
-    this.stores = StoreList.of(NAME, settings);
+    this.stores = SchedulerStores.of(NAME, settings);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.arrowraft.pd.schedule.balance;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.arrowraft.pd.operator.Operator;
 import io.arrowraft.pd.schedule.ClusterView;
 import io.arrowraft.pd.schedule.StoreView;
@@ -13,7 +15,7 @@ import java.util.TreeSet;
 /**
  * The stores that a scheduler's settings name: {@code store_id}, or several as {@code store_ids}.
  */
-record StoreList(Set<Long> ids) {
+public record SchedulerStores(Set<Long> ids) {
   /** Looks for work with one store. */
   @FunctionalInterface
   interface Work {
@@ -23,7 +25,7 @@ record StoreList(Set<Long> ids) {
     List<Operator> of(StoreView store, int room);
   }
 
-  StoreList {
+  public SchedulerStores {
     ids = Collections.unmodifiableSet(new TreeSet<>(ids));
   }
 
@@ -32,7 +34,7 @@ record StoreList(Set<Long> ids) {
    *
    * @throws IllegalArgumentException if there are none, in words for whoever added the scheduler
    */
-  static StoreList of(String scheduler, JsonNode settings) {
+  public static SchedulerStores of(String scheduler, JsonNode settings) {
     Set<Long> stores = new TreeSet<>();
     settings.path("store_ids").forEach(id -> add(stores, id));
     if (settings.has("store_id")) {
@@ -42,7 +44,7 @@ record StoreList(Set<Long> ids) {
       throw new IllegalArgumentException(
           scheduler + " needs the id of a store, such as {\"store_id\":1}");
     }
-    return new StoreList(stores);
+    return new SchedulerStores(stores);
   }
 
   private static void add(Set<Long> stores, JsonNode id) {
@@ -50,6 +52,13 @@ record StoreList(Set<Long> ids) {
       throw new IllegalArgumentException("a store id is a number above 0, not " + id);
     }
     stores.add(id.asLong());
+  }
+
+  /** Returns the scheduler settings that name these stores. */
+  public JsonNode toSettings() {
+    ObjectNode settings = JsonNodeFactory.instance.objectNode();
+    ids.forEach(settings.putArray("store_ids")::add);
+    return settings;
   }
 
   boolean contains(long store) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.arrowraft.pd.schedule.Scheduler;
+import io.arrowraft.pd.schedule.balance.SchedulerStores;
 import io.arrowraft.pd.settings.Settings;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.runtime.TimeSource;
@@ -14,12 +15,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The schedulers that run: those that always do unless someone objects, and those asked for. */
 public final class SchedulerCatalog {
   private static final String ENABLED = "enabled";
   private static final String SETTINGS = "config";
+  private static final Pattern NAME_WITH_STORE = Pattern.compile("(.+)-(\\d{1,18})");
   private static final long IDLE_MIN = Duration.ofMillis(10).toNanos();
 
   /** The longest rest after nothing was found. */
@@ -120,11 +126,26 @@ public final class SchedulerCatalog {
   }
 
   /**
-   * Adds a scheduler, or changes the settings of one.
+   * Adds a scheduler. As in TiKV's PD, adding a scheduler that already runs for other stores adds
+   * the new stores to it.
    *
    * @throws IllegalArgumentException if there is no such scheduler, or the settings are wrong
    */
   public PdCommand.ChangeSettings add(String name, JsonNode config) {
+    Set<Long> stores = storesOf(name);
+    if (stores.isEmpty()) {
+      return replace(name, config);
+    }
+    stores.addAll(SchedulerStores.of(name, config).ids());
+    return replace(name, new SchedulerStores(stores).toSettings());
+  }
+
+  /**
+   * Adds a scheduler, or replaces all of its settings.
+   *
+   * @throws IllegalArgumentException if there is no such scheduler, or the settings are wrong
+   */
+  public PdCommand.ChangeSettings replace(String name, JsonNode config) {
     SchedulerKinds.create(name, config);
     ObjectNode stored = JsonNodeFactory.instance.objectNode().put(ENABLED, true);
     stored.set(SETTINGS, config);
@@ -132,17 +153,44 @@ public final class SchedulerCatalog {
   }
 
   /**
-   * Removes a scheduler.
+   * Removes a scheduler. A name with a store id, such as {@code evict-leader-scheduler-4}, removes
+   * that store from the scheduler.
    *
    * @throws IllegalArgumentException if no such scheduler runs
    */
   public PdCommand.ChangeSettings remove(String name) {
+    Matcher withStore = NAME_WITH_STORE.matcher(name);
+    if (withStore.matches() && SchedulerKinds.takesStores(withStore.group(1))) {
+      return removeStore(withStore.group(1), Long.parseLong(withStore.group(2)));
+    }
     if (entry(name).isEmpty()) {
       throw new IllegalArgumentException(
           "no scheduler '%s' runs; there are %s".formatted(name, names()));
     }
     return settings.changeScheduler(
         name, JsonNodeFactory.instance.objectNode().put(ENABLED, false));
+  }
+
+  private PdCommand.ChangeSettings removeStore(String name, long store) {
+    Set<Long> stores = storesOf(name);
+    if (!stores.remove(store)) {
+      throw new IllegalArgumentException(
+          "Store %d cannot be removed from %s: its stores are %s.".formatted(store, name, stores));
+    }
+    return stores.isEmpty()
+        ? remove(name)
+        : replace(name, new SchedulerStores(stores).toSettings());
+  }
+
+  /** Returns a modifiable copy of the stores of a running scheduler; empty for any other. */
+  private Set<Long> storesOf(String name) {
+    return entry(name).map(running -> storesIn(name, running.settings())).orElseGet(TreeSet::new);
+  }
+
+  /** Returns the stores that a scheduler's settings name; empty if the scheduler takes none. */
+  public static Set<Long> storesIn(String name, JsonNode config) {
+    return new TreeSet<>(
+        SchedulerKinds.takesStores(name) ? SchedulerStores.of(name, config).ids() : Set.of());
   }
 
   private void refresh() {
@@ -171,7 +219,11 @@ public final class SchedulerCatalog {
         (name, config) -> {
           Entry known = entries.get(name);
           if (known == null || !known.settings().equals(config)) {
-            entries.put(name, new Entry(SchedulerKinds.create(name, config), config, time.nanos()));
+            Entry changed = new Entry(SchedulerKinds.create(name, config), config, time.nanos());
+            if (known != null && known.paused) {
+              changed.pause(known.pausedUntilNanos);
+            }
+            entries.put(name, changed);
           }
         });
   }

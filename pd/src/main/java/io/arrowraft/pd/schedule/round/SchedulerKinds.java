@@ -47,6 +47,11 @@ final class SchedulerKinds {
     return kinds;
   }
 
+  /** Whether the scheduler's settings are a list of stores. */
+  static boolean takesStores(String name) {
+    return name.equals(EvictLeader.NAME) || name.equals(GrantLeader.NAME);
+  }
+
   static boolean isKnown(String name) {
     return KINDS.containsKey(name);
   }

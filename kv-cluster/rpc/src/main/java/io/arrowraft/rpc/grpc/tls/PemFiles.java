@@ -11,8 +11,11 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.Signature;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Contents of the files of {@link SecurityOptions} at one moment.
@@ -46,7 +49,12 @@ record PemFiles(SecurityOptions options, String ca, String cert, String key) {
   }
 
   List<X509Certificate> authorities() {
-    return certificates("ca-path", options.caPath(), ca);
+    List<X509Certificate> authorities = certificates("ca-path", options.caPath(), ca);
+    // A bundle may keep expired authorities, as long as one of them is usable.
+    if (authorities.stream().allMatch(each -> validityProblem(each).isPresent())) {
+      requireValid("ca-path", options.caPath(), authorities.get(0));
+    }
+    return authorities;
   }
 
   boolean hasIdentity() {
@@ -55,7 +63,29 @@ record PemFiles(SecurityOptions options, String ca, String cert, String key) {
 
   /** The own certificate, then those that lead to the authority. */
   List<X509Certificate> chain() {
-    return certificates("cert-path", options.certPath(), cert);
+    List<X509Certificate> chain = certificates("cert-path", options.certPath(), cert);
+    chain.forEach(each -> requireValid("cert-path", options.certPath(), each));
+    return chain;
+  }
+
+  private static void requireValid(String setting, String path, X509Certificate certificate) {
+    Optional<String> problem = validityProblem(certificate);
+    if (problem.isPresent()) {
+      throw new IllegalArgumentException(
+          "%s: the certificate '%s' in %s %s. Replace it with a valid one, or correct the system clock."
+              .formatted(setting, certificate.getSubjectX500Principal(), path, problem.get()));
+    }
+  }
+
+  private static Optional<String> validityProblem(X509Certificate certificate) {
+    try {
+      certificate.checkValidity();
+      return Optional.empty();
+    } catch (CertificateExpiredException expired) {
+      return Optional.of("expired at " + certificate.getNotAfter().toInstant());
+    } catch (CertificateNotYetValidException early) {
+      return Optional.of("is not valid before " + certificate.getNotBefore().toInstant());
+    }
   }
 
   /**

@@ -1,0 +1,147 @@
+package io.arrowraft.cli.placement;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.arrowraft.cli.security.ClientTlsOptions;
+import io.arrowraft.client.options.ClientOptions;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The {@code --pd} option of every command that connects to a cluster, and HTTP requests that fail
+ * over between its addresses. Paths are relative to {@code /pd/api/v1}. Failures are reported as
+ * {@link IllegalStateException} with a message for the user.
+ */
+public final class PlacementEndpoints {
+  /** An election of the placement driver takes about three seconds. */
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** The member that responded last comes first. */
+  @Option(
+      names = "--pd",
+      split = "\\s*,\\s*",
+      splitSynopsisLabel = ",",
+      defaultValue = "127.0.0.1:2379",
+      paramLabel = "HOST:PORT",
+      description = "Addresses of the placement driver's members (default: ${DEFAULT-VALUE}).")
+  private List<String> addresses;
+
+  @Mixin private ClientTlsOptions tls;
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  public ClientTlsOptions tls() {
+    return tls;
+  }
+
+  /** Returns the options of a client that connects to the same cluster. */
+  public ClientOptions clientOptions() {
+    return ClientOptions.of(String.join(",", addresses)).withSecurity(tls.security());
+  }
+
+  /** Whether the user gave {@code --pd}. */
+  public boolean isExplicit() {
+    return spec.commandLine().getParseResult().hasMatchedOption("--pd");
+  }
+
+  /** Replaces the addresses for all further requests. */
+  public void use(List<String> members) {
+    addresses = new ArrayList<>(members);
+  }
+
+  /** Sends a GET request to the first member that can serve it, retrying during an election. */
+  public JsonNode get(String path) {
+    long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
+    PlacementHttp.Answer response = getFromAny(path);
+    if (isUnavailable(response)) {
+      PrintWriter err = spec.commandLine().getErr();
+      err.printf(
+          "placement driver at %s: %s; retrying for up to %d s%n",
+          addresses.get(0), response.words(), ELECTION_TIMEOUT.toSeconds());
+      err.flush();
+    }
+    while (isUnavailable(response) && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(RETRY_DELAY.toNanos());
+      response = getFromAny(path);
+    }
+    return parse(response);
+  }
+
+  /**
+   * Waits for a leader, then sends a change exactly once. It is never retried, because a failed
+   * request may still have been applied.
+   *
+   * @param body JSON, or null for none
+   */
+  public JsonNode change(String method, String path, String body) {
+    get("/leader");
+    try {
+      return parse(PlacementHttp.change(tls, addresses.get(0), method, path, body));
+    } catch (IOException broken) {
+      throw new IllegalStateException(
+          "The request to the placement driver at %s failed: %s. Check whether the change was applied before you repeat it."
+              .formatted(addresses.get(0), tls.explain(broken)),
+          broken);
+    }
+  }
+
+  private PlacementHttp.Answer getFromAny(String path) {
+    PlacementHttp.Answer response = null;
+    List<String> unreachable = new ArrayList<>();
+    for (int i = 0; i < addresses.size(); i++) {
+      try {
+        response = PlacementHttp.get(tls, addresses.get(i), path);
+        Collections.swap(addresses, 0, i);
+        if (!isUnavailable(response)) {
+          break;
+        }
+      } catch (ConnectException | SocketTimeoutException noResponse) {
+        unreachable.add(addresses.get(i));
+      } catch (IOException broken) {
+        unreachable.add(addresses.get(i) + " (" + tls.explain(broken) + ")");
+      }
+    }
+    if (response == null) {
+      throw new IllegalStateException(
+          "no placement driver answers at %s; start a cluster with `arrowraft up`, or give its address with --pd"
+              .formatted(String.join(", ", unreachable)));
+    }
+    return response;
+  }
+
+  private static boolean isUnavailable(PlacementHttp.Answer response) {
+    return response.status() == HttpURLConnection.HTTP_UNAVAILABLE;
+  }
+
+  private JsonNode parse(PlacementHttp.Answer response) {
+    if (!response.isOk()) {
+      throw new IllegalStateException(
+          "placement driver at %s: %s".formatted(addresses.get(0), response.words()));
+    }
+    try {
+      return JSON.readTree(response.body());
+    } catch (JsonProcessingException malformed) {
+      throw new IllegalStateException(
+          "The server at %s is not a placement driver. Check the address in --pd."
+              .formatted(addresses.get(0)),
+          malformed);
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.arrowraft.pd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.proto.pdpb.StoreStats;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** The HTTP API and the metrics do not report a leader that cannot exist any more. */
+class RegionHealthTest {
+  private final HttpDesk desk = new HttpDesk();
+
+  @Test
+  void reportsTheLeaderWhileAMajorityIsConnected() {
+    onlyConnected(1, 2);
+
+    assertThat(desk.json("/region/id/100").at("/leader/store_id").asLong()).isEqualTo(1);
+    assertThat(desk.json("/region/id/100").at("/down_peers/0/peer/store_id").asLong()).isEqualTo(3);
+    assertThat(desk.gauge("arrowraft_pd_leaderless_regions")).isZero();
+    assertThat(desk.gauge("arrowraft_pd_down_peer_regions")).isEqualTo(1);
+  }
+
+  @Test
+  void reportsNoLeaderWhenTheLeadersStoreIsDisconnected() {
+    onlyConnected(2, 3);
+
+    assertLeaderless();
+  }
+
+  @Test
+  void reportsNoLeaderWhenTheLeaderHasLostItsMajority() {
+    onlyConnected(1);
+
+    assertLeaderless();
+    assertThat(desk.json("/region/id/100").get("down_peers")).hasSize(2);
+  }
+
+  @Test
+  void reportsNoLeaderWhenConnectedStoresCannotReachEachOther() {
+    desk.harness
+        .leader
+        .stores()
+        .heartbeat(StoreStats.newBuilder().setStoreId(1).addLeaderlessRegionIds(100).build());
+
+    assertLeaderless();
+  }
+
+  @Test
+  void reportsTheLeaderOnceTheStoresReconnect() {
+    onlyConnected(1);
+    onlyConnected(1, 2, 3);
+
+    assertThat(desk.json("/regions/check/no-leader").get("count").asInt()).isZero();
+    assertThat(desk.json("/regions/check/down-peer").get("count").asInt()).isZero();
+  }
+
+  private void onlyConnected(long... stores) {
+    desk.harness.loop.advance(Duration.ofSeconds(30));
+    for (long store : stores) {
+      desk.heartbeat(store);
+    }
+  }
+
+  private void assertLeaderless() {
+    assertThat(desk.gauge("arrowraft_pd_leaderless_regions")).isEqualTo(1);
+    assertThat(desk.json("/regions/check/no-leader").get("count").asInt()).isEqualTo(1);
+    assertThat(desk.json("/region/id/100").get("leader")).isEmpty();
+    assertThat(desk.json("/region/key/k").get("leader")).isEmpty();
+    assertThat(desk.json("/regions").at("/regions/0/leader")).isEmpty();
+    assertThat(desk.json("/regions/size").at("/regions/0/leader")).isEmpty();
+  }
+}
