@@ -72,6 +72,9 @@ public final class EtcdState {
   }
 
   private Outcome change(TxnRequest request) {
+    if (!ScanBudget.allows(request, reader())) {
+      return refused(Refusal.READS_TOO_MUCH);
+    }
     Transaction transaction = new Transaction(this, reader(), request);
     Optional<Refusal> refusal = transaction.refusal();
     if (refusal.isPresent()) {

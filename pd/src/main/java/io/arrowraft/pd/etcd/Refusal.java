@@ -16,6 +16,10 @@ public enum Refusal {
   DUPLICATE_KEY(RpcStatus.INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request"),
   INVALID_SORT(RpcStatus.INVALID_ARGUMENT, "etcdserver: invalid sort option"),
   TOO_LARGE(RpcStatus.INVALID_ARGUMENT, "etcdserver: request is too large"),
+  /** Not one of etcd's errors. */
+  READS_TOO_MUCH(
+      RpcStatus.INVALID_ARGUMENT,
+      "The transaction reads more than 64 MiB. Use narrower ranges or several transactions."),
   COMPACTED(RpcStatus.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted"),
   FUTURE_REVISION(
       RpcStatus.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision"),

@@ -6,6 +6,8 @@ import io.arrowraft.rpc.http.HttpAnswer;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.rpc.RpcException;
+import io.arrowraft.runtime.rpc.RpcStatus;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -41,12 +43,15 @@ final class Forwarding {
         .ask(leader, request)
         .exceptionally(
             failure ->
-                HttpAnswer.error(
-                    503,
-                    "the leader "
-                        + leader.name()
-                        + " does not answer: "
-                        + Async.cause(failure).getMessage()));
+                Async.cause(failure) instanceof RpcException rpc
+                        && rpc.status() == RpcStatus.INVALID_ARGUMENT
+                    ? HttpAnswer.error(400, rpc.getMessage())
+                    : HttpAnswer.error(
+                        503,
+                        "the leader "
+                            + leader.name()
+                            + " does not answer: "
+                            + Async.cause(failure).getMessage()));
   }
 
   private static boolean isForLeader(HttpRequest request) {

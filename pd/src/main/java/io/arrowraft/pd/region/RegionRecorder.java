@@ -20,6 +20,9 @@ public final class RegionRecorder {
   private static final Logger LOG = LoggerFactory.getLogger(RegionRecorder.class);
   private static final int BATCH_MAX = 256;
 
+  /** Keeps a batch of regions with long keys well within one Raft entry. */
+  private static final int BATCH_BYTES_MAX = 1 << 20;
+
   private final StateLog log;
   private final Map<Long, Region> changed = new LinkedHashMap<>();
   private final Set<Long> removed = new LinkedHashSet<>();
@@ -50,11 +53,24 @@ public final class RegionRecorder {
     removed.clear();
   }
 
+  private List<Region> nextBatch() {
+    List<Region> batch = new ArrayList<>();
+    long bytes = 0;
+    for (Region region : changed.values()) {
+      if (batch.size() == BATCH_MAX || bytes >= BATCH_BYTES_MAX) {
+        break;
+      }
+      batch.add(region);
+      bytes += region.getSerializedSize();
+    }
+    return batch;
+  }
+
   private void write() {
     if (writing || (changed.isEmpty() && removed.isEmpty())) {
       return;
     }
-    List<Region> regions = changed.values().stream().limit(BATCH_MAX).toList();
+    List<Region> regions = nextBatch();
     List<Long> gone = new ArrayList<>(removed);
     regions.forEach(region -> changed.remove(region.getId()));
     removed.clear();

@@ -1,6 +1,7 @@
 package io.arrowraft.pd.replication;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.pd.state.CommandRules;
 import io.arrowraft.pd.state.NotLeaderException;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdCommandCodec;
@@ -173,6 +174,10 @@ public final class ReplicatedState implements StateLog, MemberLog {
   @Override
   public CompletableFuture<PdResult> propose(PdCommand command) {
     loop.requireInLoop();
+    Optional<String> defect = CommandRules.defect(command);
+    if (defect.isPresent()) {
+      return CompletableFuture.failedFuture(new IllegalArgumentException(defect.get()));
+    }
     CompletableFuture<PdResult> result = new CompletableFuture<>();
     return group == null
         ? notRunning(result)
@@ -199,7 +204,13 @@ public final class ReplicatedState implements StateLog, MemberLog {
 
   private static CompletableFuture<PdResult> settled(
       ProposalResult proposed, CompletableFuture<PdResult> result) {
-    if (proposed instanceof ProposalResult.Refused refused) {
+    if (proposed instanceof ProposalResult.TooLarge tooLarge) {
+      // No retry and no other leader would accept it.
+      result.completeExceptionally(
+          new IllegalArgumentException(
+              "The change does not fit into one Raft entry (%s). Make several smaller changes."
+                  .formatted(tooLarge)));
+    } else if (proposed instanceof ProposalResult.Refused refused) {
       result.completeExceptionally(new NotLeaderException("the log refused: " + refused));
     }
     return result;

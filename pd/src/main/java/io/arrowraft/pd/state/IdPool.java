@@ -97,6 +97,14 @@ public final class IdPool {
               } else if (result instanceof PdResult.IdRange range) {
                 extend(range);
                 serve();
+              } else {
+                while (!waiting.isEmpty()) {
+                  waiting
+                      .pollFirst()
+                      .lastId()
+                      .completeExceptionally(
+                          new IllegalStateException("Ids could not be reserved: " + result));
+                }
               }
             });
   }

@@ -104,8 +104,12 @@ public final class PdState {
     target.putAll(source);
   }
 
-  /** Applies one command of the log. */
+  /** Applies one command of the log. A command that cannot be applied is rejected, never thrown. */
   public Applied apply(PdCommand command) {
+    Optional<String> defect = CommandRules.defect(command);
+    if (defect.isPresent()) {
+      return unchanged(new PdResult.Rejected(defect.get()));
+    }
     if (command instanceof PdCommand.InitialiseCluster c) {
       return initialise(c);
     } else if (command instanceof PdCommand.BootstrapCluster c) {
@@ -268,7 +272,10 @@ public final class PdState {
 
   private Applied reserveIds(PdCommand.ReserveIds c) {
     long first = meta.getNextId();
-    long next = Math.addExact(first, c.count());
+    if (c.count() > Long.MAX_VALUE - first) {
+      return unchanged(new PdResult.Rejected("Fewer than " + c.count() + " ids are left."));
+    }
+    long next = first + c.count();
     return changed(new PdResult.IdRange(first, next - 1), meta.toBuilder().setNextId(next).build());
   }
 

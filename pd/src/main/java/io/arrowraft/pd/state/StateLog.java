@@ -15,7 +15,8 @@ public interface StateLog {
    * Replicates a command and applies it.
    *
    * @return what it came to, completed on the placement driver's loop after the state has changed;
-   *     fails with {@link NotLeaderException} if it was not or may not have been replicated
+   *     fails with {@link NotLeaderException} if it was not or may not have been replicated, and
+   *     with {@link IllegalArgumentException} if it is invalid and was not proposed
    */
   CompletableFuture<PdResult> propose(PdCommand command);
 }

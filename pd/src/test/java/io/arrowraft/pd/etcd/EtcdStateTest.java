@@ -15,6 +15,8 @@ import io.arrowraft.proto.mvccpb.KeyValue;
 import io.arrowraft.proto.pd.EtcdCommand;
 import io.arrowraft.proto.pd.EtcdLease;
 import io.arrowraft.proto.pd.EtcdRecord;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
@@ -250,6 +252,18 @@ class EtcdStateTest {
       }
     }
     return outcome;
+  }
+
+  @Test
+  void rejectsTransactionThatReadsTheDataManyTimesOver() {
+    apply(txn(put("a", "v".repeat(1 << 20))));
+    RequestOp[] reads = Collections.nCopies(128, read("a")).toArray(RequestOp[]::new);
+    reads[0] = put("b", "1");
+    long revision = state.revision();
+
+    assertThat(apply(txn(reads)).refusal()).isEqualTo(Refusal.READS_TOO_MUCH);
+    assertThat(state.revision()).isEqualTo(revision);
+    assertThat(apply(txn(Arrays.copyOf(reads, 32))).refusal()).isNull();
   }
 
   private static EtcdCommand txn(RequestOp... operations) {

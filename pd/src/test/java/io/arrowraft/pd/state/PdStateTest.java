@@ -12,12 +12,14 @@ import io.arrowraft.proto.metapb.StoreLabel;
 import io.arrowraft.proto.metapb.StoreState;
 import io.arrowraft.proto.pd.EtcdCommand;
 import io.arrowraft.proto.pd.MemberRecord;
+import io.arrowraft.storage.engine.WriteBatch;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -81,6 +83,51 @@ class PdStateTest {
                             .getRequestPutBuilder()
                             .setKey(service("k" + n))
                             .setLease(n % 2))));
+  }
+
+  @Provide
+  Arbitrary<List<PdCommand>> extremeHistories() {
+    Arbitrary<Long> number = Arbitraries.of(0L, 1L, -1L, Long.MAX_VALUE, Long.MIN_VALUE);
+    Arbitrary<String> name =
+        Arbitraries.of(0, 16_382, 16_383, 17_000).map(size -> "n".repeat(size));
+    return Arbitraries.oneOf(
+            commands(),
+            Combinators.combine(name, number, number)
+                .as((id, at, expiry) -> new PdCommand.HoldSafePoint(service(id), at, expiry, 0)),
+            name.map(each -> PdCommand.ChangeSettings.put(each, each)),
+            name.map(PdCommand.ChangeSettings::remove),
+            Combinators.combine(number, name)
+                .as((id, address) -> new PdCommand.PutStore(store(id, address))),
+            Combinators.combine(number, name).as(PdCommand.MoveMember::new),
+            number.map(n -> new PdCommand.PutRegions(List.of(region(n, n, n)), List.of(n))),
+            number.map(PdCommand.ExtendTimestampWindow::new),
+            number.map(PdCommand.AdvanceSafePoint::new),
+            number.map(n -> etcd(e -> e.setCompact(n))),
+            number.map(n -> etcd(e -> e.getGrantBuilder().setId(n).setTimeToLive(n))),
+            name.map(
+                key ->
+                    etcd(
+                        e ->
+                            e.getTxnBuilder()
+                                .addSuccessBuilder()
+                                .getRequestPutBuilder()
+                                .setKey(service(key)))),
+            Arbitraries.of(
+                new PdCommand.ReserveIds(Long.MAX_VALUE),
+                etcd(EtcdCommand.Builder::clear),
+                etcd(e -> e.getTxnBuilder().addSuccessBuilder())))
+        .list()
+        .ofMaxSize(20);
+  }
+
+  @Property(tries = 300)
+  void applyingNeverThrowsAndEveryWriteCanBeStored(
+      @ForAll("extremeHistories") List<PdCommand> history) {
+    PdState applied = new PdState();
+    for (PdCommand command : history) {
+      assertThat(applied.apply(command).writes())
+          .allMatch(write -> write.key().size() <= WriteBatch.KEY_BYTES_MAX);
+    }
   }
 
   private static PdCommand etcd(Consumer<EtcdCommand.Builder> kind) {

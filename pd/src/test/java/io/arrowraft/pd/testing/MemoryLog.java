@@ -36,6 +36,19 @@ public final class MemoryLog implements LogStore {
     return logs.values().stream().mapToInt(TreeMap::size).sum();
   }
 
+  /** Appends a command to the only group's log, as its last leader would have. */
+  public synchronized void append(byte[] command) {
+    long group = states.firstKey();
+    GroupLogState state = states.get(group);
+    Entry last = logs.get(group).lastEntry().getValue();
+    Entry entry = Entry.normal(last.term(), last.index() + 1, command);
+    logs.get(group).put(entry.index(), entry);
+    states.put(
+        group,
+        new GroupLogState(
+            state.hardState(), state.truncatedIndex(), state.truncatedTerm(), entry.index()));
+  }
+
   @Override
   public synchronized void submit(LogWrite write) {
     queue.add(write);

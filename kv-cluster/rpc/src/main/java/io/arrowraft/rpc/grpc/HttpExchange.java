@@ -1,10 +1,13 @@
 package io.arrowraft.rpc.grpc;
 
+import io.arrowraft.proto.limits.BytesLimit;
 import io.arrowraft.rpc.http.ForeignPage;
 import io.arrowraft.rpc.http.HttpAnswer;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.RouteRoles;
+import io.arrowraft.rpc.limits.Limit;
+import io.arrowraft.rpc.limits.Violation;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.security.Caller;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
@@ -16,13 +19,17 @@ import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMessage;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpLineException;
 import io.grpc.netty.shaded.io.netty.handler.timeout.ReadTimeoutException;
 import io.grpc.netty.shaded.io.netty.handler.timeout.ReadTimeoutHandler;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +47,10 @@ import org.slf4j.LoggerFactory;
  */
 final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
-  private static final int REQUEST_BYTES_MAX = 1 << 20;
+  private static final Limit BODY = Limit.of(BytesLimit.HTTP_BODY);
+
+  /** Enough for two keys and the rest of the path. */
+  private static final int REQUEST_LINE_BYTES_MAX = 3 * Limit.of(BytesLimit.HTTP_KEY).max();
 
   /** How long a request may take to arrive and to be answered. */
   private static final int SECONDS_MAX = 30;
@@ -58,8 +68,9 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
   static List<ChannelHandler> handlers(HttpHandler handler, Caller caller) {
     return List.of(
         new ReadTimeoutHandler(SECONDS_MAX, TimeUnit.SECONDS),
-        new HttpServerCodec(),
-        new HttpObjectAggregator(REQUEST_BYTES_MAX),
+        new HttpServerCodec(
+            new HttpDecoderConfig().setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)),
+        new LimitedBody(),
         new HttpExchange(handler, caller));
   }
 
@@ -71,6 +82,11 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
     asked = true;
     boolean head = message.method().equals(HttpMethod.HEAD);
+    if (message.decoderResult().cause() instanceof TooLongHttpLineException) {
+      String error = "The request line is longer than %d bytes. Shorten the path and the query.";
+      write(context, HttpAnswer.error(414, error.formatted(REQUEST_LINE_BYTES_MAX)), head);
+      return;
+    }
     if (message.decoderResult().isFailure()) {
       write(context, HttpAnswer.error(400, "this is not an HTTP request"), head);
       return;
@@ -126,6 +142,10 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
   }
 
   private static void write(ChannelHandlerContext context, HttpAnswer answer, boolean head) {
+    context.writeAndFlush(response(answer, head)).addListener(ChannelFutureListener.CLOSE);
+  }
+
+  private static FullHttpResponse response(HttpAnswer answer, boolean head) {
     byte[] body = answer.bytes();
     ByteBuf content = head ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body);
     FullHttpResponse response =
@@ -134,6 +154,23 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     response.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.contentType());
     response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
     response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-    context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+    return response;
+  }
+
+  /** Netty's own response to an oversized body does not name the limit. */
+  private static final class LimitedBody extends HttpObjectAggregator {
+    LimitedBody() {
+      super(BODY.max());
+    }
+
+    @Override
+    protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage message) {
+      // The length of a chunked body is unknown; it is at least one byte above the limit.
+      long length = HttpUtil.getContentLength(message, BODY.max() + 1L);
+      HttpAnswer error = HttpAnswer.error(413, new Violation(BODY, "The body", length).message());
+      // Closing with unread data would reset the connection before the client reads the response.
+      // The aggregator discards the rest of the body, and the client or the timeout closes.
+      context.writeAndFlush(response(error, false));
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.arrowraft.rpc.http;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -47,7 +48,10 @@ public final class HttpRoutes implements HttpHandler {
         continue;
       }
       if (entry.method().equals(method)) {
-        return entry.route().answer(request, parts);
+        Optional<HttpAnswer> rejection = HttpLimits.check(entry.pattern(), request);
+        return rejection.isPresent()
+            ? CompletableFuture.completedFuture(rejection.get())
+            : entry.route().answer(request, parts);
       }
       known = true;
     }

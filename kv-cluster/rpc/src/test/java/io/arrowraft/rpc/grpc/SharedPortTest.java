@@ -72,6 +72,21 @@ class SharedPortTest {
   }
 
   @Test
+  void oversizedBodyAndRequestLineGetErrorsThatNameTheLimit() throws Exception {
+    var large =
+        java.net.http.HttpRequest.newBuilder(URI.create("http://" + server.address() + "/a"))
+            .version(HttpClient.Version.HTTP_1_1)
+            .POST(java.net.http.HttpRequest.BodyPublishers.ofByteArray(new byte[2 << 20]))
+            .build();
+    HttpResponse<String> response = client.send(large, HttpResponse.BodyHandlers.ofString());
+
+    assertThat(response.statusCode()).isEqualTo(413);
+    assertThat(response.body()).contains("2097152 bytes, and the limit HTTP_BODY is 1048576 bytes");
+    assertThat(ask("GET", "/" + "k".repeat(32_768)).statusCode()).isEqualTo(200);
+    assertThat(ask("GET", "/" + "k".repeat(98_400)).statusCode()).isEqualTo(414);
+  }
+
+  @Test
   void aFailureIsAnAnswer() throws Exception {
     HttpResponse<String> failed = ask("GET", "/fail");
     assertThat(failed.statusCode()).isEqualTo(500);

@@ -14,8 +14,8 @@ public final class LimitErrors {
   private LimitErrors() {}
 
   /**
-   * For a call of its own. TiKV clients expect {@code KeyTooLarge} and {@code RaftEntryTooLarge} in
-   * the response; every other violation is a status.
+   * For a unary call. TiKV clients expect {@code KeyTooLarge} and {@code RaftEntryTooLarge} in the
+   * response; every other violation is a status.
    */
   public static Optional<Message> ofCall(Violation violation, Message empty) {
     FieldDescriptor regionError = empty.getDescriptorForType().findFieldByName("region_error");

@@ -1,0 +1,144 @@
+package io.arrowraft.rpc.http;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ProtocolMessageEnum;
+import io.arrowraft.proto.limits.BytesLimit;
+import io.arrowraft.proto.limits.ItemsLimit;
+import io.arrowraft.proto.limits.NumberKind;
+import io.arrowraft.rpc.limits.Limit;
+import io.arrowraft.rpc.limits.Violation;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks the path parameters, query parameters and JSON body of an HTTP request against their
+ * limits, which are declared here by field name.
+ *
+ * <p>A field cannot be left without a limit: a string that is not listed has the limit {@code NAME}
+ * and a collection that is not listed has {@code JSON_ITEMS}. The elements of an array have the
+ * name of the array.
+ */
+final class HttpLimits {
+  private static final Map<String, BytesLimit> STRINGS =
+      Map.of(
+          "key", BytesLimit.HTTP_KEY,
+          "keys", BytesLimit.HTTP_KEY,
+          "start_key", BytesLimit.HTTP_KEY,
+          "end_key", BytesLimit.HTTP_KEY,
+          // Earlier releases accepted long service ids, and an operator must be able to remove one.
+          "service", BytesLimit.HTTP_KEY);
+
+  private static final Map<String, ItemsLimit> COLLECTIONS =
+      Map.of(
+          "keys", ItemsLimit.SPLIT_KEYS,
+          "region_ids", ItemsLimit.REGIONS,
+          "to_store_ids", ItemsLimit.PEERS,
+          "peer_roles", ItemsLimit.PEERS,
+          "label_constraints", ItemsLimit.LABELS,
+          "location_labels", ItemsLimit.LABELS);
+
+  private static final Map<String, NumberKind> NUMBERS =
+      Map.of(
+          "count", NumberKind.REPLICA_COUNT,
+          "max-replicas", NumberKind.REPLICA_COUNT,
+          "replication.max-replicas", NumberKind.REPLICA_COUNT);
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private HttpLimits() {}
+
+  /**
+   * Rejects a request that exceeds a limit.
+   *
+   * @param pattern the matching route, whose segments in braces name the path parameters
+   * @return the error response, or empty if the request is within all limits
+   */
+  static Optional<HttpAnswer> check(List<String> pattern, HttpRequest request) {
+    Optional<Violation> body =
+        Limit.of(BytesLimit.HTTP_BODY).check("The body", size(request.body()));
+    if (body.isPresent()) {
+      return Optional.of(HttpAnswer.error(413, body.get().message()));
+    }
+    return path(pattern, request.segments())
+        .or(() -> query(request.query()))
+        .or(() -> json(request.body()))
+        .map(violation -> HttpAnswer.error(400, violation.message()));
+  }
+
+  private static Optional<Violation> path(List<String> pattern, List<String> segments) {
+    Optional<Violation> found = Optional.empty();
+    for (int i = 0; i < pattern.size() && found.isEmpty(); i++) {
+      String part = pattern.get(i);
+      if (part.startsWith("{")) {
+        String name = part.substring(1, part.length() - 1);
+        found = string("Path parameter " + name, name, segments.get(i));
+      }
+    }
+    return found;
+  }
+
+  private static Optional<Violation> query(Map<String, String> query) {
+    Optional<Violation> found = check(ItemsLimit.OPTIONS, "The query", query.size());
+    for (Map.Entry<String, String> each : query.entrySet()) {
+      String name = each.getKey();
+      found =
+          found
+              .or(() -> check(BytesLimit.NAME, "The name of a query parameter", size(name)))
+              .or(() -> string("Query parameter " + name, name, each.getValue()));
+    }
+    return found;
+  }
+
+  private static Optional<Violation> json(String body) {
+    try {
+      return body.isEmpty() ? Optional.empty() : node("", JSON.readTree(body), 1);
+    } catch (JsonProcessingException malformed) {
+      // The route cannot parse it either, and its error includes an example of a valid body.
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<Violation> node(String name, JsonNode node, int depth) {
+    String field = name.isEmpty() ? "The body" : "Body field " + name;
+    if (!node.isContainerNode()) {
+      // Routes accept numbers as strings too. The cast saturates.
+      long number = Math.max(0, (long) node.asDouble());
+      return string(field, name, node.asText())
+          .or(() -> Optional.ofNullable(NUMBERS.get(name)).flatMap(n -> check(n, field, number)));
+    }
+    Optional<Violation> found =
+        check(ItemsLimit.JSON_DEPTH, "The nesting of the body", depth)
+            .or(
+                () ->
+                    check(
+                        COLLECTIONS.getOrDefault(name, ItemsLimit.JSON_ITEMS), field, node.size()));
+    if (node.isArray()) {
+      for (JsonNode element : node) {
+        found = found.or(() -> node(name, element, depth + 1));
+      }
+    }
+    for (Map.Entry<String, JsonNode> member : node.properties()) {
+      found =
+          found
+              .or(() -> check(BytesLimit.NAME, "The name of a body field", size(member.getKey())))
+              .or(() -> node(member.getKey(), member.getValue(), depth + 1));
+    }
+    return found;
+  }
+
+  private static Optional<Violation> string(String field, String name, String value) {
+    return check(STRINGS.getOrDefault(name, BytesLimit.NAME), field, size(value));
+  }
+
+  private static Optional<Violation> check(ProtocolMessageEnum limit, String field, long actual) {
+    return Limit.of(limit).check(field, actual);
+  }
+
+  private static int size(String text) {
+    return text.getBytes(StandardCharsets.UTF_8).length;
+  }
+}
