@@ -90,6 +90,20 @@
     <javac.lint>-Xlint:cast,dep-ann,deprecation,divzero,empty,fallthrough,finally,overloads,overrides,rawtypes,removal,static,unchecked,varargs</javac.lint>
     <javac.werror>-Werror</javac.werror>
     <jvm.opens>--add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.lang.invoke=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED --add-opens=java.base/java.net=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED --add-opens=java.base/java.util.concurrent=ALL-UNNAMED --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED --add-opens=java.base/jdk.internal.ref=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/sun.nio.cs=ALL-UNNAMED --add-opens=java.base/sun.security.action=ALL-UNNAMED --add-opens=java.base/sun.util.calendar=ALL-UNNAMED</jvm.opens>
+    <errorprone.plugin>-Xplugin:ErrorProne -XepDisableAllWarnings -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:EmptyCatch:ERROR -Xep:DefaultCharset:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FallThrough:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:OperatorPrecedence:ERROR -Xep:ReferenceEquality:ERROR -Xep:ThreadJoinLoop:ERROR -Xep:InterruptedExceptionSwallowed:OFF -Xep:BoxedPrimitiveEquality:ERROR -Xep:EqualsGetClass:OFF -Xep:ClassCanBeStatic:ERROR -Xep:ArrayEquals:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:UnnecessaryParentheses:OFF</errorprone.plugin>
+
+    <!-- The fast tier. The profiles `it` and `nightly` override these; see integration/docs/testing.md. -->
+    <javac.plugin>-XDnoPlugin</javac.plugin>
+    <analysis.skip>true</analysis.skip>
+    <skipITs>true</skipITs>
+    <test.tags.excluded>nightly</test.tags.excluded>
+    <test.timeout>5m</test.timeout>
+    <test.fork.timeout.seconds>1800</test.fork.timeout.seconds>
+    <simulation.seeds>4</simulation.seeds>
+    <spotless.check.skip>${analysis.skip}</spotless.check.skip>
+    <forbiddenapis.skip>${analysis.skip}</forbiddenapis.skip>
+
+    <test.jvm.options>${test.jvm.memory} ${test.jvm.compiler} -XX:+UseParallelGC -Djava.net.preferIPv4Stack=true ${jvm.opens} -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</test.jvm.options>
     <test.jvm.memory>-Xmx2g</test.jvm.memory>
     <!-- The JVMs of tests end before the second compiler has earned what it costs. Empty for both compilers. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.compiler>
@@ -181,7 +195,6 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
         <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.14</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.5.4</version></plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
@@ -199,7 +212,7 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>${javac.lint}</arg>
               <arg>${javac.werror}</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:EmptyCatch:ERROR -Xep:DefaultCharset:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FallThrough:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:OperatorPrecedence:ERROR -Xep:ReferenceEquality:ERROR -Xep:ThreadJoinLoop:ERROR -Xep:InterruptedExceptionSwallowed:OFF -Xep:BoxedPrimitiveEquality:ERROR -Xep:EqualsGetClass:OFF -Xep:ClassCanBeStatic:ERROR -Xep:ArrayEquals:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:UnnecessaryParentheses:OFF</arg>
+              <arg>${javac.plugin}</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -220,9 +233,46 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${test.jvm.memory} ${test.jvm.compiler} -XX:+UseParallelGC -Djava.net.preferIPv4Stack=true ${jvm.opens} -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</argLine>
+            <argLine>${test.jvm.options}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <excludedGroups>${test.tags.excluded}</excludedGroups>
+            <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
+            <systemPropertyVariables>
+              <arrowraft.home>${maven.multiModuleProjectDirectory}</arrowraft.home>
+              <simulation.seeds>${simulation.seeds}</simulation.seeds>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+              <jqwik.database>target/jqwik-database</jqwik.database>
+            </systemPropertyVariables>
+            <environmentVariables>
+              <ARROWRAFT_SERVER_JAVA_OPTIONS>${test.jvm.compiler}</ARROWRAFT_SERVER_JAVA_OPTIONS>
+              <SPARK_SUBMIT_OPTS>${test.jvm.compiler} -XX:+UseSerialGC</SPARK_SUBMIT_OPTS>
+            </environmentVariables>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>3.5.4</version>
+          <configuration>
+            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+            <argLine>${test.jvm.options}</argLine>
+            <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <excludedGroups>${test.tags.excluded}</excludedGroups>
+            <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
+            <systemPropertyVariables>
+              <arrowraft.home>${maven.multiModuleProjectDirectory}</arrowraft.home>
+              <simulation.seeds>${simulation.seeds}</simulation.seeds>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+              <jqwik.database>target/jqwik-database</jqwik.database>
+            </systemPropertyVariables>
+            <environmentVariables>
+              <ARROWRAFT_SERVER_JAVA_OPTIONS>${test.jvm.compiler}</ARROWRAFT_SERVER_JAVA_OPTIONS>
+              <SPARK_SUBMIT_OPTS>${test.jvm.compiler} -XX:+UseSerialGC</SPARK_SUBMIT_OPTS>
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -274,6 +324,13 @@
     <plugins>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId></plugin>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution><id>integration-tests</id><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <executions>
@@ -321,6 +378,31 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The fast tier, static analysis, and the classes named *IT. -->
+      <id>it</id>
+      <properties>
+        <javac.plugin>${errorprone.plugin}</javac.plugin>
+        <analysis.skip>false</analysis.skip>
+        <skipITs>false</skipITs>
+        <test.timeout>20m</test.timeout>
+        <test.fork.timeout.seconds>4500</test.fork.timeout.seconds>
+        <simulation.seeds>16</simulation.seeds>
+      </properties>
+    </profile>
+    <profile>
+      <!-- All of the above, tests tagged "nightly", many simulation seeds and the mutations. -->
+      <id>nightly</id>
+      <properties>
+        <javac.plugin>${errorprone.plugin}</javac.plugin>
+        <analysis.skip>false</analysis.skip>
+        <skipITs>false</skipITs>
+        <test.tags.excluded/>
+        <test.timeout>3h</test.timeout>
+        <test.fork.timeout.seconds>43200</test.fork.timeout.seconds>
+        <simulation.seeds>200</simulation.seeds>
+      </properties>
+    </profile>
     <profile>
       <!-- The formatter that runs on 17 does not run on a JDK newer than 21; the same sources are checked there. -->
       <id>newer-jdk</id>

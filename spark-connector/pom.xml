@@ -145,13 +145,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>
-            <id>shaded-jar</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
+            <id>integration-tests</id>
             <configuration>
-              <argLine>${test.jvm.memory} ${test.jvm.compiler} ${jvm.opens}</argLine>
               <systemPropertyVariables>
                 <shaded.jar>${project.build.directory}/${project.build.finalName}-shaded.jar</shaded.jar>
               </systemPropertyVariables>

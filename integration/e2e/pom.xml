@@ -14,12 +14,22 @@
   <description>Real processes, official clients, the shaded connector jar</description>
 
   <properties>
-    <!-- Tests tagged long take minutes each; see the profile below. -->
-    <e2e.groups/>
-    <e2e.groups.excluded>long</e2e.groups.excluded>
+    <!-- These tests spend much of their time waiting. Each JVM has its own shared cluster and Spark session. -->
+    <e2e.forks>2</e2e.forks>
   </properties>
 
   <dependencies>
+    <!-- Orders a parallel build: the tests start the launcher, which needs the built command. -->
+    <dependency>
+      <groupId>io.arrowraft</groupId>
+      <artifactId>arrowraft-cli</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <!-- Of the connector, the tests see what its users see: the shaded jar, and nothing that it was made of. -->
     <dependency>
       <groupId>io.arrowraft</groupId>
@@ -63,17 +73,9 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <groups>${e2e.groups}</groups>
-          <excludedGroups>${e2e.groups.excluded}</excludedGroups>
-          <systemPropertyVariables>
-            <arrowraft.home>${maven.multiModuleProjectDirectory}</arrowraft.home>
-          </systemPropertyVariables>
-          <environmentVariables>
-            <ARROWRAFT_SERVER_JAVA_OPTIONS>${test.jvm.compiler}</ARROWRAFT_SERVER_JAVA_OPTIONS>
-            <SPARK_SUBMIT_OPTS>${test.jvm.compiler} -XX:+UseSerialGC</SPARK_SUBMIT_OPTS>
-          </environmentVariables>
+          <forkCount>${e2e.forks}</forkCount>
         </configuration>
       </plugin>
     </plugins>
@@ -81,11 +83,10 @@
 
   <profiles>
     <profile>
-      <!-- The long forms of the tests with real processes, and nothing else of this module. -->
-      <id>e2e-long</id>
+      <id>nightly</id>
       <properties>
-        <e2e.groups>long</e2e.groups>
-        <e2e.groups.excluded/>
+        <!-- The fault tests measure gaps between writes, and need the machine for themselves. -->
+        <e2e.forks>1</e2e.forks>
       </properties>
       <build>
         <plugins>

@@ -39,6 +39,33 @@
 
   <profiles>
     <profile>
+      <id>nightly</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>mutations</id>
+                <phase>verify</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <skip>${mutations.skip}</skip>
+                  <target>
+                    <exec executable="${project.basedir}/mutations/run" failonerror="true">
+                      <env key="MVN" value="${maven.home}/bin/mvn -B -ntp"/>
+                      <arg value="-t"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- What seeds alone reach: integration/simulation/coverage runs it and sums it up. -->
       <id>coverage</id>
       <properties>

@@ -42,6 +42,7 @@ class ReadmeTest {
       Set.of(
           "./arrowraft dist",
           "mvn verify",
+          "mvn verify -Pit",
           "mvn install -DskipTests",
           "pip install pyspark ./integration/python");
 

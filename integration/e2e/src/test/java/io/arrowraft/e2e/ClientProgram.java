@@ -1,6 +1,5 @@
 package io.arrowraft.e2e;
 
-import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assumptions.abort;
 
@@ -124,7 +123,8 @@ record ClientProgram(
       for (Path child : (Iterable<Path>) children::iterator) {
         String called = child.getFileName().toString();
         if (!Files.isDirectory(child)) {
-          Files.copy(child, to.resolve(called), REPLACE_EXISTING, COPY_ATTRIBUTES);
+          // The new modification time makes Cargo rebuild what another checkout left in the cache.
+          Files.copy(child, to.resolve(called), REPLACE_EXISTING);
         } else if (!BUILT.contains(called)) {
           copy(child, to.resolve(called));
         }

@@ -24,9 +24,9 @@ final class PySpark {
   private final Path folder;
   private final String python;
 
-  private PySpark(Path folder) {
+  private PySpark(Path folder, Path environment) {
     this.folder = folder;
-    this.python = folder.resolve("environment/bin/python").toString();
+    this.python = environment.resolve("bin/python").toString();
   }
 
   /**
@@ -35,10 +35,13 @@ final class PySpark {
    * @param version such as 4.2, which stands for its newest patch
    */
   static PySpark install(String version) throws IOException {
+    Path environment = TestCache.folder("pyspark-" + version);
     PySpark spark =
         new PySpark(
-            Files.createDirectories(Path.of("target", "pyspark-" + version).toAbsolutePath()));
-    ClientProgram.require("PySpark", spark.folder, List.of("python3", "-m", "venv", "environment"));
+            Files.createDirectories(Path.of("target", "pyspark-" + version).toAbsolutePath()),
+            environment);
+    ClientProgram.require(
+        "PySpark", spark.folder, List.of("python3", "-m", "venv", environment.toString()));
     ClientProgram.require(
         "PySpark",
         spark.folder,
@@ -48,7 +51,6 @@ final class PySpark {
             "pip",
             "install",
             "--quiet",
-            "--no-compile",
             PACKAGE + "[test]",
             "--requirement",
             NOTEBOOKS.resolve("requirements.txt").toString(),

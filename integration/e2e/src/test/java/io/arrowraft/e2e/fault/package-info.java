@@ -11,6 +11,6 @@
  *       hold the id of the test's process, by which a later run finds what was left behind.
  * </ol>
  *
- * <p>Classes named {@code ...LongTest} run for minutes and only with the profile {@code e2e-long}.
+ * <p>Classes named {@code ...LongIT} run for minutes and only with the profile {@code nightly}.
  */
 package io.arrowraft.e2e.fault;

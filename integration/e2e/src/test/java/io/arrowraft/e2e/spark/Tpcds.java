@@ -39,7 +39,7 @@ final class Tpcds {
 
   /** Texts by name: 103, since four of the 99 have two parts. */
   static Map<String, String> queries() throws IOException {
-    assertThat(QUERIES).as("the queries, which Maven's profile e2e-long unpacks").isDirectory();
+    assertThat(QUERIES).as("the queries, which Maven's profile nightly unpacks").isDirectory();
     Map<String, String> queries = new TreeMap<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(QUERIES, "q*.sql")) {
       for (Path file : files) {

@@ -1,0 +1,64 @@
+package io.arrowraft.cli;
+
+import static io.arrowraft.cli.Commands.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.table.StoredRow;
+import io.arrowraft.client.table.TableDefinition;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.table.DataType;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The words and answers of {@code backup} and {@code restore}. */
+class BackupCommandsIT {
+  @Test
+  void aTableComesBackUnderAnotherName(@TempDir Path directory) {
+    try (OneStoreCluster cluster = new OneStoreCluster(directory);
+        ArrowraftClient client = ArrowraftClient.connect(ClientOptions.of(cluster.pdAddress()))) {
+      TableHandle table =
+          client
+              .tables()
+              .handle(
+                  client.await(
+                      client
+                          .tables()
+                          .createTable(
+                              TableDefinition.named("shop.notes")
+                                  .column("text", DataType.STRING)
+                                  .build())));
+      String backups = directory.resolve("backups").toString();
+      String pd = "--pd=" + cluster.pdAddress();
+      client.await(table.autoCommit().insert(table.row("first")));
+      assertThat(run(0, "backup", backups, pd, "--table=shop.notes", "--hold=2d"))
+          .contains("backup 1", "full", "1 row,");
+      client.await(table.autoCommit().insert(table.row("second")));
+      client.await(client.placement().advanceGcSafePoint(client.await(client.timestamp())));
+      assertThat(run(0, "backup", backups, pd, "--table=shop.notes", "--hold=1h"))
+          .contains("backup 2", "incremental", "2 rows");
+      assertThat(run(0, "backup", backups, pd, "--table=shop.notes", "--full"))
+          .contains("backup 3", "full");
+
+      assertThat(run(0, "restore", backups, "--list")).hasLineCount(3);
+      assertThat(run(0, "restore", backups, "--check")).contains("sound");
+      assertThat(run(1, "restore", backups, pd)).contains("shop.notes already", "--as");
+      run(0, "restore", backups, pd, "--backup=1", "--as=old.notes");
+      TableHandle old = client.await(client.tables().open("old.notes"));
+      assertThat(client.await(old.scan(client.await(client.snapshot()), 10)).rows())
+          .extracting(StoredRow::row)
+          .containsExactly(table.row("first"));
+    }
+  }
+
+  @Test
+  void wrongWordsAreNamed(@TempDir Path empty) {
+    assertThat(run(2, "backup", "dir", "--hold=long")).contains("\"long\"");
+    assertThat(run(2, "backup", "dir", "--table=notes")).contains("namespace.name");
+    assertThat(run(2, "restore")).contains("name the directory");
+    assertThat(run(2, "restore", "dir", "--abort")).contains("--abort takes only");
+    assertThat(run(1, "restore", empty.toString(), "--check")).contains(empty + " holds no backup");
+  }
+}

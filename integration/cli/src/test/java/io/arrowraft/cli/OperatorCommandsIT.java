@@ -1,0 +1,117 @@
+package io.arrowraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.embedded.EmbeddedCluster;
+import io.arrowraft.embedded.EmbeddedOptions;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.pd.client.RegionInfo;
+import io.arrowraft.pd.client.StoreInfo;
+import io.arrowraft.pd.settings.RuleJson;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code ctl operator add} begins, stores carry out to its end. */
+class OperatorCommandsIT {
+  private EmbeddedCluster cluster;
+  private ArrowraftClient client;
+
+  @BeforeEach
+  void startWithNoOperatorsButOurs(@TempDir Path directory) {
+    cluster = EmbeddedCluster.start(EmbeddedOptions.defaults(directory).withReplicas(1));
+    client = ArrowraftClient.connect(ClientOptions.of(cluster.pdAddress()));
+    for (String kind : List.of("leader", "region", "replica", "merge", "hot-region")) {
+      ctl("config set " + kind + "-schedule-limit 0");
+    }
+    for (char key = 'a'; key <= 'j'; key++) {
+      client.await(client.raw().put(Bytes.ofUtf8("key/" + key), Bytes.wrap(new byte[1000])));
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    client.close();
+    cluster.close();
+  }
+
+  @Test
+  void peersComeLeadMoveAndGo() {
+    RegionInfo region = regionOf("key/a");
+    long first = region.leader().orElseThrow().getStoreId();
+    List<Long> others =
+        client.await(client.placement().stores()).stream()
+            .map(StoreInfo::id)
+            .filter(id -> id != first)
+            .toList();
+    long second = others.get(0);
+    long third = others.get(1);
+
+    succeeds("add-learner", region.id(), second);
+    succeeds("promote-learner", region.id(), second);
+    succeeds("transfer-leader", region.id(), second);
+    succeeds("transfer-peer", region.id(), first, third);
+    succeeds("remove-peer", region.id(), second);
+    succeeds("add-peer", region.id(), first);
+    succeeds("transfer-region", region.id(), second);
+
+    assertThat(regionOf("key/a").leader().orElseThrow().getStoreId()).isEqualTo(second);
+  }
+
+  /** A split without keys was once taken as a check of the size, and timed out. */
+  @Test
+  void aSmallRegionIsHalvedAndMergedAgain() {
+    succeeds("split-region", regionOf("key/a").id());
+    await(() -> regionOf("key/e").id() != regionOf("key/f").id());
+
+    succeeds("merge-region", regionOf("key/e").id(), regionOf("key/f").id());
+    await(() -> regionOf("key/e").id() == regionOf("key/f").id());
+  }
+
+  private void succeeds(String kind, long region, long... ids) {
+    int before = endedOperators().size();
+    StringBuilder words = new StringBuilder("operator add " + kind + " " + region);
+    for (long id : ids) {
+      words.append(' ').append(id);
+    }
+    ctl(words.toString());
+    await(() -> endedOperators().size() > before);
+    assertThat(endedOperators().findValuesAsText("status")).as(kind).containsOnly("SUCCESS");
+  }
+
+  private JsonNode endedOperators() {
+    return RuleJson.parse(ctl("operator history --json"));
+  }
+
+  private void await(BooleanSupplier isThere) {
+    long until = System.nanoTime() + Duration.ofSeconds(90).toNanos();
+    while (!isThere.getAsBoolean()) {
+      assertThat(System.nanoTime() - until).as(() -> ctl("operator")).isNegative();
+      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+    }
+  }
+
+  private String ctl(String words) {
+    return Commands.run(0, ("ctl " + words + " --pd=" + cluster.pdAddress()).split(" "));
+  }
+
+  private RegionInfo regionOf(String key) {
+    Bytes wanted = Bytes.ofUtf8(key);
+    await(
+        () ->
+            client
+                .await(client.placement().region(wanted))
+                .flatMap(RegionInfo::leader)
+                .isPresent());
+    return client.await(client.placement().region(wanted)).orElseThrow();
+  }
+}

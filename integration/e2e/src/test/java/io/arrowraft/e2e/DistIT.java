@@ -1,0 +1,108 @@
+package io.arrowraft.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The tarball, where its maker's checkout, its Maven and its right to write are not. */
+class DistIT {
+  private static final long BOUND_MINUTES = 8;
+
+  @TempDir private Path folder;
+
+  @Test
+  void theTarballRunsFromAnyFolderWithJavaAlone() throws Exception {
+    String made =
+        run(folder, List.of(LocalCluster.launcher().toString(), "dist", folder.toString()));
+    Path tarball = Path.of(made.lines().reduce((first, last) -> last).orElseThrow());
+    Path home = Files.createDirectories(folder.resolve("at home"));
+    run(folder, List.of("tar", "-xzf", tarball.toString()));
+    Files.delete(tarball);
+    Path unpacked = Path.of(tarball.toString().replace(".tar.gz", ""));
+    Path moved = Files.move(unpacked, home.resolve("any where"));
+    run(folder, List.of("chmod", "-R", "a-w", moved.toString()));
+    Path command =
+        Files.createSymbolicLink(folder.resolve("arrowraft"), moved.resolve("arrowraft"));
+
+    assertThat(run(home, alone(home, command, "--version"))).startsWith("arrowraft ");
+    assertThat(moved.resolve("LICENSE")).exists();
+    assertThat(moved.resolve("README.md")).content().doesNotContain("@version@");
+    assertThat(moved.resolve("dashboards/arrowraft-dashboard.json")).exists();
+    assertThat(only(moved.resolve("spark"), "arrowraft-spark-connector-*-shaded.jar")).exists();
+
+    int[] ports = LocalCluster.freePorts(2);
+    try (LocalCluster cluster =
+        LocalCluster.launch(
+            home,
+            ports[0],
+            alone(
+                home,
+                command,
+                "up",
+                "--stores=1",
+                "--pd-port=" + ports[0],
+                "--store-port=" + ports[1]))) {
+      // The JVM learns first, once for this Java.
+      cluster.await(
+          Duration.ofMinutes(BOUND_MINUTES),
+          () -> cluster.output().contains("starting") || !cluster.isAlive());
+      cluster.awaitReady();
+      assertThat(cluster.output()).contains("preparing quick starts");
+      assertThat(only(home.resolve(".cache/arrowraft"), "classes-*")).isNotEmptyFile();
+      assertThat(run(home, alone(home, command, "ctl", "store", "--pd", cluster.pdAddress())))
+          .contains("  Up  ")
+          .doesNotContain("warning");
+      cluster.stop();
+      assertThat(cluster.output()).endsWith("stopped");
+    }
+    run(folder, List.of("chmod", "-R", "u+w", moved.toString()));
+  }
+
+  /** A command with nothing of this test's surroundings but Java and a shell's tools. */
+  private static List<String> alone(Path home, Path command, String... words) {
+    List<String> all =
+        new ArrayList<>(
+            List.of(
+                "env",
+                "-i",
+                "HOME=" + home,
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                "PATH=/usr/bin" + File.pathSeparator + "/bin",
+                command.toString()));
+    all.addAll(List.of(words));
+    return all;
+  }
+
+  private static Path only(Path folder, String glob) throws IOException {
+    try (Stream<Path> found =
+        Files.list(folder)
+            .filter(
+                file ->
+                    folder
+                        .getFileSystem()
+                        .getPathMatcher("glob:" + glob)
+                        .matches(file.getFileName()))) {
+      return found.reduce((one, other) -> folder.resolve("several of " + glob)).orElseThrow();
+    }
+  }
+
+  private static String run(Path folder, List<String> command) throws Exception {
+    Process process =
+        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor(BOUND_MINUTES, TimeUnit.MINUTES)).isTrue();
+    assertThat(process.exitValue()).as("%s said %s", command, output).isZero();
+    return output;
+  }
+}

@@ -1,0 +1,32 @@
+package io.arrowraft.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@link PySparkIT} shows, with the same jar, on the Sparks before and after its own. */
+@Tag("nightly")
+class OtherSparksLongIT {
+  @TempDir private Path data;
+
+  @Test
+  void theNewerOneDoesEverything() throws IOException {
+    PySpark spark = PySpark.install("4.3");
+    try (LocalCluster cluster = LocalCluster.start(data, 1, "--demo")) {
+      assertThat(spark.passTests(cluster)).doesNotContain("skipped");
+      spark.runNotebooks(cluster);
+    }
+  }
+
+  @Test
+  void theOlderOneLacksOnlyTheChangelog() throws IOException {
+    PySpark spark = PySpark.install("4.1");
+    try (LocalCluster cluster = LocalCluster.start(data, 1, "--demo")) {
+      assertThat(spark.passTests(cluster)).contains(" 1 skipped");
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.arrowraft.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.options.ClientOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * {@code up} as a newcomer types it: no directory, tables to try things on, and second thoughts.
+ */
+class UpIT {
+  private static final Duration BOUND = Duration.ofMinutes(3);
+  private static final String DATA = "arrowraft-data";
+
+  @TempDir private Path folder;
+
+  @Test
+  void keepsItsDataInTheFolderAndLoadsTheDemoOnce() throws Exception {
+    int[] ports = LocalCluster.freePorts(2);
+    String[] words = {"--stores=1", "--store-port=" + ports[1], "--demo=0.001"};
+    try (LocalCluster cluster = LocalCluster.launchIn(folder, ports[0], words)) {
+      cluster.awaitReady();
+      assertThat(cluster.output())
+          .contains("in " + folder.toRealPath().resolve(DATA))
+          .contains("the tables of TPC-H are there: tpch.region");
+      try (ArrowraftClient client =
+          ArrowraftClient.connect(ClientOptions.of(cluster.pdAddress()))) {
+        assertThat(client.await(client.tables().tables("tpch"))).hasSize(8);
+      }
+      cluster.stop();
+      assertThat(cluster.exitCode()).isZero();
+    }
+    // As if it had died while it loaded this table.
+    Path record = folder.resolve(DATA).resolve("demo-tables");
+    Files.writeString(
+        record,
+        Files.readString(record).replaceFirst("(?m)^tpch.nation=.*$", "tpch.nation=loading"));
+    try (LocalCluster cluster = LocalCluster.launchIn(folder, ports[0], words)) {
+      cluster.awaitReady();
+      assertThat(cluster.output())
+          .contains("already there: ")
+          .contains("tpch.region (scale 0.001, 5 rows)")
+          .doesNotContain("tpch.nation (");
+      try (ArrowraftClient client =
+          ArrowraftClient.connect(ClientOptions.of(cluster.pdAddress()))) {
+        assertThat(client.await(client.tables().tables("tpch"))).hasSize(8);
+      }
+    }
+  }
+
+  @Test
+  void stoppedWhileItStartsItEndsInPeace() throws Exception {
+    int[] ports = LocalCluster.freePorts(2);
+    try (LocalCluster cluster =
+        LocalCluster.launchIn(folder, ports[0], "--stores=1", "--store-port=" + ports[1])) {
+      cluster.await(BOUND, () -> cluster.output().contains("starting a placement driver"));
+      cluster.stop();
+      assertThat(cluster.exitCode()).isZero();
+      assertThat(cluster.output().lines().toList()).last().asString().isEqualTo("stopped");
+      assertThat(cluster.output()).doesNotContain("arrowraft: ");
+    }
+  }
+}

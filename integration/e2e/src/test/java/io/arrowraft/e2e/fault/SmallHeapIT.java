@@ -1,0 +1,125 @@
+package io.arrowraft.e2e.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.error.RoutingException;
+import io.arrowraft.client.table.LoadOptions;
+import io.arrowraft.client.table.TableDefinition;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.table.DataType;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** More groups than a store has memory for: it was out of memory with the first queries. */
+class SmallHeapIT extends JavaDataFrameSuiteBase {
+  private static final String STORE_JVM =
+      "-Xms64m -Xmx192m -XX:MaxDirectMemorySize=96m -XX:+ExitOnOutOfMemoryError";
+
+  /** With texts of 300 bytes: some 80 MB of groups for one query. */
+  private static final int VISITORS = 200_000;
+
+  private static final int QUERIES = 4;
+  private static final int ATTEMPTS = 10;
+  private static final Duration BOUND = Duration.ofMinutes(4);
+
+  @TempDir private Path data;
+
+  @Override
+  public boolean enableHiveSupport() {
+    return false;
+  }
+
+  @BeforeEach
+  void openSession() {
+    runBefore();
+  }
+
+  @Test
+  @Tag("nightly")
+  void manyGroupsOfManyQueriesLeaveAStoreAlive() throws Exception {
+    FaultCluster.Options options =
+        FaultCluster.Options.of(Optional.empty(), 1).withStoreJvm(STORE_JVM);
+    ExecutorService users = Executors.newFixedThreadPool(QUERIES);
+    try (FaultCluster cluster = FaultCluster.start(data, 1, options);
+        ArrowraftClient client = connect(cluster)) {
+      load(client);
+      spark()
+          .read()
+          .format("tikv")
+          .option("pd.addresses", cluster.pdAddress())
+          .option("table", "shop.visits")
+          .load()
+          .createOrReplaceTempView("visits");
+      List<Future<Row>> answers = new ArrayList<>();
+      for (int i = 0; i < QUERIES; i++) {
+        answers.add(users.submit(this::countVisitors));
+      }
+      for (Future<Row> answer : answers) {
+        assertThat(answer.get(BOUND.toMillis(), TimeUnit.MILLISECONDS))
+            .isEqualTo(RowFactory.create((long) VISITORS, (long) VISITORS));
+      }
+      assertThat(cluster.stores()).allMatch(ServerNode::isAlive);
+    } finally {
+      users.shutdownNow();
+    }
+  }
+
+  /** On a busy machine a placement driver that has just started takes its time. */
+  private static ArrowraftClient connect(FaultCluster cluster) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return cluster.connect();
+      } catch (RoutingException unreached) {
+        if (attempt == ATTEMPTS) {
+          throw unreached;
+        }
+      }
+    }
+  }
+
+  private Row countVisitors() {
+    return spark()
+        .sql(
+            "SELECT count(*), sum(visits) FROM"
+                + " (SELECT visitor, count(*) AS visits FROM visits GROUP BY visitor)")
+        .head();
+  }
+
+  private static void load(ArrowraftClient client) {
+    client.await(
+        client
+            .tables()
+            .createTable(
+                TableDefinition.named("shop.visits")
+                    .required("id", DataType.BIGINT)
+                    .column("visitor", DataType.STRING)
+                    .primaryKey("id")
+                    .build()));
+    TableHandle table = client.await(client.tables().open("shop.visits"));
+    String agent = "a long name of a browser ".repeat(11);
+    client.await(
+        table.load(
+            LongStream.range(0, VISITORS)
+                .mapToObj(id -> table.row(id, agent + "visitor " + id))
+                .iterator(),
+            LoadOptions.defaults(),
+            loaded -> {}),
+        BOUND);
+  }
+}

@@ -1,0 +1,257 @@
+package io.arrowraft.e2e.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.client.region.KeySpace;
+import io.arrowraft.client.table.LoadOptions;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.e2e.spark.RandomQueries.Operator;
+import io.arrowraft.e2e.spark.RandomQueries.Query;
+import io.arrowraft.server.columnar.ColumnarConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.apache.spark.SparkException;
+import org.apache.spark.SparkThrowable;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Generated tables and queries give the same answer whether stores or Spark compute it, while rows
+ * change. {@code -Ddifferential.seed=7} draws others.
+ */
+class SparkDifferentialIT extends SparkBesideParquet {
+  private static final long SEED = Long.getLong("differential.seed", 1);
+  private static final int ROWS = 400;
+  private static final List<String> ZONES =
+      List.of("UTC", "America/New_York", "Australia/Lord_Howe");
+  private static final int QUERIES_OF_A_TABLE = 150;
+
+  /** An old timestamp is that of so many queries before. */
+  private static final int AGE = 3;
+
+  private static final List<String> FAILED = List.of("overflow or division by zero");
+
+  private record Mode(boolean ansi, String zone, boolean columns, boolean old) {
+    static Mode number(int number) {
+      return new Mode(
+          number % 2 == 0, ZONES.get(number % 3), number / 2 % 2 == 0, number / 4 % 2 == 0);
+    }
+  }
+
+  private final SplittableRandom random = new SplittableRandom(SEED);
+  private final List<Long> timestamps = new ArrayList<>();
+  private final List<String> differences = new ArrayList<>();
+
+  /** Queries that stores have executed, by operator and each side of its mode. */
+  private final Map<String, Integer> executed = new TreeMap<>();
+
+  private SparkSession inSpark;
+  private SparkSession fromRows;
+  private SparkSession fromColumns;
+  private int tables;
+  private RandomTable table;
+  private TableHandle handle;
+  private RandomQueries queries;
+
+  @Override
+  ColumnarConfig columnar() {
+    return ColumnarConfig.defaults().withScanRowsMin(64).withChunkRowsMax(128);
+  }
+
+  @BeforeEach
+  void openSessions() {
+    newTable();
+    inSpark = onCluster(SparkOverCluster.PUSH_NOTHING);
+    inSpark.conf().set("spark.sql.catalog.own.columnar", false);
+    fromRows = onCluster(Map.of("columnar", "false"));
+    fromColumns = onCluster(Map.of());
+    awaitChunks(fromColumns, name());
+  }
+
+  @Test
+  void storesComputeEachFunctionAndAggregateAsSparkDoes() {
+    List<Query> all = new ArrayList<>(RandomQueries.FORMS.stream().map(queries::of).toList());
+    RandomQueries.AGGREGATES.forEach(aggregate -> all.add(queries.ofAggregate(aggregate)));
+    List<String> left = new ArrayList<>();
+    for (int i = 0; i < all.size(); i++) {
+      // Under ANSI rules some fail, and some are not pushed because they might.
+      if (!compare(all.get(i), Mode.number(i)) && !compare(all.get(i), Mode.number(i + 1))) {
+        left.add(all.get(i).sql());
+      }
+    }
+    assertThat(differences).as("seed %d", SEED).isEmpty();
+    assertThat(left).as("left to Spark").isEmpty();
+  }
+
+  @Test
+  void answersDoNotDependOnWhoComputesThem() {
+    compareUntilEachHas(3, Operator.values());
+  }
+
+  @Test
+  void changedRowsComeInTheOrderThatSparkWasTold() {
+    for (int i = 0; i < 5; i++) {
+      client().await(changeRows());
+    }
+    Dataset<Row> ids = fromColumns.sql("SELECT id FROM " + name() + " SORT BY id").coalesce(1);
+
+    assertThat(ids.collectAsList().stream().map(row -> row.getLong(0)).toList()).isSorted();
+    assertThat(ids.queryExecution().executedPlan().toString()).doesNotContain("Sort ");
+    assertThat(total(ids, "rowsFromChunks")).isPositive();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("nightly")
+  void norDoThoseOfTwoHundredQueriesForEachMode(Operator operator) {
+    compareUntilEachHas(200, operator);
+  }
+
+  private void compareUntilEachHas(int wanted, Operator... operators) {
+    int asked = 0;
+    for (Operator operator : operators) {
+      for (int number = 0; fewest(operator) < wanted && differences.size() < 10; number++) {
+        assertThat(number).as("tries to have executed %s", executed).isLessThan(100 + 20 * wanted);
+        if (++asked % QUERIES_OF_A_TABLE == 0) {
+          newTable();
+          awaitChunks(fromColumns, name());
+        }
+        compare(queries.next(operator), Mode.number(number));
+      }
+    }
+    System.out.printf("%d queries of %d tables; stores executed %s%n", asked, tables, executed);
+    assertThat(differences).as("seed %d", SEED).isEmpty();
+  }
+
+  private int fewest(Operator operator) {
+    List<String> sides = new ArrayList<>(ZONES);
+    sides.addAll(List.of("ansi", "legacy", "columns", "rows", "old", "new"));
+    return sides.stream()
+        .mapToInt(side -> executed.getOrDefault(operator + " " + side, 0))
+        .min()
+        .orElseThrow();
+  }
+
+  private String name() {
+    return "t" + tables;
+  }
+
+  private void newTable() {
+    tables++;
+    table = new RandomTable(NAMESPACE + "." + name(), random);
+    queries = new RandomQueries(table, random);
+    handle =
+        client().tables().handle(client().await(client().tables().createTable(table.definition())));
+    client().await(client().split(KeySpace.TRANSACTIONAL, List.of(handle.rowKey((long) ROWS))));
+    var rows = LongStream.range(0, ROWS).mapToObj(id -> handle.row(table.row(2 * id, random)));
+    client().await(handle.load(rows.iterator(), LoadOptions.defaults(), loaded -> {}));
+    timestamps.clear();
+  }
+
+  /** Whether stores have executed the query's operator. */
+  private boolean compare(Query query, Mode mode) {
+    CompletableFuture<Void> writer = changeRows();
+    timestamps.add(client().await(client().timestamp()).value());
+    boolean old = mode.old() && timestamps.size() > AGE;
+    long at = timestamps.get(timestamps.size() - 1 - (old ? AGE : 0));
+    String sql = query.sql().replace(RandomQueries.TABLE, name() + " VERSION AS OF " + at);
+
+    Dataset<Row> pushed = in(mode.columns() ? fromColumns : fromRows, mode).sql(sql);
+    List<String> answer = answer(pushed);
+    List<String> expected = answer(in(inSpark, mode).sql(sql));
+    client().await(writer);
+    if (answer.equals(FAILED) && expected.equals(FAILED)) {
+      return false;
+    }
+    // Stores drop rows, on which what is left to Spark may have failed.
+    boolean spared = expected.equals(FAILED) && sql.matches(".* (WHERE|LIMIT) .*");
+    if (!answer.equals(expected) && !spared) {
+      differences.add(
+          "%s in %s of %s: %s, not %s"
+              .formatted(
+                  sql,
+                  mode,
+                  table.fields(),
+                  firstOnlyIn(answer, expected),
+                  firstOnlyIn(expected, answer)));
+      return false;
+    }
+    Optional<BatchScanExec> scan =
+        SparkOverCluster.scansOf(pushed).stream()
+            .filter(each -> ran(query.operator(), each))
+            .findAny();
+    if (scan.isPresent()) {
+      boolean columns = SparkOverCluster.metric(scan.get(), "rowsFromChunks") > 0;
+      for (String side :
+          List.of(
+              mode.ansi() ? "ansi" : "legacy",
+              mode.zone(),
+              columns ? "columns" : "rows",
+              old ? "old" : "new")) {
+        executed.merge(query.operator() + " " + side, 1, Integer::sum);
+      }
+    }
+    return scan.isPresent();
+  }
+
+  /** A transaction that commits around the moment at which the next query reads. */
+  private CompletableFuture<Void> changeRows() {
+    long gone = random.nextLong(2 * ROWS);
+    var row = handle.row(table.row(random.nextLong(2 * ROWS), random));
+    return client()
+        .retrying(
+            transaction ->
+                handle
+                    .delete(transaction, gone)
+                    .thenCompose(found -> handle.upsert(transaction, row)));
+  }
+
+  private static boolean ran(Operator operator, BatchScanExec scan) {
+    String plan = scan.scan().description();
+    return SparkOverCluster.metric(scan, "regions") > 0
+        && switch (operator) {
+          case SELECTION -> !plan.contains("pushed filters=[]") && !plan.contains("not pushed=");
+          case AGGREGATION -> !plan.contains("pushed aggregates=[],");
+          case TOP_N -> plan.contains("pushed order=");
+          case LIMIT -> plan.contains("pushed limit=");
+        };
+  }
+
+  private static SparkSession in(SparkSession session, Mode mode) {
+    session.conf().set("spark.sql.ansi.enabled", mode.ansi());
+    session.conf().set("spark.sql.session.timeZone", mode.zone());
+    session.conf().set("spark.sql.adaptive.enabled", false);
+    session.conf().set("spark.sql.shuffle.partitions", 1);
+    return session;
+  }
+
+  private static List<String> answer(Dataset<Row> query) {
+    try {
+      return query.collectAsList().stream().map(SparkAnswersIT::text).sorted().toList();
+    } catch (Exception failure) {
+      // What fails while the driver merges the first rows of all tasks comes wrapped.
+      Throwable cause = failure instanceof SparkException ? failure.getCause() : failure;
+      if (!(cause instanceof ArithmeticException && cause instanceof SparkThrowable)) {
+        throw failure;
+      }
+      return FAILED;
+    }
+  }
+
+  private static String firstOnlyIn(List<String> lines, List<String> others) {
+    return lines.stream().filter(line -> !others.contains(line)).findFirst().orElse("nothing more");
+  }
+}

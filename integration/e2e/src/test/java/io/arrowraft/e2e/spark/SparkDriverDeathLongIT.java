@@ -1,0 +1,107 @@
+package io.arrowraft.e2e.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.e2e.Bounded;
+import io.arrowraft.embedded.EmbeddedCluster;
+import io.arrowraft.embedded.EmbeddedOptions;
+import io.arrowraft.keys.Timestamp;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A Spark driver that is killed while its query reads. */
+@Tag("nightly")
+class SparkDriverDeathLongIT {
+  private static final Duration BOUND = Duration.ofSeconds(90);
+  private static final int CLAIM_SECONDS = 3;
+
+  @TempDir private Path directory;
+
+  @Test
+  void garbageCollectionGoesOnOnceTheClaimOfAKilledDriverHasExpired() throws Exception {
+    try (EmbeddedCluster cluster =
+            EmbeddedCluster.start(
+                EmbeddedOptions.defaults(directory.resolve("cluster")).withStores(1));
+        ArrowraftClient client = ArrowraftClient.connect(ClientOptions.of(cluster.pdAddress()))) {
+      OldRows.load(client);
+      Process driver = startQuery(cluster.pdAddress());
+      Timestamp reading;
+      try {
+        awaitReading(driver);
+        OldRows.collectAtOnce(cluster);
+        reading = client.await(client.timestamp());
+        // Longer than a claim lives that nobody renews.
+        client.await(
+            client
+                .transactions()
+                .after(Timestamp.of(reading.physicalMillis() + 2_000L * CLAIM_SECONDS, 0)),
+            BOUND);
+        assertThat(OldRows.safePoint(client)).isLessThan(reading.value());
+      } finally {
+        driver.destroyForcibly().waitFor();
+      }
+
+      Bounded.awaitNo(
+          "a safe point past what a dead driver has read",
+          BOUND,
+          () ->
+              Optional.of(OldRows.safePoint(client))
+                  .filter(safePoint -> safePoint <= reading.value())
+                  .map(safePoint -> safePoint + " is not past " + reading.value()));
+    }
+  }
+
+  private Path output() {
+    return directory.resolve("driver.txt");
+  }
+
+  private Process startQuery(String pdAddress) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    // What Spark needs of this JVM it needs of that one.
+    command.addAll(
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .filter(argument -> argument.startsWith("--add-opens"))
+            .toList());
+    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of(SlowQuery.class.getName(), pdAddress, "" + CLAIM_SECONDS));
+    return new ProcessBuilder(command)
+        .redirectErrorStream(true)
+        .redirectOutput(output().toFile())
+        .start();
+  }
+
+  private void awaitReading(Process driver) {
+    Bounded.awaitNo(
+        "a query that reads",
+        BOUND,
+        () -> {
+          String said = said();
+          if (!driver.isAlive()) {
+            throw new IllegalStateException("the driver ended too soon: " + said);
+          }
+          return said.contains(SlowQuery.READS) ? Optional.empty() : Optional.of(said);
+        });
+  }
+
+  private String said() {
+    try {
+      return Files.readString(output());
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+}

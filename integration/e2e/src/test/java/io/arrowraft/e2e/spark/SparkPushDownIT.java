@@ -1,0 +1,212 @@
+package io.arrowraft.e2e.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.execution.ExplainMode;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What Spark offers to no source is pushed down all the same, and EXPLAIN says why not. */
+class SparkPushDownIT extends SparkOverCluster {
+  private static final String LINES = "tpch.lineitem";
+
+  @BeforeEach
+  void openTables() {
+    viewsOfCluster(Map.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          SELECT * FROM edges WHERE sin(d) > 0           | the last bit of SIN differs between machines
+          SELECT * FROM edges WHERE s RLIKE 'a+'         | RLIKE(s, 'a+'): stores have no rlike
+          SELECT * FROM edges WHERE n + 1 > 0            | it may overflow or divide by zero
+          SELECT * FROM edges WHERE try_add(n, n) > 0    | stores would treat an overflow
+          SELECT * FROM edges WHERE CAST(s AS INT) = 1   | stores do not cast STRING to INT
+          SELECT * FROM edges WHERE abs(wide) > 1        | Spark rounds a decimal to 34 digits
+          SELECT max(-wide) FROM edges                   | Spark rounds a decimal to 34 digits
+          SELECT max(lpad(s, 5000, 'x')) FROM edges      | LPAD only for some constant arguments
+          SELECT * FROM edges WHERE rand() < 0.5         | it is not deterministic
+          SELECT sum(d) FROM edges                       | the option pushdown.floating-sum allows
+          SELECT median(n) FROM edges                    | aggregation: stores have no percentile
+          SELECT d, count(*) FROM edges GROUP BY d       | aggregation: stores do not group by DOUBLE
+          SELECT max(n) FROM edges WHERE sin(d) > 0      | aggregation: a filter before it stays with Spark
+          SELECT s, max(n) FROM edges GROUP BY ROLLUP(s) | aggregation: Spark expands rows
+          SELECT first(n) FROM edges                     | stores have no first that keeps NULL
+          SELECT id FROM edges ORDER BY d LIMIT 3        | top 3: stores do not sort by DOUBLE
+          """)
+  void explainSaysWhySomethingStaysWithSpark(String query, String reason) {
+    assertThat(
+            spark().sql(query).queryExecution().explainString(ExplainMode.fromString("extended")))
+        .contains("not pushed=[", reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT count(n > 0 OR NULL) FROM edges",
+        "SELECT count_if(tiny = 1000), count_if(n = 1.5), count_if(f = 0.1) FROM edges",
+        "SELECT tiny = 1000, max(n <> 1.5) FROM edges GROUP BY 1",
+        "SELECT count(*), n > 0 AND NULL FROM edges GROUP BY 2",
+        "SELECT max(NOT CAST(n AS BOOLEAN)) FROM edges",
+        "SELECT id FROM edges WHERE (n > 0 OR NULL) IS NULL",
+        "SELECT id FROM edges ORDER BY n > 0 AND NULL, id LIMIT 5"
+      })
+  void operandsOnWhichSparksOwnTranslationFailsAreAnswered(String sql) {
+    List<Row> answer = spark().sql(sql).collectAsList();
+
+    assertThat(answer).containsExactlyInAnyOrderElementsOf(inMemory(sql));
+  }
+
+  @Test
+  void optionsHoldForWhatIsPushedLate() {
+    viewsOfCluster(PUSH_NOTHING);
+
+    assertThat(described(spark().sql("SELECT n FROM edges WHERE s LIKE '%a_'"), "edge.edges"))
+        .contains("pushed filters=[]", "the option pushdown.filters is false");
+    assertThat(described(spark().sql("SELECT bit_or(n) FROM edges"), "edge.edges"))
+        .contains("pushed aggregates=[]", "the option pushdown.aggregates is false");
+  }
+
+  @Test
+  void aColumnThatOnlyALateFilterNeedsIsNotSent() {
+    String sql = "SELECT l_tax FROM lineitem WHERE l_comment LIKE '%fur%ly%'";
+    Dataset<Row> query = spark().sql(sql);
+    List<Row> answer = query.collectAsList();
+
+    assertThat(scanOf(query, LINES).schema().fieldNames()).containsExactly("l_tax");
+    assertThat(metric(scanOf(query, LINES), "rowsSent")).isEqualTo(answer.size()).isPositive();
+    assertThat(answer).containsExactlyInAnyOrderElementsOf(inMemory(sql));
+  }
+
+  @Test
+  void q1IsAggregatedByStoresWithAnsiOff() {
+    set("spark.sql.ansi.enabled", "false");
+    Dataset<Row> query = spark().sql(Tpch.Q1);
+    List<Row> answer = query.collectAsList();
+
+    assertThat(metric(scanOf(query, LINES), "rowsSent")).isLessThan(100);
+    assertThat(answer).isEqualTo(inMemory(Tpch.Q1));
+  }
+
+  @Test
+  void aDatasetKeepsTheTimeZoneAndTheModeThatItWasMadeIn() {
+    String sql = "SELECT hour(moment), count(*), max(n + 2147483647) FROM edges GROUP BY 1";
+    set("spark.sql.session.timeZone", "Asia/Kolkata");
+    set("spark.sql.ansi.enabled", "false");
+    Dataset<Row> hours = spark().sql(sql).drop("max((n + 2147483647))");
+    Dataset<Row> wrapped = spark().sql(sql);
+    List<Row> expected = inMemory(sql);
+    set("spark.sql.session.timeZone", "UTC");
+    set("spark.sql.ansi.enabled", "true");
+
+    assertThat(wrapped.select("*").collectAsList()).containsExactlyInAnyOrderElementsOf(expected);
+    assertThat(described(hours, "edge.edges")).contains("group by [HOUR(AT_ZONE(moment");
+    assertThat(hours.collectAsList().stream().map(row -> row.get(0) + " " + row.get(1)))
+        .containsExactlyInAnyOrderElementsOf(
+            expected.stream().map(row -> row.get(0) + " " + row.get(1)).toList());
+  }
+
+  /** So does a view. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDatasetKeepsTheRulesForDecimalsThatItWasMadeBy(boolean lossAllowed) {
+    String setting = "spark.sql.decimalOperations.allowPrecisionLoss";
+    String sql =
+        "SELECT max(CAST(l_tax AS DECIMAL(30, 20)) * 0.1234567890123456789012345678) FROM lineitem";
+    set(setting, Boolean.toString(lossAllowed));
+    Dataset<Row> made = spark().sql(sql);
+    List<Row> expected = inMemory(sql);
+    set(setting, Boolean.toString(!lossAllowed));
+
+    assertThat(made.collectAsList()).isEqualTo(expected);
+  }
+
+  @Test
+  void variancesAreMergedWithoutLosingTheirDigitsToALargeMean() {
+    String sql =
+        """
+        SELECT var_samp(l_quantity + 1e9), stddev_pop(l_extendedprice), avg(l_orderkey),
+          variance(l_tax) FILTER (WHERE l_orderkey > 4000), stddev(l_tax) FILTER (WHERE l_orderkey < 0)
+        FROM lineitem
+        """;
+    viewsOfCluster(Map.of("pushdown.floating-sum", "true"));
+    Dataset<Row> query = spark().sql(sql);
+    Row answer = query.collectAsList().get(0);
+    Row expected = inMemory(sql).get(0);
+
+    assertThat(described(query, LINES)).contains("MOMENTS(");
+    for (int i = 0; i < 4; i++) {
+      assertThat(answer.getDouble(i)).isCloseTo(expected.getDouble(i), withinPercentage(1e-4));
+    }
+    assertThat(answer.isNullAt(4)).isTrue();
+  }
+
+  @Test
+  void theFirstValuesOfAGroupAreThoseOfOneOfItsRows() {
+    Dataset<Row> lines = spark().table("lineitem").select("l_shipmode", "l_orderkey", "l_comment");
+    Dataset<Row> some = lines.dropDuplicates("l_shipmode");
+    List<Row> answer = some.collectAsList();
+
+    assertThat(described(some, LINES)).contains("FIRST(l_orderkey)");
+    assertThat(answer).hasSize(7).isSubsetOf(lines.collectAsList());
+  }
+
+  @Test
+  void distinctValuesAreFoundByStoresUnlessTheyAreKeys() {
+    Dataset<Row> modes = spark().sql("SELECT count(DISTINCT l_shipmode), count(*) FROM lineitem");
+    Dataset<Row> keys =
+        spark().sql("SELECT count(DISTINCT l_orderkey, l_linenumber) FROM lineitem");
+
+    assertThat(modes.collectAsList().toString()).isEqualTo("[[7,6005]]");
+    assertThat(described(modes, LINES)).contains("[COUNT(*)] group by [l_shipmode]");
+    assertThat(keys.collectAsList().toString()).isEqualTo("[[6005]]");
+    assertThat(metric(scanOf(keys, LINES), "rowsSent")).isLessThan(20);
+  }
+
+  @Test
+  void aggregatesOfNoRowsAreWhatSparkMakesOfThem() {
+    for (String aggregates :
+        List.of(
+            "count(DISTINCT s), count(*), max(n)", "approx_count_distinct(s), bit_or(n), avg(n)")) {
+      String sql = "SELECT " + aggregates + " FROM edges WHERE id > 5 AND id < 6";
+      viewsOfCluster(Map.of());
+      assertThat(spark().sql(sql).collectAsList()).isEqualTo(inMemory(sql));
+    }
+  }
+
+  @ParameterizedTest
+  @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
+  @ValueSource(
+      strings = {
+        "SELECT count(*) FILTER (WHERE n > 3000000000) FROM edges",
+        "SELECT bool_or(s LIKE '%a_b%' OR NULL) FROM edges",
+        "SELECT sum(if(id >= 0, n, pmod(10, 0))) FROM edges WHERE s LIKE '%a_'"
+      })
+  void whatSparksOwnTranslationChokesOnIsAnswered(String sql) {
+    assertThat(spark().sql(sql).collectAsList()).isEqualTo(inMemory(sql));
+  }
+
+  private List<Row> inMemory(String sql) {
+    viewsOfMemory();
+    return spark().sql(sql).collectAsList();
+  }
+
+  private static String described(Dataset<Row> query, String table) {
+    return scanOf(query, table).scan().description();
+  }
+}

@@ -1,0 +1,135 @@
+package io.arrowraft.e2e.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.bulk.ImportOptions;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.table.TableDefinition;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.e2e.Bounded;
+import io.arrowraft.embedded.EmbeddedCluster;
+import io.arrowraft.embedded.EmbeddedOptions;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.table.DataType;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.apache.spark.api.java.JavaFutureAction;
+import org.apache.spark.api.java.JavaRDD;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Spark beside a cluster of two voters and a columnar learner, whose table was imported. */
+class SparkReplicasIT extends SparkOverCluster {
+  private static final Duration BOUND = Duration.ofMinutes(1);
+  private static final String TABLE = "replicas.texts";
+  private static final long ROWS = 30_000;
+
+  private static EmbeddedCluster stores;
+  private static ArrowraftClient client;
+  private static TableHandle table;
+
+  @BeforeAll
+  static void importBesideALearner(@TempDir Path data) {
+    stores =
+        EmbeddedCluster.start(EmbeddedOptions.defaults(data).withStores(2).withColumnarStores(1));
+    client = ArrowraftClient.connect(ClientOptions.of(stores.pdAddress()));
+    Bounded.awaitNo(
+        "three replicas",
+        BOUND,
+        () ->
+            client
+                .await(client.placement().region(Bytes.EMPTY))
+                .filter(region -> region.peers().size() < 3)
+                .map(String::valueOf));
+    TableDefinition texts =
+        TableDefinition.named(TABLE)
+            .required("id", DataType.BIGINT)
+            .required("amount", DataType.BIGINT)
+            .required("text", DataType.STRING)
+            .primaryKey("id")
+            .build();
+    table = client.tables().handle(client.await(client.tables().createTable(texts)));
+    client.await(
+        table.importRows(
+            LongStream.range(0, ROWS)
+                .mapToObj(id -> table.row(id, 1L, "a".repeat(200) + id))
+                .iterator(),
+            ImportOptions.defaults(),
+            done -> {}),
+        BOUND);
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    stores.close();
+    stores.check();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"learner, 10, true", "auto, 20, true", "follower, 30, true", "leader, 40, false"})
+  void everyReplicaShowsWhatWasJustCommitted(String replica, long amount, boolean replicaRead) {
+    client.await(table.autoCommit().upsert(table.row(7L, amount, "changed")));
+    Dataset<Row> sum = texts(replica).selectExpr("sum(amount)");
+    assertThat(sum.collectAsList().get(0).getLong(0)).isEqualTo(ROWS - 1 + amount);
+    BatchScanExec scan = scansOf(sum).get(0);
+    assertThat(metric(scan, "replicaRegions")).isEqualTo(replicaRead ? metric(scan, "regions") : 0);
+    assertThat(metric(scan, "freshnessMicros")).isPositive();
+  }
+
+  @Test
+  void cancellingAJobStopsTheWorkInTheStores() {
+    compileNothing();
+    // Seconds of work for a store, in which it has nothing to send.
+    String slow =
+        LongStream.range(0, 200)
+            .mapToObj(i -> "contains(text, '" + "a".repeat(50) + "b" + i + "')")
+            .collect(Collectors.joining(" AND NOT ", "NOT ", ""));
+    set("spark.sql.adaptive.enabled", "false");
+    Dataset<Row> sum = texts("learner").where(slow).selectExpr("sum(amount)");
+    assertThat(scansOf(sum).get(0).schema().fieldNames()).doesNotContain("text", "amount");
+    JavaRDD<Row> planned = sum.javaRDD();
+    long before = stores.coprocessorCounters().rowsScanned();
+
+    JavaFutureAction<Long> job = planned.countAsync();
+    awaitPlans(true);
+    job.cancel(false);
+    awaitPlans(false);
+
+    assertThat(stores.coprocessorCounters().rowsScanned() - before).isLessThan(ROWS);
+  }
+
+  private static void awaitPlans(boolean any) {
+    Bounded.awaitNo(
+        any ? "a plan" : "the end of all plans",
+        BOUND,
+        () ->
+            Optional.of(stores.openPlans())
+                .filter(open -> (open > 0) != any)
+                .map(open -> open + " are open"));
+  }
+
+  private Dataset<Row> texts(String replica) {
+    return read(
+        TABLE,
+        Map.of(
+            "pd.addresses",
+            stores.pdAddress(),
+            "replica.read",
+            replica,
+            "freshness.millis",
+            "30000"));
+  }
+}

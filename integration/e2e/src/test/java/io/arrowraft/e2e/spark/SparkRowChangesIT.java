@@ -1,0 +1,347 @@
+package io.arrowraft.e2e.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.table.TableDefinition;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.table.AutoId;
+import io.arrowraft.table.DataType;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.apache.spark.SparkEnv;
+import org.apache.spark.TaskContext;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.execution.ui.SQLAppStatusStore;
+import org.apache.spark.sql.execution.ui.SQLExecutionUIData;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataTypes;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Statements that change rows: {@code UPDATE}, {@code DELETE}, {@code MERGE}, upserts, overwrites.
+ */
+class SparkRowChangesIT extends SparkOverGuests {
+  @Test
+  void rowsAreUpdatedAndDeleted() {
+    sql("UPDATE $t SET city = DEFAULT, seat = seat + 1 WHERE id >= 3");
+    sql("DELETE FROM $t WHERE id IN (SELECT min(id) FROM $t)");
+    assertGuests("2 20 Oslo", "3 31 Bern", "4 41 Bern");
+  }
+
+  @Test
+  void rowsOfDifferentTasksExchangeTheirKeys() {
+    sql("UPDATE $t SET id = 5 - id");
+    assertGuests("1 40 Roma", "2 30 Roma", "3 20 Oslo", "4 10 Oslo");
+    sql("UPDATE $t SET seat = 50 - seat");
+    assertGuests("1 10 Roma", "2 20 Roma", "3 30 Oslo", "4 40 Oslo");
+  }
+
+  @Test
+  void aStatementThatBreaksAConstraintChangesNothing() {
+    assertFails("UPDATE $t SET id = 4 WHERE id = 1", "TIKV_KEY_EXISTS", "primary key (4)");
+    assertFails("UPDATE $t SET seat = 7 WHERE id IN (1, 4)", "TIKV_KEY_EXISTS", "by_seat, key (7)");
+    assertFails("UPDATE $t SET city = nullif(city, 'Roma')", "NOT_NULL_ASSERT_VIOLATION", "city");
+    assertGuests(AT_FIRST);
+  }
+
+  @Test
+  void aMergeUpdatesDeletesAndInserts() throws Exception {
+    sql(
+        """
+        MERGE INTO $t t USING (VALUES (1, 11), (2, NULL), (5, 20) AS v(id, seat)) s ON t.id = s.id
+        WHEN MATCHED AND s.seat IS NULL THEN DELETE
+        WHEN MATCHED THEN UPDATE SET seat = s.seat
+        WHEN NOT MATCHED THEN INSERT (id, seat) VALUES (s.id, s.seat)
+        WHEN NOT MATCHED BY SOURCE AND t.id = 4 THEN UPDATE SET id = 2
+        """);
+    assertThat(shown("rows written")).isEqualTo(3);
+    assertThat(shown("rows deleted")).isEqualTo(1);
+    assertThat(shown("bytes written to stores")).isPositive();
+    assertGuests("1 11 Oslo", "2 40 Roma", "3 30 Roma", "5 20 Bern");
+  }
+
+  @Test
+  @Tag("nightly")
+  void aRowThatMatchesTwiceMayBeDeletedButNotUpdated() {
+    String twice =
+        "MERGE INTO $t t USING (VALUES 1, 1 AS v(id)) s ON t.id = s.id WHEN MATCHED THEN ";
+    assertFails(twice + "UPDATE SET seat = 0", "MERGE_CARDINALITY_VIOLATION", "multiple rows");
+    sql(twice + "DELETE");
+    assertGuests("2 20 Oslo", "3 30 Roma", "4 40 Roma");
+  }
+
+  @Test
+  void aMergeWithSchemaEvolutionKeepsTheNewColumn() {
+    sql("CREATE TABLE c.party.evolving (id INT PRIMARY KEY)");
+    sql(
+        """
+        MERGE WITH SCHEMA EVOLUTION INTO c.party.evolving t USING (SELECT 1 id, 'tea' drink) s
+        ON t.id = s.id WHEN NOT MATCHED THEN INSERT *
+        """);
+    assertThat(sql("SELECT drink FROM c.party.evolving").first().getString(0)).isEqualTo("tea");
+  }
+
+  @Test
+  void aKeyThatIsTooLongNamesItsTable() {
+    assertFails(
+        "UPDATE $t SET city = repeat('x', 20000)",
+        "TIKV_INVALID_REQUEST",
+        "an indexed value is too large");
+    assertGuests(AT_FIRST);
+  }
+
+  @Test
+  void equalRowsOfATableWithoutAKeyAreToldApart() {
+    client.await(
+        client
+            .tables()
+            .createTable(
+                TableDefinition.named("party.notes")
+                    .column("text", DataType.STRING)
+                    .column("_row_id", DataType.BIGINT)
+                    .build()));
+    sql("INSERT INTO c.party.notes VALUES ('a', 1), ('a', 1), ('b', 1), ('c', 1), ('d', 1)");
+    sql("UPDATE c.party.notes SET text = 'A' WHERE text = 'a'");
+    sql(
+        """
+        MERGE INTO c.party.notes t USING (VALUES 'b', 'e' AS v(text)) s ON t.text = s.text
+        WHEN MATCHED THEN DELETE WHEN NOT MATCHED THEN INSERT (text) VALUES (s.text)
+        """);
+    sql("DELETE FROM c.party.notes WHERE text = 'c'");
+    sql("INSERT INTO c.party.notes REPLACE WHERE text = 'd' VALUES ('D', 2)");
+    assertThat(texts("SELECT * FROM c.party.notes"))
+        .containsExactlyInAnyOrder("A 1", "A 1", "D 2", "e null");
+    assertFails(
+        "INSERT INTO c.party.notes WITH (upsert = true) VALUES ('a', 1)",
+        "TIKV_INVALID_OPTION",
+        "no primary key");
+  }
+
+  @Test
+  @Tag("nightly")
+  void keysThatTheTableAlwaysGivesStayWithTheirRows() {
+    TableDefinition plain =
+        TableDefinition.named("party.tickets")
+            .required("id", DataType.BIGINT)
+            .column("owner", DataType.STRING)
+            .primaryKey("id")
+            .build();
+    client.await(
+        client
+            .tables()
+            .createTable(
+                new TableDefinition(
+                    plain.name(),
+                    plain.columns(),
+                    plain.primaryKey(),
+                    List.of(),
+                    new AutoId.Increment(true),
+                    Map.of())));
+    sql("INSERT INTO c.party.tickets (owner) VALUES ('a')");
+    sql(
+        """
+        MERGE INTO c.party.tickets t USING (VALUES 'a', 'b' AS v(owner)) s ON t.owner = s.owner
+        WHEN MATCHED THEN UPDATE SET owner = 'A'
+        WHEN NOT MATCHED THEN INSERT (owner) VALUES (s.owner)
+        """);
+    sql("INSERT INTO c.party.tickets WITH (upsert = true) VALUES (2, 'B'), (DEFAULT, 'c')");
+    assertFails(
+        "UPDATE c.party.tickets SET id = 9 WHERE id = 1", "TIKV_INVALID_REQUEST", "always gets");
+    assertFails(
+        "INSERT INTO c.party.tickets WITH (upsert = true) VALUES (9, 'x')",
+        "TIKV_INVALID_REQUEST",
+        "always gets");
+    assertThat(texts("SELECT * FROM c.party.tickets")).containsExactly("1 A", "2 B", "3 c");
+  }
+
+  /** The other one commits after the row was read and before it is written, also by a retry. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "UPDATE $t SET seat = meanwhile(seat) + 1",
+        "DELETE FROM $x WHERE meanwhile(seat) > 0",
+        "INSERT INTO $t REPLACE WHERE id > 2 SELECT 9, meanwhile(id), 'Bern' FROM range(40, 41)"
+      })
+  void whatSomebodyElseWritesMeanwhileIsNotLost(String statement) {
+    String address = pdAddress;
+    String table = name;
+    UDF1<Long, Long> meanwhile =
+        seat -> {
+          if (seat == 40 && TaskContext.get().attemptNumber() == 0) {
+            try (ArrowraftClient other = ArrowraftClient.connect(ClientOptions.of(address))) {
+              TableHandle same = other.await(other.tables().open(table));
+              other.await(same.autoCommit().upsert(same.row(4L, 40L, "Wien")));
+            }
+          }
+          return seat;
+        };
+    spark().udf().register("meanwhile", meanwhile, DataTypes.LongType);
+    spark().conf().set("spark.datasource.tikv.distribution", "none");
+    try {
+      assertFails(
+          statement, "TIKV_CONFLICT", "table " + name + ": somebody else wrote primary key (4)");
+    } finally {
+      spark().conf().unset("spark.datasource.tikv.distribution");
+    }
+    assertGuests("1 10 Oslo", "2 20 Oslo", "3 30 Roma", "4 40 Wien");
+  }
+
+  /** Its first attempt has sent a part, with other values than those of the second. */
+  @Test
+  @Tag("nightly")
+  void aTaskThatRunsAgainUpdatesOnce() {
+    sql(
+        "CREATE TABLE c.party.counts (id BIGINT NOT NULL, n INT, pad STRING) TBLPROPERTIES"
+            + " ('primary-key' = 'id')");
+    sql("INSERT INTO c.party.counts SELECT id, 0, '' FROM range(60)");
+    UDF1<Long, Integer> attempt =
+        id -> {
+          int number = TaskContext.get().attemptNumber();
+          if (id == 59 && number == 0) {
+            throw new IllegalStateException("a task fails");
+          }
+          return number;
+        };
+    spark().udf().register("attempt", attempt, DataTypes.IntegerType);
+    sql(
+        "UPDATE c.party.counts SET n = n + 1, id = id + 100 - 99 * attempt(id), pad = repeat('x',"
+            + " 160000 * (1 - attempt(id)))");
+    assertThat(texts("SELECT count(*), min(id), max(id), sum(n) FROM c.party.counts"))
+        .containsExactly("60 1 60 60");
+  }
+
+  @Test
+  void anUpsertReplacesRowsAndAddsOthers() throws Exception {
+    sql("VALUES (1, 40, 'Wien'), (4, 10, 'Roma'), (5, 50, 'Gent'), (5, 50, 'Gent')")
+        .toDF("id", "seat", "city")
+        .writeTo("c." + name)
+        .option("upsert", true)
+        .append();
+    assertGuests("1 40 Wien", "2 20 Oslo", "3 30 Roma", "4 10 Roma", "5 50 Gent");
+    assertFails(
+        "INSERT INTO $t WITH (upsert = true) VALUES (1, 20, 'a')", "TIKV_KEY_EXISTS", "by_seat");
+  }
+
+  @Test
+  void rowsGoToTasksByTheirKeysUnlessToldOtherwise() {
+    String insert =
+        "EXPLAIN INSERT INTO $t WITH (distribution = '%s') SELECT id * 2, id, 'a' FROM range(9)";
+    assertThat(texts(insert.formatted("auto")).get(0)).contains("rangepartitioning(id", "Sort [id");
+    assertThat(texts(insert.formatted("hash")).get(0)).contains("hashpartitioning(id", "Sort [id");
+    assertThat(texts(insert.formatted("none")).get(0))
+        .contains("AppendData")
+        .doesNotContain("Exchange", "Sort");
+    assertFails(
+        "INSERT INTO $t WITH (distribution = 'x') VALUES (7, 7, 'a')",
+        "TIKV_INVALID_OPTION",
+        "auto, range, hash or none");
+  }
+
+  @Test
+  void anOverwriteRemovesWhatItsFilterNamesAndNothingElse() throws Exception {
+    sql("INSERT INTO $t REPLACE WHERE city = 'Roma' VALUES (3, 40, 'Roma'), (5, NULL, 'Roma')");
+    assertThat(shown("rows deleted")).isEqualTo(2);
+    assertGuests("1 10 Oslo", "2 20 Oslo", "3 40 Roma", "5 null Roma");
+
+    // Stores evaluate a part of this filter, and it is NULL for the last row.
+    sql("SELECT * FROM $t LIMIT 0")
+        .writeTo("c." + name)
+        .overwrite(
+            functions.expr(
+                "id IN (1, 2, 5) AND (-seat % 20 <> 0 OR upper(city) LIKE 'X%') AND"
+                    + " year(date_add(DATE '2026-01-01', int(id))) = 2026"));
+    sql("INSERT INTO $t REPLACE WHERE false VALUES (6, 60, 'Gent')");
+    assertFails(
+        "INSERT INTO $t REPLACE WHERE id = 2 VALUES (3, 0, 'a')",
+        "TIKV_KEY_EXISTS",
+        "primary key (3)");
+    assertFails(
+        "INSERT INTO $t REPLACE WHERE id > 0 AND sin(id) > 2 VALUES (9, 0, 'a')",
+        "TIKV_UNSUPPORTED",
+        "SIN(");
+    assertGuests("2 20 Oslo", "3 40 Roma", "5 null Roma", "6 60 Gent");
+  }
+
+  @Test
+  @Tag("nightly")
+  void aDynamicOverwriteReplacesTheTableIfItHasRows() throws Exception {
+    sql("SELECT * FROM $t WHERE id > 9").writeTo("c." + name).overwritePartitions();
+    assertGuests(AT_FIRST);
+    sql("SELECT * FROM $t WHERE id = 2").writeTo("c." + name).overwritePartitions();
+    assertGuests("2 20 Oslo");
+  }
+
+  /** Pushed by Spark, and by the connector's own rule. */
+  @ParameterizedTest
+  @ValueSource(strings = {"count(*)", "count(*) FILTER (WHERE seat > 0)"})
+  void aggregatesOfStoresAreWrittenToKeysAndNotNullColumns(String count) {
+    String totals = "SELECT city, " + count + " AS n FROM $t GROUP BY city";
+    sql("CREATE TABLE $t_added (city STRING PRIMARY KEY, n BIGINT NOT NULL)");
+    assertThat(texts("EXPLAIN INSERT INTO $t_added " + totals).get(0)).contains("group by [city]");
+
+    sql("INSERT INTO $t_added " + totals);
+    sql("INSERT INTO $x_added SELECT 'none', " + count + " FROM $x WHERE id > 3 AND id < 4");
+    sql("CREATE TABLE $t_made TBLPROPERTIES ('primary-key' = 'city') AS " + totals);
+
+    assertThat(texts("SELECT * FROM $t_added"))
+        .containsExactlyInAnyOrder("Oslo 2", "Roma 2", "none 0");
+    assertThat(texts("SELECT * FROM $t_made")).containsExactlyInAnyOrder("Oslo 2", "Roma 2");
+  }
+
+  /** Everybody's seed is 42, which once drew all of such a table, or none. */
+  @Test
+  void drawsOfOneSeedFromTwoTablesAreIndependent() {
+    String keyed = " TBLPROPERTIES ('primary-key' = 'id') AS ";
+    sql("CREATE TABLE $t_all" + keyed + "SELECT id FROM range(2000)");
+    UnaryOperator<Dataset<Row>> sampled = rows -> rows.sample(0.5, 42);
+    UnaryOperator<Dataset<Row>> split = rows -> rows.randomSplit(new double[] {1, 1}, 42)[1];
+
+    for (UnaryOperator<Dataset<Row>> half : List.of(sampled, split)) {
+      half.apply(sql("TABLE $t_all")).createOrReplaceTempView("half");
+      sql("CREATE OR REPLACE TABLE $t_half" + keyed + "TABLE half");
+      assertThat(half.apply(sql("TABLE $t_half")).count()).isBetween(400L, 600L);
+    }
+  }
+
+  /** Spark's coordinator learns late that an attempt has failed, and once denied its retry. */
+  @Test
+  void aTaskIsNotDeniedForAnAttemptThatIsOver() {
+    UDF1<Long, Long> afterAnotherAttempt =
+        seat -> {
+          TaskContext task = TaskContext.get();
+          SparkEnv.get()
+              .outputCommitCoordinator()
+              .canCommit(task.stageId(), task.stageAttemptNumber(), task.partitionId(), -1);
+          return seat;
+        };
+    spark().udf().register("after_another", afterAnotherAttempt, DataTypes.LongType);
+
+    sql(
+        "INSERT INTO $t WITH (distribution = 'none')"
+            + " SELECT id, after_another(10 * id), 'Gent' FROM range(5, 6)");
+
+    assertGuests("1 10 Oslo", "2 20 Oslo", "3 30 Roma", "4 40 Roma", "5 50 Gent");
+  }
+
+  private long shown(String metric) throws Exception {
+    spark().sparkContext().listenerBus().waitUntilEmpty();
+    SQLAppStatusStore store = spark().sharedState().statusStore();
+    SQLExecutionUIData last = store.executionsList().last();
+    long id =
+        CollectionConverters.asJava(last.metrics()).stream()
+            .filter(each -> each.name().equals(metric))
+            .findFirst()
+            .orElseThrow()
+            .accumulatorId();
+    return Long.parseLong(store.executionMetrics(last.executionId()).apply(id));
+  }
+}

@@ -1,0 +1,112 @@
+package io.arrowraft.e2e.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.client.bulk.ImportOptions;
+import io.arrowraft.client.table.TableHandle;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.StructType;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+
+/**
+ * All queries of TPC-DS give Parquet's answers, while the store builds the chunks that they ask
+ * for. {@code -Dtpcds.only='q3|q14.'} chooses some.
+ */
+@Tag("nightly")
+class SparkTpcdsLongIT extends SparkBesideParquet {
+  private static final Duration LOAD_BOUND = Duration.ofMinutes(10);
+
+  /** The last digits of a sum of doubles depend on the order of its rows. */
+  private static final MathContext DIGITS_OF_DOUBLES = new MathContext(10);
+
+  /** At so small a scale, on Parquet too. */
+  private static final List<String> DIVIDE_BY_ZERO = List.of("q12", "q90");
+
+  private int asked;
+  private int notEmpty;
+  private int fromChunks;
+
+  @TestFactory
+  Stream<DynamicTest> answersAreThoseOfParquet() throws IOException {
+    Map<String, String> queries = Tpcds.queries();
+    assertThat(queries).hasSize(103);
+    SparkSession parquet = newSession();
+    parquet.conf().set("spark.sql.adaptive.enabled", false);
+    Tpcds.generate(NAMESPACE, table -> load(table, parquet));
+    SparkSession cluster = onCluster(Map.of());
+    return queries.keySet().stream()
+        .filter(name -> name.matches(System.getProperty("tpcds.only", ".*")))
+        .map(
+            name ->
+                DynamicTest.dynamicTest(
+                    name, () -> compare(name, queries.get(name), cluster, parquet)));
+  }
+
+  @AfterEach
+  void report() {
+    System.out.printf(
+        "TPC-DS: %d statements, %d answers are not empty, %d read chunks%n",
+        asked, notEmpty, fromChunks);
+  }
+
+  private void compare(String name, String sql, SparkSession cluster, SparkSession parquet) {
+    for (SparkSession session : List.of(cluster, parquet)) {
+      session.conf().set("spark.sql.ansi.enabled", !DIVIDE_BY_ZERO.contains(name));
+    }
+    asked++;
+    Dataset<Row> query = cluster.sql(sql);
+    List<Row> expected = parquet.sql(sql).collectAsList();
+    notEmpty += saysSomething(expected) ? 1 : 0;
+    assertThat(lines(query.collectAsList())).as(name).isEqualTo(lines(expected));
+    fromChunks += total(query, "rowsFromChunks") > 0 ? 1 : 0;
+    System.out.println("TPC-DS " + name + ": the same " + expected.size() + " rows");
+  }
+
+  private void load(TestTable table, SparkSession parquet) {
+    TableHandle handle =
+        client().tables().handle(client().await(client().tables().createTable(table.definition())));
+    client()
+        .await(
+            handle.importRows(
+                table.rows().stream().map(handle::row).iterator(),
+                ImportOptions.defaults(),
+                done -> {}),
+            LOAD_BOUND);
+    StructType schema = onCluster(Map.of()).table(table.view()).schema();
+    String files = directory.resolve(table.view()).toString();
+    table.local(parquet, schema).coalesce(1).write().parquet(files);
+    parquet.read().schema(schema).parquet(files).createOrReplaceTempView(table.view());
+  }
+
+  /** Sorted, since many queries leave the order of ties open. */
+  private static List<String> lines(List<Row> answer) {
+    return answer.stream()
+        .map(
+            row ->
+                IntStream.range(0, row.size())
+                    .mapToObj(i -> rounded(row.get(i)))
+                    .toList()
+                    .toString())
+        .sorted()
+        .toList();
+  }
+
+  private static Object rounded(Object value) {
+    return value instanceof Double number && Double.isFinite(number)
+        ? new BigDecimal(number, DIGITS_OF_DOUBLES).stripTrailingZeros()
+        : value;
+  }
+}

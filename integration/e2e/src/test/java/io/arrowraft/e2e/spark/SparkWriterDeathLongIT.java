@@ -1,0 +1,161 @@
+package io.arrowraft.e2e.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.table.Row;
+import io.arrowraft.client.table.RowPage;
+import io.arrowraft.client.table.StoredRow;
+import io.arrowraft.client.table.TableDefinition;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.e2e.RunningCluster;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.TableKeys;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.streaming.Trigger;
+import org.apache.spark.sql.types.DataTypes;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An executor and a driver that die when a part of their rows is in the stores. */
+@Tag("nightly")
+@ExtendWith(RunningCluster.Resolver.class)
+class SparkWriterDeathLongIT {
+  private static final int ROWS = 60;
+  private static final int HALTED = 137;
+
+  @TempDir private Path home;
+  private RunningCluster cluster;
+  private ArrowraftClient client;
+
+  @BeforeEach
+  void open(RunningCluster running) {
+    cluster = running;
+    client = running.client();
+  }
+
+  @Test
+  void aStatementWhoseExecutorDiesUpdatesEachRowOnce() throws Exception {
+    TableHandle table = create("update");
+    for (long id = 0; id < ROWS; id++) {
+      client.await(table.autoCommit().insert(table.row(id, "")));
+    }
+
+    run("update", "local-cluster[1,1,512]", 0);
+
+    assertThat(home.resolve("died")).exists();
+    assertThat(ids(table)).isEqualTo(LongStream.rangeClosed(1, ROWS).boxed().toList());
+  }
+
+  @Test
+  void aStreamWhoseDriverDiesShowsNothingAndThenEachRowOnce() throws Exception {
+    TableHandle table = create("stream");
+    List<Long> ids = LongStream.range(0, ROWS).boxed().toList();
+    Files.write(
+        Files.createDirectory(home.resolve("in")).resolve("ids"),
+        ids.stream().map(String::valueOf).toList());
+
+    run("stream", "local[1]", HALTED);
+    assertThat(ids(table)).isEmpty();
+
+    run("stream", "local[1]", 0);
+    assertThat(ids(table)).isEqualTo(ids);
+  }
+
+  @Test
+  void anOverwriteWhoseDriverDiesLeavesTheOldRowsAndItsOwnToBeReclaimed() throws Exception {
+    TableHandle table = create("overwrite");
+    client.await(table.autoCommit().insert(table.row(-1L, "")));
+
+    run("overwrite", "local[1]", HALTED);
+
+    client.await(table.autoCommit().insert(table.row(-2L, "")));
+    assertThat(ids(table)).containsExactly(-2L, -1L);
+    KeyRange staged = TableKeys.tableRange(table.schema().tableId() + 1);
+    assertThat(
+            client
+                .await(client.await(client.snapshot()).scan(staged.start(), staged.end(), 1))
+                .pairs())
+        .isNotEmpty();
+    assertThat(client.await(client.tables().changes().reclaims()))
+        .anyMatch(dropped -> dropped.keys().contains(staged.start()));
+  }
+
+  /** Without a key, so that a row which is written twice is there twice. */
+  private TableHandle create(String name) {
+    TableDefinition definition =
+        TableDefinition.named("dying." + name)
+            .column("id", DataType.BIGINT)
+            .column("pad", DataType.STRING)
+            .build();
+    return client.tables().handle(client.await(client.tables().createTable(definition)));
+  }
+
+  private List<Long> ids(TableHandle table) {
+    RowPage page = client.await(table.scan(client.await(client.snapshot()), 3 * ROWS));
+    List<Row> rows = page.rows().stream().map(StoredRow::row).toList();
+    assertThat(rows)
+        .map(row -> ((String) row.get("pad")).length())
+        .as("only the dead have padded")
+        .allMatch(length -> length == 0);
+    return rows.stream().map(row -> (Long) row.get("id")).sorted().toList();
+  }
+
+  private void run(String work, String master, int exitCode) throws Exception {
+    DriverProcess.run(home, DyingWriter.class, exitCode, work, master, cluster.pdAddress());
+  }
+
+  /**
+   * A Spark application in which the first process to reach the last row halts, as if killed. Its
+   * rows are so large that the stores have taken a part of them by then.
+   */
+  public static final class DyingWriter {
+    private DyingWriter() {}
+
+    /**
+     * @param arguments what to do, Spark's master, the placement driver's address
+     */
+    public static void main(String[] arguments) throws Exception {
+      SparkSession spark = DriverProcess.session(arguments[1], arguments[2]).getOrCreate();
+      File died = new File("died").getAbsoluteFile();
+      UDF1<Long, String> pad =
+          id -> {
+            if (id == ROWS - 1 && died.createNewFile()) {
+              Runtime.getRuntime().halt(HALTED);
+            }
+            return died.exists() ? "" : "x".repeat(160_000);
+          };
+      spark.udf().register("pad", pad, DataTypes.StringType);
+      try (spark) {
+        if (arguments[0].equals("update")) {
+          spark.sql("UPDATE c.dying.update SET id = id + 1, pad = pad(id)");
+        } else if (arguments[0].equals("overwrite")) {
+          spark.sql(
+              "INSERT OVERWRITE c.dying.overwrite SELECT id, repeat(pad(id), 6) FROM range("
+                  + ROWS
+                  + ")");
+        } else {
+          spark
+              .readStream()
+              .text("in")
+              .selectExpr("bigint(value) AS id", "pad(bigint(value)) AS pad")
+              .writeStream()
+              .option("checkpointLocation", "checkpoint")
+              .trigger(Trigger.AvailableNow())
+              .toTable("c.dying.stream")
+              .awaitTermination();
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.arrowraft.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.error.TransactionAbortedException;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.options.LockTimes;
+import io.arrowraft.client.region.KeySpace;
+import io.arrowraft.client.table.IndexRange;
+import io.arrowraft.client.table.Row;
+import io.arrowraft.client.table.TableDefinition;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.client.txn.DistributedShare;
+import io.arrowraft.client.txn.DistributedTransaction;
+import io.arrowraft.client.txn.Transaction;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.TableKeys;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Rows of one table that several clients write in one transaction, over stores that are real. */
+class DistributedWriteIT {
+  private static final String PEOPLE = "shop.people";
+
+  @TempDir private Path directory;
+
+  @Test
+  void rowsAndIndexEntriesOfManyProcessesCommitTogetherAndThoseOfALostAttemptDoNot() {
+    try (EmbeddedCluster cluster = EmbeddedCluster.start(EmbeddedOptions.defaults(directory));
+        ArrowraftClient driver = connect(cluster, LockTimes.defaults());
+        ArrowraftClient first = connect(cluster, LockTimes.defaults());
+        ArrowraftClient second = connect(cluster, LockTimes.defaults())) {
+      TableHandle people = create(driver);
+      Bytes middle = Bytes.wrap(TableKeys.rowKey(people.schema().tableId(), 1_000));
+      driver.await(driver.split(KeySpace.TRANSACTIONAL, List.of(middle)));
+      DistributedTransaction all = begin(driver, people);
+
+      write(first, all, 0, 1, 0, 1_500, "lost", false);
+      write(second, all, 0, 2, 500, 1_000, "kept", true);
+      write(first, all, 1, 1, 5_000, 5_010, "kept", true);
+      assertThat(count(driver, people, "kept")).as("readers do not wait").isZero();
+      driver.await(all.commit());
+
+      assertThat(count(driver, people, "kept")).isEqualTo(510);
+      assertThat(count(driver, people, "lost")).isZero();
+      assertThat(driver.await(people.get(driver.await(driver.snapshot()), 499L))).isEmpty();
+      driver.transact(tx -> driver.await(people.insert(tx, people.row(0L, "free"))));
+      cluster.check();
+    }
+  }
+
+  @Test
+  void theRowsOfADeadDriverGiveWay() {
+    LockTimes brief =
+        new LockTimes(Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofMillis(300));
+    try (EmbeddedCluster cluster = EmbeddedCluster.start(EmbeddedOptions.defaults(directory));
+        ArrowraftClient driver = connect(cluster, brief);
+        ArrowraftClient executor = connect(cluster, brief)) {
+      TableHandle people = create(driver);
+      DistributedTransaction all = begin(driver, people);
+      write(executor, all, 0, 1, 0, 100, "lost", true);
+      all.close();
+
+      driver.transact(tx -> driver.await(people.upsert(tx, people.row(7L, "next"))));
+      assertThat(count(driver, people, "lost")).isZero();
+      assertThatThrownBy(() -> driver.await(all.commit()))
+          .isInstanceOf(TransactionAbortedException.class);
+      cluster.check();
+    }
+  }
+
+  private static ArrowraftClient connect(EmbeddedCluster cluster, LockTimes locks) {
+    return ArrowraftClient.connect(ClientOptions.of(cluster.pdAddress()).withLocks(locks));
+  }
+
+  private static TableHandle create(ArrowraftClient client) {
+    client.await(
+        client
+            .tables()
+            .createTable(
+                TableDefinition.named(PEOPLE)
+                    .required("id", DataType.BIGINT)
+                    .required("city", DataType.STRING)
+                    .primaryKey("id")
+                    .index("by_city", "city")
+                    .build()));
+    return client.await(client.tables().open(PEOPLE));
+  }
+
+  private static DistributedTransaction begin(ArrowraftClient driver, TableHandle table) {
+    KeyRange keys = KeyRange.prefix(TableKeys.tablePrefix(table.schema().tableId()));
+    DistributedTransaction begun =
+        driver.await(driver.beginDistributed(driver.await(driver.timestamp()), 2, List.of(keys)));
+    begun.keepAlive();
+    return begun;
+  }
+
+  private static void write(
+      ArrowraftClient executor,
+      DistributedTransaction of,
+      int share,
+      long attempt,
+      long from,
+      long to,
+      String city,
+      boolean finish) {
+    TableHandle people = executor.await(executor.tables().open(PEOPLE));
+    DistributedTransaction here = executor.await(executor.joinDistributed(of.state()));
+    DistributedShare task = executor.await(here.share(share, attempt));
+    List<Row> rows = LongStream.range(from, to).mapToObj(id -> people.row(id, city)).toList();
+    Transaction part = task.part();
+    executor.await(people.insertAll(part, rows));
+    executor.await(task.prewrite(part));
+    if (finish) {
+      executor.await(task.finish());
+    }
+  }
+
+  private static long count(ArrowraftClient client, TableHandle people, String city) {
+    return client
+        .await(
+            people
+                .index("by_city")
+                .scan(client.await(client.snapshot()), IndexRange.equalTo(city), 2_000))
+        .rows()
+        .size();
+  }
+}

@@ -1,0 +1,252 @@
+package io.arrowraft.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.client.error.ArrowraftException;
+import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.client.keyvalue.KeyValue;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.table.StageWriter;
+import io.arrowraft.client.table.TableDefinition;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.client.table.TableStage;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.proto.importsst.MultiIngestRequest;
+import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
+import io.arrowraft.rpc.grpc.GrpcRpcClient;
+import io.arrowraft.rpc.grpc.GrpcTransportOptions;
+import io.arrowraft.runtime.Environment;
+import io.arrowraft.runtime.FaultHandler;
+import io.arrowraft.runtime.rpc.RpcClient;
+import io.arrowraft.runtime.rpc.RpcMethod;
+import io.arrowraft.runtime.rpc.RpcReceiver;
+import io.arrowraft.runtime.rpc.RpcStream;
+import io.arrowraft.runtime.threads.SystemRandom;
+import io.arrowraft.runtime.threads.SystemTime;
+import io.arrowraft.runtime.threads.ThreadLoopFactory;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.KeyText;
+import io.arrowraft.table.TableKeys;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tables that several writers fill, some of whom are given up, before anybody sees them. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class TableStageIT {
+  /** With so much in each row, a hundred of them are worth a file. */
+  private static final int FILES = 4_000;
+
+  private static final int TRANSACTIONS = 1;
+
+  private final Connections connections = new Connections();
+  private ThreadLoopFactory loops;
+  private EmbeddedCluster cluster;
+  private ArrowraftClient client;
+
+  /** That of a writer whose requests can be held up. */
+  private ArrowraftClient other;
+
+  @BeforeAll
+  void start(@TempDir Path directory) {
+    cluster = EmbeddedCluster.start(EmbeddedOptions.defaults(directory));
+    ClientOptions options = ClientOptions.of(cluster.pdAddress());
+    client = ArrowraftClient.connect(options);
+    FaultHandler faults =
+        (component, cause) -> {
+          throw new AssertionError(component, cause);
+        };
+    loops = new ThreadLoopFactory("other", faults);
+    other =
+        new ArrowraftClient(
+            new Environment(
+                SystemTime.INSTANCE, new SystemRandom(), loops, faults, new SimpleMeterRegistry()),
+            connections,
+            options.withBatchedCommands(false));
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.check();
+    other.close();
+    loops.close();
+    connections.real.close();
+    client.close();
+    cluster.close();
+  }
+
+  /** Holds up what would bring rows in, and keeps files from one store. */
+  private static final class Connections implements RpcClient {
+    private final GrpcRpcClient real = new GrpcRpcClient("other", GrpcTransportOptions.defaults());
+    private volatile CompletableFuture<Void> reached = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> goOn = CompletableFuture.completedFuture(null);
+    private volatile String unreachable = "";
+
+    @Override
+    public <Q, R> CompletableFuture<R> call(
+        String address, RpcMethod<Q, R> method, Q request, Duration timeout) {
+      if (request instanceof MultiIngestRequest
+          || (request instanceof PrewriteRequest prewrite && prewrite.getMutationsCount() > 1)) {
+        reached.complete(null);
+        return goOn.thenCompose(now -> real.call(address, method, request, timeout));
+      }
+      return real.call(address, method, request, timeout);
+    }
+
+    @Override
+    public <Q, R> RpcStream<Q> open(
+        String address, RpcMethod<Q, R> method, Duration timeout, RpcReceiver<R> responses) {
+      return real.open(
+          address.equals(unreachable) ? "127.0.0.1:1" : address, method, timeout, responses);
+    }
+  }
+
+  private TableStage stage(String name) {
+    return client.await(
+        client
+            .tables()
+            .stage(
+                TableDefinition.named("staged." + name)
+                    .required("id", DataType.BIGINT)
+                    .required("mail", DataType.STRING)
+                    .required("note", DataType.STRING)
+                    .primaryKey("id")
+                    .uniqueIndex("by_mail", "mail")
+                    .build()));
+  }
+
+  /** A hundred rows from an id on, whose mail is the mark and their number among these. */
+  private static CompletableFuture<List<Long>> write(
+      ArrowraftClient by, TableStage stage, long from, String mark, int size) {
+    StageWriter writer = by.tables().stageWriter(stage.state(), 1 << 20);
+    for (int i = 99; i >= 0; i--) {
+      by.await(writer.add(from + i, mark + i, "x".repeat(size)));
+    }
+    return writer.finish();
+  }
+
+  private void create(TableStage stage, List<Long> runs) {
+    client.await(stage.seal(runs));
+    client.await(stage.create());
+    client.await(stage.release());
+  }
+
+  private List<KeyValue> stored(TableStage stage) {
+    KeyRange keys = KeyRange.prefix(TableKeys.tablePrefix(stage.schema().tableId()));
+    return client
+        .await(client.await(client.snapshot()).scan(keys.start(), keys.end(), 1_000))
+        .pairs();
+  }
+
+  private void assertHasOnlyGoodRows(TableStage stage) {
+    TableHandle table = client.await(client.tables().open(stage.schema().tableName().toString()));
+    assertThat(client.await(table.scan(client.await(client.snapshot()), 1_000)).rows())
+        .extracting(each -> each.row().getString("mail"))
+        .isEqualTo(IntStream.range(0, 100).mapToObj(i -> "good" + i).toList());
+    assertThat(stored(stage).size()).as("rows and their entries").isEqualTo(200);
+  }
+
+  private static void assertFails(ThrowingCallable call, ErrorCode code) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            ArrowraftException.class, failure -> assertThat(failure.code()).isEqualTo(code));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {FILES, TRANSACTIONS})
+  void nothingStaysOfWritersThatWereGivenUpEarlierOrLater(int size) {
+    TableStage stage = stage("lost" + size);
+    client.await(write(client, stage, 50, "early", size));
+    List<Long> runs = client.await(write(client, stage, 100, "good", size));
+    client.await(write(client, stage, 150, "late", size));
+
+    create(stage, runs);
+
+    assertHasOnlyGoodRows(stage);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {FILES, TRANSACTIONS})
+  void aRequestThatArrivesAfterTheSealHasNoEffect(int size) {
+    TableStage stage = stage("slept" + size);
+    List<Long> runs = client.await(write(client, stage, 100, "good", size));
+    connections.reached = new CompletableFuture<>();
+    connections.goOn = new CompletableFuture<>();
+    CompletableFuture<List<Long>> slept = write(other, stage, 150, "slept", size);
+    client.await(connections.reached);
+
+    create(stage, runs);
+    connections.goOn.complete(null);
+
+    assertFails(() -> other.await(slept), ErrorCode.TRANSACTION_FINISHED);
+    assertHasOnlyGoodRows(stage);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"99, b, primary key (99)", "100, a, index by_mail"})
+  void aKeyThatTwoWritersHaveIsNamed(long from, String mark, String named) {
+    TableStage stage = stage("twice");
+    List<Long> runs = new ArrayList<>(client.await(write(client, stage, 0, "a", FILES)));
+    runs.addAll(client.await(write(client, stage, from, mark, FILES)));
+
+    assertThatThrownBy(() -> client.await(stage.seal(runs)))
+        .isInstanceOfSatisfying(
+            InvalidRequestException.class,
+            twice ->
+                assertThat(KeyText.of(stage.schema(), twice.key().orElseThrow().toByteArray()))
+                    .startsWith(named));
+    assertThatThrownBy(stage::create).hasMessageContaining("is not sealed");
+    client.await(stage.release());
+  }
+
+  @Test
+  void aStoreThatTakesNoFilesDoesNotStopAWriter() {
+    TableStage stage = stage("degraded");
+    connections.unreachable = cluster.storeAddresses().get(0);
+    try {
+      create(stage, other.await(write(other, stage, 0, "good", FILES)));
+    } finally {
+      connections.unreachable = "";
+    }
+    assertHasOnlyGoodRows(stage);
+  }
+
+  @Test
+  void rowsThatGetNoNameAreReclaimedAndTheirTableStaysOpen() {
+    TableStage first = stage("kept");
+    create(first, client.await(write(client, first, 0, "good", FILES)));
+    TableStage second = client.await(client.tables().stageLike(first.schema()));
+    client.await(second.seal(client.await(write(client, second, 0, "other", FILES))));
+    client.await(client.tables().changes().reclaim());
+
+    assertThat(client.await(second.replaceIfEmpty())).isFalse();
+    assertThat(client.await(second.rows(Optional.empty())).rows()).hasSize(100);
+    client.await(second.release());
+    client.await(client.placement().advanceGcSafePoint(client.await(client.timestamp())));
+    client.await(client.tables().changes().reclaim());
+
+    assertThat(stored(second)).isEmpty();
+    assertFails(() -> client.await(second.rows(Optional.empty())), ErrorCode.TIMESTAMP_TOO_OLD);
+    assertHasOnlyGoodRows(first);
+    assertThat(
+            client.await(client.await(client.tables().open("staged.kept")).autoCommit().delete(1L)))
+        .isTrue();
+  }
+}
