@@ -110,6 +110,8 @@ launch() {
   # The second compiler is of no use to who ends before it does.
   quick='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
   is_long "$@" && quick=''
+  # Both commands resume where they stopped, so it is safe to end them on whichever thread runs out of memory.
+  case "$*" in backup* | restore*) quick=-XX:+ExitOnOutOfMemoryError ;; esac
   terminal=false
   [ -t 2 ] && terminal=true
   # shellcheck disable=SC2086 # the options are words

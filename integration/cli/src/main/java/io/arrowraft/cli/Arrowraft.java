@@ -5,10 +5,12 @@ import io.arrowraft.cli.backup.RestoreCommand;
 import io.arrowraft.cli.ctl.CtlCommand;
 import io.arrowraft.cli.process.FatalExit;
 import io.arrowraft.cli.store.StoreCommand;
+import io.arrowraft.runtime.files.LocalFiles;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -44,8 +46,16 @@ public final class Arrowraft {
   private Arrowraft() {}
 
   public static void main(String[] arguments) {
-    // Ends the process even if a library left threads behind.
-    System.exit(run(arguments));
+    int code = 1;
+    try {
+      code = run(arguments);
+    } catch (Error fatal) {
+      System.err.println("arrowraft: " + fatal);
+      fatal.printStackTrace();
+    } finally {
+      // Ends the process even if a library left threads behind.
+      System.exit(code);
+    }
   }
 
   static int run(String... arguments) {
@@ -66,6 +76,8 @@ public final class Arrowraft {
     if (ctl != null) {
       Subcommands.add(ctl, CtlCommand.COMMANDS, words, 1);
     }
+    // After the subcommands, to which it applies only if they have been added.
+    command.registerConverter(Path.class, Arrowraft::localPath);
     return command.setExecutionExceptionHandler(
         (failure, failed, parsed) -> {
           FatalExit exit = FatalExit.of(parsed.commandSpec().name(), failure);
@@ -76,6 +88,16 @@ public final class Arrowraft {
           }
           return ofDisk ? exit.code() : 1;
         });
+  }
+
+  private static Path localPath(String text) {
+    Path path = Path.of(text);
+    try {
+      return LocalFiles.requireLocal(path);
+    } catch (IllegalArgumentException url) {
+      throw new CommandLine.TypeConversionException(
+          url.getMessage().replace(path.toString(), text));
+    }
   }
 
   private static String describe(Throwable failure) {

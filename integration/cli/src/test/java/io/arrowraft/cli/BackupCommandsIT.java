@@ -10,6 +10,7 @@ import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.client.table.TableHandle;
 import io.arrowraft.table.DataType;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,27 @@ class BackupCommandsIT {
           .extracting(StoredRow::row)
           .containsExactly(table.row("first"));
     }
+  }
+
+  @Test
+  void everyCommandRejectsAUrlAsAPath() {
+    for (String url :
+        List.of("s3://bucket/x", "gs://b", "hdfs:/x", "file:x", "file:///x", "me@host:/x")) {
+      for (String command :
+          List.of(
+              "backup ",
+              "restore ",
+              "up --data=",
+              "pd --data=",
+              "store run --data=",
+              "store add --data=",
+              "store drain 1 --data=")) {
+        assertThat(run(2, (command + url).split(" ", -1)))
+            .contains("'" + url + "' looks like a URL");
+      }
+      assertThat(Path.of(url).getName(0)).doesNotExist();
+    }
+    assertThat(run(1, "restore", "backup-2026-01-01T10:30", "--list")).contains("no directory");
   }
 
   @Test

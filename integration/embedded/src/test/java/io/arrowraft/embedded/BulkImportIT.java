@@ -10,6 +10,7 @@ import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.keyvalue.KeyValue;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.region.KeySpace;
+import io.arrowraft.client.table.LoadOptions;
 import io.arrowraft.client.table.Row;
 import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.client.table.TableHandle;
@@ -31,7 +32,10 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -288,6 +292,52 @@ class BulkImportIT {
   }
 
   /** Who holds garbage collection back, as operators see it. */
+  @Test
+  void anErrorInTheSourceOrTheProgressCallbackFailsTheImport() {
+    TableHandle table = table("errors", true);
+    Error error = new OutOfMemoryError("simulated");
+    Iterator<Row> failing =
+        Stream.<Row>generate(
+                () -> {
+                  throw error;
+                })
+            .iterator();
+    LongConsumer failingProgress =
+        done -> {
+          throw error;
+        };
+    List<Supplier<CompletableFuture<Long>>> loads =
+        List.of(
+            () -> table.importRows(failing, SLICES.ofSortedPairs(), done -> {}),
+            () -> table.importRows(failing, SLICES, done -> {}),
+            () -> table.load(failing, LoadOptions.defaults(), done -> {}),
+            () -> table.importRows(rows(table, List.of(1)), SLICES, failingProgress),
+            () -> table.load(rows(table, List.of(2)), LoadOptions.defaults(), failingProgress));
+
+    for (Supplier<CompletableFuture<Long>> load : loads) {
+      assertThat(load.get())
+          .failsWithin(Duration.ofSeconds(30))
+          .withThrowableThat()
+          .withCause(error);
+    }
+  }
+
+  @Test
+  void anErrorOnTheClientsLoopFailsThreadsThatWait() {
+    try (ArrowraftClient doomed = ArrowraftClient.connect(ClientOptions.of(cluster.pdAddress()))) {
+      doomed
+          .transactions()
+          .later(
+              Duration.ZERO,
+              () -> {
+                throw new OutOfMemoryError("simulated");
+              });
+
+      assertThatThrownBy(() -> doomed.await(new CompletableFuture<>(), Duration.ofSeconds(30)))
+          .hasMessageContaining("stopped after java.lang.OutOfMemoryError");
+    }
+  }
+
   private String claims() {
     try {
       return HttpClient.newHttpClient()

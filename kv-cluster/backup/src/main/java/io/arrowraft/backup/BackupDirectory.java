@@ -1,5 +1,6 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.runtime.files.LocalFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -21,6 +22,14 @@ record BackupDirectory(Path path) {
   private static final Pattern FINISHED = Pattern.compile("backup-(\\d{6,9})");
   private static final String LOCK = "backup.lock";
   private static final String UNFINISHED = "backup-unfinished";
+
+  BackupDirectory {
+    try {
+      LocalFiles.requireLocal(path);
+    } catch (IllegalArgumentException url) {
+      throw new BackupException(url.getMessage(), url);
+    }
+  }
 
   BackupFolder folder(int number) {
     return new BackupFolder(path.resolve(String.format(Locale.ROOT, "backup-%06d", number)));
@@ -78,7 +87,7 @@ record BackupDirectory(Path path) {
    */
   Closeable lock() throws IOException {
     if (!Files.isDirectory(path)) {
-      Files.createDirectories(path);
+      LocalFiles.createPrivateDirectories(path);
       BackupFolder.sync(path.toAbsolutePath().getParent());
     }
     List<String> names = names();
@@ -89,8 +98,11 @@ record BackupDirectory(Path path) {
               + SavedCatalog.some(names)
               + "); name a new or empty directory");
     }
-    FileChannel file =
-        FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    Path lockFile = path.resolve(LOCK);
+    if (!names.contains(LOCK)) {
+      LocalFiles.createPrivateFile(lockFile);
+    }
+    FileChannel file = FileChannel.open(lockFile, StandardOpenOption.WRITE);
     String busy = "another backup is writing to " + path + "; wait until it has ended";
     try {
       if (file.tryLock() == null) {

@@ -2,6 +2,7 @@ package io.arrowraft.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.runtime.files.LocalFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -128,7 +129,7 @@ record BackupFolder(Path path) {
 
   /** Replaces the manifest, all at once. */
   void checkpoint(Manifest manifest) throws IOException {
-    Files.createDirectories(path);
+    LocalFiles.createPrivateDirectories(path);
     replace(MANIFEST, Manifest.JSON.writeValueAsString(manifest) + "\n");
   }
 
@@ -164,7 +165,7 @@ record BackupFolder(Path path) {
   }
 
   private void replace(String name, String text) throws IOException {
-    Path next = Files.writeString(file(name + ".new"), text);
+    Path next = Files.writeString(LocalFiles.createPrivateFile(file(name + ".new")), text);
     sync(next);
     Files.move(next, file(name), StandardCopyOption.ATOMIC_MOVE);
     sync(path);

@@ -5,9 +5,9 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.runtime.files.LocalFiles;
 import io.arrowraft.table.TableKeys;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -127,12 +127,12 @@ final class BackupWriter {
             part.files().size(),
             format.ending());
     Path file = folder.file(name);
-    Files.createDirectories(file.getParent());
+    LocalFiles.createPrivateDirectories(file.getParent());
     KeyDigest keys = part.keys();
     Bytes lastKey = Bytes.EMPTY;
     long entries = 0;
     long bytes = 0;
-    try (FileFormat.Writer out = format.create(file)) {
+    try (FileFormat.Writer out = format.create(LocalFiles.createPrivateFile(file))) {
       while (bytes < fileBytes && found.hasNext()) {
         ClusterReader.Found next = found.next();
         out.write(next.entry());

@@ -4,6 +4,7 @@ import io.arrowraft.client.ArrowraftClient;
 import io.arrowraft.client.bulk.ImportOptions;
 import io.arrowraft.client.table.change.DeleteRangeTasks;
 import io.arrowraft.client.table.schema.MetaKeys;
+import io.arrowraft.client.txn.GcBarrier;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.TableKeys;
 import java.io.IOException;
@@ -60,6 +61,7 @@ public final class Restore {
       throws IOException {
     RestorePlan plan = RestorePlan.of(directory, options, listener);
     plan.checkFiles(listener);
+    plan.checkKeys(listener);
     return plan.summary();
   }
 
@@ -104,12 +106,39 @@ public final class Restore {
       try (MergedPairs pairs =
           new MergedPairs(plan.chain().layers(part), restore.position().in(i))) {
         while (restore.position().part() == i) {
-          restore = target.checkpoint(importSome(restore, part, pairs));
+          RestoreRecord reached = importSome(restore, part, pairs);
+          if (reached.position().part() > i) {
+            verify(i, reached);
+          }
+          restore = target.checkpoint(reached);
         }
       }
     }
     target.publish(restore);
     return plan.summary();
+  }
+
+  /** Compares a completed part with the manifest, before a checkpoint moves past it. */
+  private void verify(int index, RestoreRecord reached) {
+    Part part = plan.parts().get(index);
+    long before = plan.parts().stream().limit(index).mapToLong(each -> each.keys().count()).sum();
+    String remedy =
+        "no table was restored. Run `restore --abort`, then check the backup with `restore --check`";
+    plan.requireCount(part, reached.position().pairs() - before, "its files hold", remedy);
+    // Keys outside tables are visible already, so they may expire or be changed by applications.
+    if (part.id().inTable()) {
+      PartId id = part.id();
+      PartId restored = new PartId(id.kind(), reached.tableIds().get(id.table()), id.index());
+      GcBarrier hold = client.await(client.imports().hold());
+      try {
+        KeyDigest stored =
+            new ClusterReader(client, () -> {})
+                .digest(restored.ranges(0), client.await(client.timestamp()), () -> {});
+        plan.requireCount(part, stored.count(), "the cluster holds", remedy);
+      } finally {
+        hold.close();
+      }
+    }
   }
 
   /** The record as it is to be after one more import. */

@@ -1,5 +1,6 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.TableName;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -89,6 +90,42 @@ record RestorePlan(
               + " cannot be restored:\n  "
               + String.join("\n  ", problems)
               + "\nput these back from a copy, or choose what does without them by --backup or --table");
+    }
+  }
+
+  /** Decodes and merges every part, and compares its keys with the manifest. */
+  void checkKeys(BackupListener listener) throws IOException {
+    listener.begin("counting entries", parts.stream().mapToLong(part -> part.keys().count()).sum());
+    long done = 0;
+    for (Part part : parts) {
+      long count = 0;
+      try (MergedPairs pairs = new MergedPairs(chain.layers(part.id()), Bytes.EMPTY)) {
+        while (pairs.next() != null) {
+          count++;
+        }
+      }
+      requireCount(part, count, "its files hold", "choose another backup with --backup");
+      done += count;
+      listener.reached(done);
+    }
+  }
+
+  /**
+   * Fails unless a part has as many rows, index entries or keys as the manifest records.
+   *
+   * @param where says where they were counted, as the start of a sentence
+   */
+  void requireCount(Part part, long count, String where, String remedy) {
+    if (count != part.keys().count()) {
+      throw new BackupException(
+          "the manifest of backup %d records %d entries for %s, but %s %d; %s"
+              .formatted(
+                  manifest.number(),
+                  part.keys().count(),
+                  manifest.folderOf(part.id()),
+                  where,
+                  count,
+                  remedy));
     }
   }
 

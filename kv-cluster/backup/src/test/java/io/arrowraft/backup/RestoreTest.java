@@ -9,10 +9,12 @@ import io.arrowraft.client.table.TableHandle;
 import io.arrowraft.client.table.schema.MetaKeys;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +58,85 @@ class RestoreTest extends TwoClusters {
     assertThatThrownBy(this::restore)
         .hasMessageContaining("is not the backup that backup 2 builds on");
     assertThat(everything()).isEqualTo(before);
+  }
+
+  @Test
+  void rejectsABackupWithFewerRowsThanItsManifestRecords() throws IOException {
+    source.numbers("counted.numbers", 20);
+    backup();
+    BackupFolder folder = new BackupDirectory(directory).folder(1);
+    Manifest manifest = folder.manifest();
+    folder.seal(
+        manifest.withParts(
+            manifest.parts().stream()
+                .map(
+                    part ->
+                        part.id().kind() == PartId.Kind.ROWS
+                            ? new Part(part.id(), true, new KeyDigest(21, 0), part.files())
+                            : part)
+                .toList()));
+
+    String[] problem = {"records 21 entries for tables/counted.numbers", "its files hold 20"};
+    assertThatThrownBy(() -> Restore.check(directory, NEWEST, BackupListener.SILENT))
+        .hasMessageContainingAll(problem);
+    assertThatThrownBy(this::restore).hasMessageContainingAll(problem);
+    assertThatThrownBy(this::restore).hasMessageContainingAll(problem);
+    assertThat(target.tables()).isEmpty();
+  }
+
+  @Test
+  void rejectsARestoreWhoseRowsAreMissingFromTheCluster() {
+    source.numbers("vanished.numbers", 300);
+    backup();
+    assertThatThrownBy(() -> restore(IN_STEPS, Recorder.failingAt(200)))
+        .hasMessageContaining("interrupted");
+    target
+        .client()
+        .transact(
+            transaction -> {
+              RestoreRecord restore = target.await(RestoreRecord.find(transaction)).orElseThrow();
+              long table = restore.tableIds().values().iterator().next();
+              transaction.delete(Bytes.wrap(TableKeys.rowKey(table, 0)));
+              return null;
+            });
+
+    assertThatThrownBy(this::restore)
+        .hasMessageContainingAll("records 300 entries", "the cluster holds 299");
+    assertThat(target.tables()).isEmpty();
+  }
+
+  @Test
+  void onlyTheOwnerCanReadABackup() throws IOException {
+    source.numbers("secret.numbers", 3);
+    source.put(pairs("key", 2));
+    Path nested = directory.resolve("new/backups");
+    Backup.run(source.client(), nested, SMALL_FILES, BackupListener.SILENT);
+    Backup.run(
+        source.client(),
+        nested,
+        SMALL_FILES.withFull(true).withFormat(RowFormat.PARQUET),
+        BackupListener.SILENT);
+
+    try (Stream<Path> all = Files.walk(nested.getParent())) {
+      assertThat(all)
+          .anyMatch(file -> file.toString().endsWith(".parquet"))
+          .allSatisfy(
+              file ->
+                  assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                      .as("%s", file)
+                      .endsWith("------"));
+    }
+  }
+
+  @Test
+  void rejectsAUrlAsTheDirectory() {
+    Path url = Path.of("s3://bucket/x");
+    assertThatThrownBy(() -> Backup.run(source.client(), url, SMALL_FILES, BackupListener.SILENT))
+        .isInstanceOf(BackupException.class)
+        .hasMessageContaining("only local paths are supported");
+    assertThatThrownBy(() -> Restore.check(url, NEWEST, BackupListener.SILENT))
+        .hasMessageContaining("only local paths are supported");
+    assertThat(Path.of("s3:")).doesNotExist();
   }
 
   /** Of tables, named or not, and the counter of their ids. */

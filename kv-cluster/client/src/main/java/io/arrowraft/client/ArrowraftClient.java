@@ -6,6 +6,7 @@ import io.arrowraft.client.coprocessor.CoprocessorCalls;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.raw.RawClient;
@@ -34,8 +35,10 @@ import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.threads.Blocking;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
@@ -61,6 +64,12 @@ public final class ArrowraftClient implements AutoCloseable {
   private final Runnable afterClose;
   private final AtomicBoolean portsReturned = new AtomicBoolean();
   private CompletableFuture<Void> closing;
+
+  /** One future for each thread that is blocked in {@link #await}. */
+  private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
+
+  /** The error that has stopped one of the client's threads, or null. */
+  private volatile Throwable fatal;
 
   /**
    * A client over ports, whose owner keeps them: for simulated clusters and for processes that
@@ -257,10 +266,42 @@ public final class ArrowraftClient implements AutoCloseable {
       throw new InvalidRequestException(
           ErrorCode.INVALID_ARGUMENT, "the client's own loop must not wait for the client");
     }
-    return Blocking.await(
-        stage,
-        bound,
-        () -> new RoutingException(ErrorCode.REGION_UNAVAILABLE, "no result came within " + bound));
+    CompletableFuture<T> result = new CompletableFuture<>();
+    stage.whenComplete((value, failure) -> Async.settle(result, value, failure));
+    waiting.add(result);
+    try {
+      if (fatal != null) {
+        result.completeExceptionally(stopped());
+      }
+      return Blocking.await(
+          result,
+          bound,
+          () ->
+              new RoutingException(ErrorCode.REGION_UNAVAILABLE, "no result came within " + bound));
+    } finally {
+      waiting.remove(result);
+    }
+  }
+
+  /**
+   * Fails all running operations and blocked threads, and rejects new operations. Called when an
+   * error such as {@link OutOfMemoryError} escapes from a task, since the futures that depend on
+   * the task would never complete.
+   */
+  void fail(Throwable error) {
+    fatal = error;
+    calls.close();
+    waiting.forEach(result -> result.completeExceptionally(stopped()));
+    calls.loop().run(() -> calls.abandon(this::stopped));
+  }
+
+  private OutcomeUnknownException stopped() {
+    return new OutcomeUnknownException(
+        ErrorCode.OUTCOME_UNKNOWN,
+        "the client has stopped after "
+            + fatal
+            + "; a write may have taken effect. Create a new client",
+        fatal);
   }
 
   /**
@@ -294,7 +335,9 @@ public final class ArrowraftClient implements AutoCloseable {
   @Override
   public void close() {
     try {
-      await(closeAsync(), options.timeouts().close().plusSeconds(1));
+      if (fatal == null) {
+        await(closeAsync(), options.timeouts().close().plusSeconds(1));
+      }
     } finally {
       if (portsReturned.compareAndSet(false, true)) {
         afterClose.run();

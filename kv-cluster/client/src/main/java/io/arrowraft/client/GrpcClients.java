@@ -14,6 +14,7 @@ import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.runtime.threads.ThreadLoopFactory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,9 +39,12 @@ public final class GrpcClients {
    * @throws RoutingException if nobody answers at the addresses
    */
   public static ArrowraftClient connect(ClientOptions options, MeterRegistry meters) {
+    CompletableFuture<Throwable> fault = new CompletableFuture<>();
     FaultHandler faults =
-        (component, cause) ->
-            LOG.error("a part of the client has stopped: component={}", component, cause);
+        (component, cause) -> {
+          fault.complete(cause);
+          LOG.error("a part of the client has stopped: component={}", component, cause);
+        };
     // First, since it refuses certificates that are missing or make no sense.
     GrpcRpcClient rpc =
         new GrpcRpcClient(
@@ -58,6 +62,7 @@ public final class GrpcClients {
               loops.close();
               rpc.close();
             });
+    fault.thenAccept(client::fail);
     try {
       client.await(client.placement().clusterId());
       return client;

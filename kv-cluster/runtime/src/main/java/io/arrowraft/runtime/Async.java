@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Operations on futures that keep to the rules of this package: named executors, injected time. */
@@ -70,6 +71,20 @@ public final class Async {
       } catch (RuntimeException | Error failure) {
         result.completeExceptionally(failure);
         throw failure;
+      }
+    };
+  }
+
+  /**
+   * Returns a task that passes whatever {@code task} throws to {@code onFailure}, errors such as
+   * {@link OutOfMemoryError} included. Unlike {@link #completing}, it does not rethrow: use it where the operation contains the failure. An executor only logs what a task throws, and {@code whenComplete} discards it.
+   */
+  public static Runnable guarded(Runnable task, Consumer<Throwable> onFailure) {
+    return () -> {
+      try {
+        task.run();
+      } catch (Throwable failure) {
+        onFailure.accept(failure);
       }
     };
   }

@@ -1,6 +1,9 @@
 package io.arrowraft.cli.process;
 
+import io.arrowraft.runtime.files.LocalFiles;
 import io.arrowraft.storage.rocks.DataDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -23,8 +26,14 @@ public enum LogFormat {
   /** From now on this process logs so, into {@code logs} in its data directory. */
   public void apply(Path dataDirectory) {
     if (System.getProperty("arrowraft.log.dir") == null) {
-      System.setProperty(
-          "arrowraft.log.dir", dataDirectory.resolve(DataDirectory.TEXT_LOGS).toString());
+      Path logs = dataDirectory.resolve(DataDirectory.TEXT_LOGS);
+      try {
+        // Log4j would create both directories, readable by all users.
+        LocalFiles.createPrivateDirectories(logs);
+      } catch (IOException e) {
+        throw new UncheckedIOException("cannot create the log directory " + logs + ": " + e, e);
+      }
+      System.setProperty("arrowraft.log.dir", logs.toString());
     }
     Configurator.reconfigure(location());
   }

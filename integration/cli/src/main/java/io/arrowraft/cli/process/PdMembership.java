@@ -1,6 +1,6 @@
 package io.arrowraft.cli.process;
 
-import io.arrowraft.storage.rocks.OwnDirectory;
+import io.arrowraft.runtime.files.LocalFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +64,7 @@ record PdMembership(int began, int members) {
   }
 
   private void write(Path file) throws IOException {
-    OwnDirectory.create(file.getParent());
+    LocalFiles.createPrivateDirectories(file.getParent());
     Path draft = file.resolveSibling(FILE + ".new");
     Files.writeString(
         draft, "%s=%d%n%s=%d%n".formatted(BEGAN, began, MEMBERS, members), StandardCharsets.UTF_8);

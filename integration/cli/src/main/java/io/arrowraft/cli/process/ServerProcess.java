@@ -1,10 +1,9 @@
 package io.arrowraft.cli.process;
 
+import io.arrowraft.runtime.files.LocalFiles;
 import io.arrowraft.storage.rocks.DataDirectory;
-import io.arrowraft.storage.rocks.OwnDirectory;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,8 +52,7 @@ final class ServerProcess {
 
   /** Starts the process; {@link #ready} tells when it serves. */
   void start() throws IOException {
-    OwnDirectory.create(logDirectory.getParent());
-    Files.createDirectories(logDirectory);
+    LocalFiles.createPrivateDirectories(logDirectory);
     process = new ProcessBuilder(command()).redirectErrorStream(true).start();
     Thread reader = new Thread(this::readOutput, name + "-output");
     reader.setDaemon(true);

@@ -1,9 +1,9 @@
 package io.arrowraft.cli.security;
 
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;
+import io.arrowraft.runtime.files.LocalFiles;
 import io.arrowraft.runtime.security.Role;
 import io.arrowraft.runtime.security.SecurityOptions;
-import io.arrowraft.storage.rocks.OwnDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class LocalTls {
   /** With certificates, which are made if there are none. */
   public static LocalTls beside(Path data) throws IOException {
     Path directory = data.resolve("tls");
-    OwnDirectory.create(directory);
+    LocalFiles.createPrivateDirectories(directory);
     return new LocalTls(Optional.of(LocalCertificates.in(directory)));
   }
 

@@ -141,7 +141,7 @@ class DependencyRulesIT {
   void backupIsAProgramOnTheClient() {
     check(
         "backup",
-        List.of("client", "pd-client", "table", "proto", "keys"),
+        List.of("client", "pd-client", "table", "proto", "keys", "runtime"),
         GRPC,
         ROCKS,
         ARROW,

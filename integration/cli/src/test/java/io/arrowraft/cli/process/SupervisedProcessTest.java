@@ -55,6 +55,40 @@ class SupervisedProcessTest {
     process.awaitEnd(Duration.ZERO, true);
   }
 
+  @Test
+  void aProcessThatHasLostDataIsReportedAndNotRestarted() throws InterruptedException {
+    SupervisedProcess process =
+        new SupervisedProcess(
+            "store-1",
+            () -> {
+              Class<?> main = attempts.incrementAndGet() == 1 ? Brief.class : Lost.class;
+              return new ServerProcess(
+                  "store-1",
+                  List.of("-cp", System.getProperty("java.class.path"), main.getName()),
+                  List.of(),
+                  data);
+            },
+            news::add,
+            () -> {});
+    process.start();
+    try {
+      assertThat(next()).startsWith("store-1: pid");
+      assertThat(next()).startsWith("store-1 ended with code 0");
+      assertThat(next()).contains("its WAL is missing", "it will not be restarted");
+    } finally {
+      process.stop();
+    }
+  }
+
+  static final class Lost {
+    private Lost() {}
+
+    public static void main(String[] ignored) {
+      System.out.println("arrowraft: its WAL is missing");
+      System.exit(FatalExit.DATA_LOST);
+    }
+  }
+
   /** All other attempts make a JVM, which says that it serves and ends. */
   private SupervisedProcess supervise(int failingAttempt) {
     SupervisedProcess process =

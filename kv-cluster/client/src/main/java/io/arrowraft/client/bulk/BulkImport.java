@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -141,16 +143,15 @@ public final class BulkImport {
       }
     }
     if (read) {
-      source
-          .prepare()
-          .whenComplete(
-              (ready, failed) -> {
-                if (failed == null) {
-                  onWorker(this::readSlice);
-                } else {
-                  readEnded(Async.cause(failed));
-                }
-              });
+      after(
+          source::prepare,
+          failed -> {
+            if (failed == null) {
+              onWorker(this::readSlice);
+            } else {
+              readEnded(failed);
+            }
+          });
     } else if (end) {
       verify();
     }
@@ -165,30 +166,44 @@ public final class BulkImport {
       finish();
       return;
     }
-    source
-        .verify()
+    after(
+        source::verify,
+        problem -> {
+          if (problem != null) {
+            fail(problem);
+          }
+          finish();
+        });
+  }
+
+  /** Starts a step, then calls {@code next} with its failure, thrown or returned, or with null. */
+  private void after(Supplier<CompletableFuture<Void>> step, Consumer<Throwable> next) {
+    CompletableFuture.completedFuture(null)
+        .thenCompose(none -> step.get())
         .whenComplete(
-            (sound, problem) -> {
-              if (problem != null) {
-                fail(Async.cause(problem));
-              }
-              finish();
-            });
+            (none, failed) ->
+                Async.guarded(() -> next.accept(Async.cause(failed)), this::abort).run());
+  }
+
+  /** Fails the import at once, because an interrupted transition may have left the counts wrong. */
+  private void abort(Throwable broken) {
+    fail(broken);
+    done.completeExceptionally(broken);
   }
 
   private void onWorker(Runnable task) {
     try {
-      workers.execute(task);
+      workers.execute(Async.guarded(task, this::abort));
     } catch (RejectedExecutionException full) {
       readEnded(new OverloadedException(ErrorCode.CLIENT_BUSY, "too many imports run", full));
     }
   }
 
   private void readSlice() {
+    List<KeyValue> slice = new ArrayList<>();
+    long bytes = 0;
+    boolean end = false;
     try {
-      List<KeyValue> slice = new ArrayList<>();
-      long bytes = 0;
-      boolean end = false;
       while (bytes < options.sliceBytes() && source.isPrepared()) {
         KeyValue pair = source.next();
         if (pair == null) {
@@ -199,16 +214,18 @@ public final class BulkImport {
         slice.add(pair);
         bytes += pair.key().length() + pair.value().length();
       }
-      boolean due = lastSplit == null || bytesSinceSplit >= options.regionBytes();
-      // What fits into one slice is not worth a region of its own.
-      boolean small = end && lastSplit == null;
-      boolean split = due && !small && !slice.isEmpty();
-      lastSplit = split ? slice.get(0).key() : lastSplit;
-      bytesSinceSplit = split ? bytes : bytesSinceSplit + bytes;
-      sliceRead(slice, end, split);
-    } catch (RuntimeException broken) {
+    } catch (RuntimeException | Error broken) {
+      slice.clear();
       readEnded(broken);
+      return;
     }
+    boolean due = lastSplit == null || bytesSinceSplit >= options.regionBytes();
+    // What fits into one slice is not worth a region of its own.
+    boolean small = end && lastSplit == null;
+    boolean split = due && !small && !slice.isEmpty();
+    lastSplit = split ? slice.get(0).key() : lastSplit;
+    bytesSinceSplit = split ? bytes : bytesSinceSplit + bytes;
+    sliceRead(slice, end, split);
   }
 
   private void requireOrder(KeyValue pair) {
@@ -241,15 +258,15 @@ public final class BulkImport {
       advance();
     } else if (split) {
       // The next slice is not cut before its region is known to begin here.
-      splitAt(calls, kind.space(), slice.get(0).key())
-          .whenComplete(
-              (made, failed) -> {
-                synchronized (this) {
-                  reading = false;
-                }
-                send(slice);
-                advance();
-              });
+      after(
+          () -> splitAt(calls, kind.space(), slice.get(0).key()),
+          failed -> {
+            synchronized (this) {
+              reading = false;
+            }
+            send(slice);
+            advance();
+          });
     } else {
       send(slice);
       advance();
@@ -270,17 +287,19 @@ public final class BulkImport {
   }
 
   private void send(List<KeyValue> slice) {
-    CompletableFuture<Void> sent = new CompletableFuture<>();
+    long counted = slice.stream().filter(source::counts).count();
     calls
         .loop()
         .run(
             () ->
-                calls
-                    .forEachRegion(
-                        slice, shape, regions::run, calls.backoffWithin(options.sliceTimeout()))
-                    .whenComplete((none, failed) -> Async.settle(sent, none, failed)));
-    long counted = slice.stream().filter(source::counts).count();
-    sent.whenComplete((none, failed) -> sliceEnded(counted, failed));
+                after(
+                    () ->
+                        calls.forEachRegion(
+                            slice,
+                            shape,
+                            regions::run,
+                            calls.backoffWithin(options.sliceTimeout())),
+                    failed -> sliceEnded(counted, failed)));
   }
 
   private void sliceEnded(long pairs, Throwable failed) {
@@ -292,7 +311,7 @@ public final class BulkImport {
         imported += pairs;
         try {
           progress.accept(imported);
-        } catch (RuntimeException broken) {
+        } catch (RuntimeException | Error broken) {
           failure = failure == null ? broken : failure;
         }
       }

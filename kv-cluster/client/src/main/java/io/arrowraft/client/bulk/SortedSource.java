@@ -2,6 +2,7 @@ package io.arrowraft.client.bulk;
 
 import io.arrowraft.client.keyvalue.KeyValue;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.runtime.Async;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,36 +55,37 @@ final class SortedSource implements PairSource {
   private void prepareSource() {
     source
         .prepare()
+        .thenRun(() -> workers.execute(Async.guarded(this::takeTurn, this::fail)))
         .whenComplete(
-            (ready, failure) -> {
+            (queued, failure) -> {
               if (failure != null) {
-                sorted.completeExceptionally(failure);
-              } else {
-                workers.execute(this::takeTurn);
+                fail(Async.cause(failure));
               }
             });
   }
 
+  private void fail(Throwable failure) {
+    // Releases the memory first, in case that is what ran out.
+    buffer = new ArrayList<>();
+    sorted.completeExceptionally(failure);
+  }
+
   private void takeTurn() {
-    try {
-      for (int i = 0; i < PAIRS_PER_TURN; i++) {
-        if (sorted.isDone()) {
-          return;
-        }
-        if (!source.isPrepared()) {
-          break;
-        }
-        KeyValue pair = source.next();
-        if (pair == null) {
-          finish();
-          return;
-        }
-        add(pair);
+    for (int i = 0; i < PAIRS_PER_TURN; i++) {
+      if (sorted.isDone()) {
+        return;
       }
-      prepareSource();
-    } catch (RuntimeException broken) {
-      sorted.completeExceptionally(broken);
+      if (!source.isPrepared()) {
+        break;
+      }
+      KeyValue pair = source.next();
+      if (pair == null) {
+        finish();
+        return;
+      }
+      add(pair);
     }
+    prepareSource();
   }
 
   private void add(KeyValue pair) {

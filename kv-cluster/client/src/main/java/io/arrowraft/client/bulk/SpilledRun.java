@@ -6,12 +6,14 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
 
 /** Sorted pairs in a file, which is deleted when it is closed. Belongs to one thread at a time. */
 final class SpilledRun implements AutoCloseable {
@@ -20,7 +22,14 @@ final class SpilledRun implements AutoCloseable {
   private final Path file;
   private DataInputStream in;
 
-  private SpilledRun(Path file) {
+  /** Detect a file that was truncated or changed while it waited. */
+  private final CRC32C written = new CRC32C();
+
+  private final CRC32C reread = new CRC32C();
+  private int pairsLeft;
+
+  private SpilledRun(Path file, int pairs) {
+    this.pairsLeft = pairs;
     this.file = file;
   }
 
@@ -31,9 +40,11 @@ final class SpilledRun implements AutoCloseable {
     } catch (IOException e) {
       throw failed("creating a file in " + directory, e);
     }
-    SpilledRun run = new SpilledRun(file);
+    SpilledRun run = new SpilledRun(file, sorted.size());
     try (DataOutputStream out =
-        new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file), BUFFER_BYTES))) {
+        new DataOutputStream(
+            new BufferedOutputStream(
+                new CheckedOutputStream(Files.newOutputStream(file), run.written), BUFFER_BYTES))) {
       for (KeyValue pair : sorted) {
         write(out, pair.key());
         write(out, pair.value());
@@ -54,15 +65,19 @@ final class SpilledRun implements AutoCloseable {
   KeyValue next() {
     try {
       if (in == null) {
-        in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
+        in =
+            new DataInputStream(
+                new BufferedInputStream(
+                    new CheckedInputStream(Files.newInputStream(file), reread), BUFFER_BYTES));
       }
-      int keyLength;
-      try {
-        keyLength = in.readInt();
-      } catch (EOFException end) {
+      if (pairsLeft == 0) {
+        if (reread.getValue() != written.getValue()) {
+          throw new IOException("the file is corrupt");
+        }
         return null;
       }
-      Bytes key = read(keyLength);
+      pairsLeft--;
+      Bytes key = read(in.readInt());
       return new KeyValue(key, read(in.readInt()));
     } catch (IOException e) {
       throw failed("reading " + file, e);
@@ -70,14 +85,16 @@ final class SpilledRun implements AutoCloseable {
   }
 
   private Bytes read(int length) throws IOException {
-    byte[] bytes = new byte[length];
-    in.readFully(bytes);
+    byte[] bytes = in.readNBytes(Math.max(0, length));
+    if (bytes.length != length) {
+      throw new IOException("the file is truncated or corrupt");
+    }
     return Bytes.wrap(bytes);
   }
 
   private static UncheckedIOException failed(String action, IOException cause) {
     return new UncheckedIOException(
-        "sorting pairs to import: " + action + " failed: " + cause.getMessage(), cause);
+        "sorting pairs to import: " + action + " failed: " + cause, cause);
   }
 
   @Override

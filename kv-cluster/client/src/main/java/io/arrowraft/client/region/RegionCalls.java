@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Calls by key: finds the region, sends, and looks again when it has moved. What the raw,
@@ -175,12 +176,18 @@ public final class RegionCalls {
 
   /** Ends what still runs, before the loop goes: nobody is left waiting. On the loop. */
   public void abandon() {
+    abandon(
+        () ->
+            new OutcomeUnknownException(
+                ErrorCode.OUTCOME_UNKNOWN,
+                "the client was closed while the operation ran; a write may have taken effect"));
+  }
+
+  /** As {@link #abandon()}, with the exception that each operation fails with. */
+  public void abandon(Supplier<? extends RuntimeException> failure) {
     loop.requireInLoop();
     for (CompletableFuture<?> operation : List.copyOf(open)) {
-      operation.completeExceptionally(
-          new OutcomeUnknownException(
-              ErrorCode.OUTCOME_UNKNOWN,
-              "the client was closed while the operation ran; a write may have taken effect"));
+      operation.completeExceptionally(failure.get());
     }
   }
 
@@ -196,7 +203,7 @@ public final class RegionCalls {
     CompletableFuture<T> started;
     try {
       started = body.apply(backoff);
-    } catch (RuntimeException broken) {
+    } catch (RuntimeException | StackOverflowError broken) {
       // Refused, or wrong in itself: either way the caller must not wait for ever.
       started = CompletableFuture.failedFuture(broken);
     }

@@ -81,7 +81,7 @@ final class BulkLoad {
     }
     if (read) {
       try {
-        encoders.execute(this::readChunk);
+        encoders.execute(Async.guarded(this::readChunk, this::readEnded));
       } catch (RejectedExecutionException full) {
         readEnded(new OverloadedException(ErrorCode.CLIENT_BUSY, "too many bulk loads run", full));
       }
@@ -92,27 +92,23 @@ final class BulkLoad {
 
   private void readChunk() {
     List<Row> rows = new ArrayList<>();
-    try {
-      long bytes = 0;
-      RowCodec codec = view.codec();
-      RowKeys keys = new RowKeys(view, codec, table.rowIds());
-      List<KeyValue> pairs = new ArrayList<>();
-      while (source.hasNext()
-          && pairs.size() < options.rowsPerTransaction()
-          && bytes < options.bytesPerTransaction()) {
-        Row row = source.next();
-        Object[] values = keys.draft(row);
-        KeyValue pair = new KeyValue(codec.key(values, 0), codec.encode(values));
-        bytes += pair.key().length() + pair.value().length();
-        pairs.add(pair);
-        if (!isPlain()) {
-          rows.add(row);
-        }
+    long bytes = 0;
+    RowCodec codec = view.codec();
+    RowKeys keys = new RowKeys(view, codec, table.rowIds());
+    List<KeyValue> pairs = new ArrayList<>();
+    while (source.hasNext()
+        && pairs.size() < options.rowsPerTransaction()
+        && bytes < options.bytesPerTransaction()) {
+      Row row = source.next();
+      Object[] values = keys.draft(row);
+      KeyValue pair = new KeyValue(codec.key(values, 0), codec.encode(values));
+      bytes += pair.key().length() + pair.value().length();
+      pairs.add(pair);
+      if (!isPlain()) {
+        rows.add(row);
       }
-      start(rows, pairs);
-    } catch (RuntimeException broken) {
-      readEnded(broken);
     }
+    start(rows, pairs);
   }
 
   private void start(List<Row> rows, List<KeyValue> pairs) {
@@ -125,7 +121,9 @@ final class BulkLoad {
       }
     }
     if (!pairs.isEmpty()) {
-      keyed(rows, pairs)
+      // In a stage, so that whatever is thrown ends this chunk.
+      CompletableFuture.completedFuture(pairs)
+          .thenCompose(drafts -> keyed(rows, drafts))
           .thenCompose(ready -> commit(ready, 1))
           .whenComplete((committed, failed) -> chunkEnded(pairs.size(), failed));
     }
@@ -231,7 +229,7 @@ final class BulkLoad {
     if (failed == null) {
       try {
         progress.accept(total);
-      } catch (RuntimeException broken) {
+      } catch (RuntimeException | Error broken) {
         readEnded(broken);
         return;
       }

@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +54,35 @@ class SortedSourceTest {
             Runnable::run);
 
     assertThatThrownBy(() -> sorted.prepare().join()).hasMessageContaining("no more rows");
+  }
+
+  @Test
+  void failsWhenASortedRunWasTruncatedOrChanged() throws IOException {
+    for (boolean truncate : List.of(true, false)) {
+      try (SpilledRun run = SpilledRun.write(directory, ascending(10));
+          Stream<Path> files = Files.list(directory)) {
+        Path file = files.findFirst().orElseThrow();
+        byte[] content = Files.readAllBytes(file);
+        content[content.length - 1] ^= 1;
+        Files.write(file, truncate ? new byte[0] : content);
+
+        assertThatThrownBy(() -> Stream.generate(run::next).takeWhile(Objects::nonNull).count())
+            .hasMessageContaining(file.toString());
+      }
+    }
+  }
+
+  @Test
+  void failsWhenThePoolRejectsTheSort() {
+    SortedSource sorted =
+        new SortedSource(
+            () -> null,
+            options(1 << 20),
+            task -> {
+              throw new RejectedExecutionException("full");
+            });
+
+    assertThat(sorted.prepare()).isCompletedExceptionally();
   }
 
   private SortedSource sorted(List<KeyValue> pairs, int bytes) {

@@ -1,5 +1,6 @@
 package io.arrowraft.server.main;
 
+import io.arrowraft.runtime.files.LocalFiles;
 import io.arrowraft.server.columnar.ChunkFiles;
 import java.io.File;
 import java.io.FileInputStream;
@@ -27,9 +28,7 @@ record LocalChunkFiles(Path directory) implements ChunkFiles {
 
   @Override
   public void write(String name, byte[] content) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      Files.createDirectory(directory);
-    }
+    LocalFiles.createPrivateDirectories(directory);
     try (FileOutputStream out = new FileOutputStream(directory.resolve(name).toFile())) {
       out.write(content);
     }

@@ -1,5 +1,6 @@
 package io.arrowraft.storage.rocks;
 
+import io.arrowraft.runtime.files.LocalFiles;
 import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.DiskOptions;
@@ -90,7 +91,7 @@ public final class DataDirectory implements AutoCloseable {
    * @throws EngineException of kind IN_USE, FOREIGN_DIRECTORY (another format version) or IO
    */
   public static DataDirectory open(Path root, DiskOptions disk) {
-    DataDirectory directory = locked(root);
+    DataDirectory directory = locked(LocalFiles.requireLocal(root));
     try {
       directory.owner = readMarker(root);
       new ReservedSpace(root).adjust(disk.reservedBytes());
@@ -116,7 +117,8 @@ public final class DataDirectory implements AutoCloseable {
       if (!Files.exists(old.resolve("CURRENT")) || Files.exists(root.resolve(RAFT_LOG))) {
         return;
       }
-      Path logs = Files.createDirectories(root.resolve(TEXT_LOGS));
+      Path logs = root.resolve(TEXT_LOGS);
+      LocalFiles.createPrivateDirectories(logs);
       try (DirectoryStream<Path> texts = Files.newDirectoryStream(old, "arrowraft*.log")) {
         for (Path text : texts) {
           Files.move(
@@ -188,7 +190,7 @@ public final class DataDirectory implements AutoCloseable {
 
   private static DataDirectory locked(Path root) {
     try {
-      OwnDirectory.create(root);
+      LocalFiles.createPrivateDirectories(root);
       FileChannel channel =
           FileChannel.open(
               root.resolve(LOCK_FILE),

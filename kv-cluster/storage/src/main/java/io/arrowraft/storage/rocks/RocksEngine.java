@@ -1,5 +1,6 @@
 package io.arrowraft.storage.rocks;
 
+import io.arrowraft.runtime.files.LocalFiles;
 import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.Engine;
@@ -14,7 +15,6 @@ import io.arrowraft.storage.engine.WriteBatch;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,7 +114,7 @@ public final class RocksEngine implements Engine {
     }
     memory.enter();
     try {
-      Files.createDirectories(directory);
+      LocalFiles.createPrivateDirectories(directory);
       RocksSortedFiles.clean(directory.resolve(STAGED));
       return new RocksEngine(directory, List.copyOf(families), options, memory, highWater);
     } catch (EngineException e) {
