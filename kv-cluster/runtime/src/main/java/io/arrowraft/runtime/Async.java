@@ -77,7 +77,9 @@ public final class Async {
 
   /**
    * Returns a task that passes whatever {@code task} throws to {@code onFailure}, errors such as
-   * {@link OutOfMemoryError} included. Unlike {@link #completing}, it does not rethrow: use it where the operation contains the failure. An executor only logs what a task throws, and {@code whenComplete} discards it.
+   * {@link OutOfMemoryError} included. Unlike {@link #completing}, it does not rethrow: use it
+   * where the operation contains the failure. An executor only logs what a task throws, and {@code
+   * whenComplete} discards it.
    */
   public static Runnable guarded(Runnable task, Consumer<Throwable> onFailure) {
     return () -> {

@@ -1,0 +1,116 @@
+package io.arrowraft.e2e.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.e2e.Bounded;
+import io.arrowraft.e2e.LocalCluster;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.proto.metapb.Peer;
+import io.arrowraft.proto.metapb.PeerRole;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An operator cleans up with {@code find DATA -name '*.log' -delete}. */
+class LostWalIT {
+  private static final int WRITES = 20;
+  private static final int EXIT_DATA_LOST = 8;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  @TempDir private Path data;
+
+  @Test
+  void aNodeWithoutItsWalDoesNotStartAndNoAcknowledgedWriteIsLost() throws IOException {
+    try (FaultCluster cluster =
+            FaultCluster.start(data, 3, FaultCluster.Options.of(Optional.empty(), 4));
+        ArrowraftClient client = cluster.connect()) {
+      awaitVoters(client, 0);
+      ServerNode complete = cluster.stores().get(0);
+      ServerNode cleaned = cluster.stores().get(1);
+      ServerNode behind = cluster.stores().get(2);
+      long cleanedId =
+          client.await(client.placement().stores()).stream()
+              .filter(store -> store.address().equals(cleaned.address()))
+              .findFirst()
+              .orElseThrow()
+              .id();
+      behind.terminate();
+      for (int i = 0; i < WRITES; i++) {
+        client.await(client.raw().put(key(i), key(i)));
+      }
+      complete.kill();
+      cleaned.kill();
+      deleteLogFiles(data.resolve("store-2"));
+
+      // Together, these two would elect a leader that has none of the writes.
+      behind.start();
+      assertRefusesToStart(cleaned, "store " + cleanedId, "arrowraft store drain");
+
+      complete.start().awaitReady();
+      behind.awaitReady();
+      for (int i = 0; i < WRITES; i++) {
+        assertThat(client.await(client.raw().get(key(i)))).contains(key(i));
+      }
+
+      // The procedure that the error describes restores three voters.
+      cluster.addStore();
+      Machine.run(
+          LocalCluster.launcher().toString(),
+          "store",
+          "drain",
+          Long.toString(cleanedId),
+          "--timeout=100",
+          "--pd=" + cluster.pdAddress());
+      awaitVoters(client, cleanedId);
+
+      cluster.pd().terminate();
+      deleteLogFiles(data.resolve("pd-1"));
+      assertRefusesToStart(cluster.pd(), "PD member", "arrowraft ctl member delete");
+    }
+  }
+
+  private static void assertRefusesToStart(ServerNode node, String who, String remedy) {
+    assertThat(node.start().awaitEnd()).isEqualTo(EXIT_DATA_LOST);
+    Bounded.awaitNo(
+        node.name() + " names the problem and the remedy",
+        TIMEOUT,
+        () ->
+            Optional.of(node.said())
+                .filter(
+                    said -> !Stream.of(who, "write-ahead log", remedy).allMatch(said::contains)));
+  }
+
+  private static void awaitVoters(ArrowraftClient client, long withoutStore) {
+    Bounded.awaitNo(
+        "the region has three voters",
+        TIMEOUT,
+        () -> {
+          List<Peer> peers = FaultCluster.region(client, key(0)).meta().getPeersList();
+          long voters =
+              peers.stream()
+                  .filter(peer -> peer.getRole() == PeerRole.Voter)
+                  .filter(peer -> peer.getStoreId() != withoutStore)
+                  .count();
+          return voters == 3 ? Optional.empty() : Optional.of("it has " + peers);
+        });
+  }
+
+  private static void deleteLogFiles(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".log")).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  private static Bytes key(int i) {
+    return Bytes.ofUtf8("key-" + i);
+  }
+}
