@@ -22,6 +22,7 @@
     <module>kv-cluster/keys</module>
     <module>kv-cluster/table</module>
     <module>kv-cluster/runtime</module>
+    <module>kv-cluster/config</module>
     <module>kv-cluster/rpc</module>
     <module>kv-cluster/raft-core</module>
     <module>kv-cluster/raft</module>
@@ -116,6 +117,7 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-keys</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-table</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-runtime</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-raft-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-raft</artifactId><version>${project.version}</version></dependency>
@@ -146,6 +148,7 @@
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-toml</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><version>${log4j.version}</version></dependency>
       <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>${log4j.version}</version></dependency>

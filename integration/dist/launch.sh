@@ -102,6 +102,20 @@ is_long() {
   esac
 }
 
+# Sets `memory` to the heap and direct memory limits of a server. They depend on its settings and on the machine or
+# container, so a short run of the application computes them. If that fails, the real run reports the error.
+size_server() {
+  memory=''
+  case " $* " in
+    *' --help '* | *' -h '* | *' --version '* | *' -V '* | *' --config-check '*) ;;
+    ' pd '* | ' store run '*)
+      # shellcheck disable=SC2086 # the options are words
+      memory=$("$java" $jvm -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${archived:+"$archived"} -cp "$class_path" \
+        io.arrowraft.cli.Arrowraft "$@" --print-jvm-options 2>/dev/null </dev/null | grep '^-Xmx') || memory=''
+      ;;
+  esac
+}
+
 # Starts the program with the words given; `archive` is used if it is newer than the file $1.
 launch() {
   archived=''
@@ -112,9 +126,10 @@ launch() {
   is_long "$@" && quick=''
   # Both commands resume where they stopped, so it is safe to end them on whichever thread runs out of memory.
   case "$*" in backup* | restore*) quick=-XX:+ExitOnOutOfMemoryError ;; esac
+  size_server "$@"
   terminal=false
   [ -t 2 ] && terminal=true
   # shellcheck disable=SC2086 # the options are words
-  exec "$java" $jvm $quick ${archived:+"$archived"} ${ARROWRAFT_JAVA_OPTIONS:-} -Darrowraft.terminal=$terminal \
+  exec "$java" $jvm $quick $memory ${archived:+"$archived"} ${ARROWRAFT_JAVA_OPTIONS:-} -Darrowraft.terminal=$terminal \
     -Darrowraft.archive="$archived" -cp "$class_path" io.arrowraft.cli.Arrowraft "$@"
 }

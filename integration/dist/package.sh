@@ -42,6 +42,10 @@ cp "$home/LICENSE" "$root/"
 cp "$here/launch.sh" "$root/lib/"
 cp "$here/tarball/arrowraft" "$root/"
 sed "s/@version@/$version/g" "$here/tarball/README.md" >"$root/README.md"
+mkdir "$root/conf"
+for kind in store pd up; do
+  "$home/arrowraft" config template $kind >"$root/conf/$kind.toml"
+done
 chmod -R u+w,a+rX "$root"
 chmod 755 "$root/arrowraft"
 

@@ -118,7 +118,7 @@ public final class PlacementDriver {
                 config.waitersMax(),
                 new TimestampMeters(environment.meters())),
             new IdPool(log, config.waitersMax()),
-            new Settings(state, config.schedule(), config.replicas()),
+            new Settings(state, config.settings()),
             environment.time(),
             environment.random().generator("pd-schedule"));
     this.leadership =

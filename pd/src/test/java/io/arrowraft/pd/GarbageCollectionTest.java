@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.config.Setting;
+import io.arrowraft.config.SettingChange;
 import io.arrowraft.keys.Timestamps;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.proto.pd.GcProgress;
 import io.arrowraft.proto.pd.GcReport;
 import io.arrowraft.proto.pd.ResolvedRange;
@@ -15,7 +17,6 @@ import io.arrowraft.proto.pdpb.UpdateServiceGCSafePointRequest;
 import io.arrowraft.proto.pdpb.UpdateServiceGCSafePointResponse;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -249,29 +250,30 @@ class GarbageCollectionTest {
 
   @Test
   void transactionsAreWaitedForUpToABoundAndNeverLessThanVersionsLive() {
-    change(Option.GC_MAX_WAIT_TIME, "25m");
+    change(ClusterSettings.GC_MAX_WAIT_TIME, "25m");
     pd.loop.advance(Duration.ofHours(2));
     GcProgress now = afterOneRun();
     assertThat(secondsOf(now.getTarget()).minus(secondsOf(now.getEndBefore())))
         .isEqualTo(Duration.ofMinutes(15));
-    change(Option.GC_MAX_WAIT_TIME, "5m");
+    change(ClusterSettings.GC_MAX_WAIT_TIME, "5m");
     assertThat(ask().getEndBefore()).isEqualTo(ask().getTarget() >>> 18 << 18);
   }
 
   @Test
   void theLifeTimeIsChangedWhileItRunsAndCollectionCanBeSwitchedOff() {
-    change(Option.GC_LIFE_TIME, "1h");
+    change(ClusterSettings.GC_LIFE_TIME, "1h");
     GcProgress none = afterOneRun();
-    change(Option.GC_LIFE_TIME, "30s");
+    change(ClusterSettings.GC_LIFE_TIME, "30s");
     GcProgress soon = afterOneRun();
     assertThat(now().minus(secondsOf(soon.getTarget()))).isLessThan(Duration.ofMinutes(3));
     assertThat(soon.getTarget()).isGreaterThan(none.getTarget());
-    change(Option.GC_ENABLE, "false");
+    change(ClusterSettings.GC_ENABLE, "false");
     assertThat(afterOneRun().getTarget()).isEqualTo(soon.getTarget());
     assertThat(everywhere(soon.getTarget()).getSafePoint()).isZero();
   }
 
-  private void change(Option option, String value) {
-    pd.loop.await(pd.log.propose(pd.leader.scheduling().settings().change(Map.of(option, value))));
+  private void change(Setting<?> option, String value) {
+    pd.loop.await(
+        pd.log.propose(pd.leader.scheduling().settings().change(SettingChange.of(option, value))));
   }
 }

@@ -50,7 +50,7 @@ final class PdHarness {
               config.waitersMax(),
               new TimestampMeters(new SimpleMeterRegistry())),
           new IdPool(log, config.waitersMax()),
-          new Settings(state, config.schedule(), config.replicas()),
+          new Settings(state, config.settings()),
           loop,
           new SplittableRandom(2));
   final Leadership leadership = new Leadership(leader, config, loop, new SplittableRandom(1));

@@ -102,11 +102,14 @@ class PdHttpChangesTest {
         .isEqualTo(Duration.ofHours(1));
 
     desk.assertRefused(
-        "POST", "/config", "{\"leader-schedule\":2}", "did you mean leader-schedule-limit");
+        "POST",
+        "/config",
+        "{\"leader-schedule\":2}",
+        "did you mean schedule.leader-schedule-limit");
     desk.assertRefused(
         "POST", "/config", "{\"low-space-ratio\":0.5}", "high-space-ratio (0.7) must not");
     desk.assertRefused(
-        "POST", "/config", "{\"max-store-down-time\":\"soon\"}", "a time span, such as");
+        "POST", "/config", "{\"max-store-down-time\":\"soon\"}", "a duration, such as");
     desk.assertRefused(
         "POST", "/config", "{\"isolation-level\":\"zone\"}", "one of the location-labels");
   }

@@ -3,7 +3,8 @@ package io.arrowraft.pd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.config.SettingChange;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.testing.FakeStream;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
@@ -53,6 +54,7 @@ import io.arrowraft.runtime.rpc.RpcStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
@@ -309,7 +311,13 @@ class PdServiceTest {
                 .scheduling()
                 .settings()
                 .change(
-                    Map.of(Option.STRICTLY_MATCH_LABEL, "true", Option.LOCATION_LABELS, "zone"))));
+                    new SettingChange(
+                        Map.of(
+                            ClusterSettings.STRICTLY_MATCH_LABEL.key(),
+                            "true",
+                            ClusterSettings.LOCATION_LABELS.key(),
+                            "zone"),
+                        Set.of()))));
     StoreLabel.Builder zone = StoreLabel.newBuilder().setKey("zone").setValue("z1");
     Store.Builder store = PdHarness.store(4).toBuilder();
 

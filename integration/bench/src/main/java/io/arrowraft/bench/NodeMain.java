@@ -5,8 +5,9 @@ import io.arrowraft.pd.settings.PdConfig;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.server.main.StoreProcess;
-import io.arrowraft.server.store.StoreConfig;
-import io.arrowraft.storage.rocks.RocksMemory;
+import io.arrowraft.server.settings.MemorySettings;
+import io.arrowraft.server.settings.ServerSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,9 +53,9 @@ public final class NodeMain {
   private static String store(Path directory, String placementDriver, Telemetry telemetry) {
     return StoreProcess.start(
             directory,
-            StoreConfig.defaults(HOST, 0),
-            List.of(placementDriver),
-            new RocksMemory(CACHE_BYTES, CACHE_BYTES / 2),
+            StoreSettings.fixed()
+                .with(ServerSettings.PD_ENDPOINTS, List.of(placementDriver))
+                .with(MemorySettings.BLOCK_CACHE, CACHE_BYTES),
             FAULTS,
             telemetry)
         .node()

@@ -11,9 +11,10 @@ import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.threads.OpenResources;
 import io.arrowraft.server.main.StoreProcess;
-import io.arrowraft.server.peer.RegionConfig;
-import io.arrowraft.server.store.StoreConfig;
-import io.arrowraft.storage.rocks.RocksMemory;
+import io.arrowraft.server.settings.MemorySettings;
+import io.arrowraft.server.settings.RaftSettings;
+import io.arrowraft.server.settings.ServerSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.URI;
@@ -52,13 +53,13 @@ public final class RegionTimesBench {
 
   private final OpenResources opened = new OpenResources();
   private final Path directory;
-  private final RocksMemory memory;
+
   private final PdProcess placementDriver;
   private int stores;
 
   private RegionTimesBench(Path directory) {
     this.directory = directory;
-    memory = opened.add(new RocksMemory(CACHE_BYTES, CACHE_BYTES / 2));
+
     placementDriver =
         opened.add(
             PdProcess.start(
@@ -97,10 +98,10 @@ public final class RegionTimesBench {
     return opened.add(
         StoreProcess.start(
             directory.resolve("store-" + stores),
-            StoreConfig.defaults(HOST, 0)
-                .withRegions(RegionConfig.defaults().withSplitBytes(UNSPLIT_BYTES)),
-            List.of(placementDriver.address()),
-            memory,
+            StoreSettings.fixed()
+                .with(ServerSettings.PD_ENDPOINTS, List.of(placementDriver.address()))
+                .with(MemorySettings.BLOCK_CACHE, CACHE_BYTES / 4)
+                .with(RaftSettings.SPLIT_SIZE, UNSPLIT_BYTES),
             RegionTimesBench::onFault,
             Telemetry.unexposed(new SimpleMeterRegistry())));
   }

@@ -2,6 +2,7 @@ package io.arrowraft.cli;
 
 import io.arrowraft.cli.backup.BackupCommand;
 import io.arrowraft.cli.backup.RestoreCommand;
+import io.arrowraft.cli.config.ConfigCommand;
 import io.arrowraft.cli.ctl.CtlCommand;
 import io.arrowraft.cli.process.FatalExit;
 import io.arrowraft.cli.store.StoreCommand;
@@ -32,6 +33,7 @@ public final class Arrowraft {
           PdCommand.class,
           StoreCommand.class,
           CtlCommand.class,
+          ConfigCommand.class,
           BackupCommand.class,
           RestoreCommand.class,
           TrainingCommand.class,

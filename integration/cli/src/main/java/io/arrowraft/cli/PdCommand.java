@@ -1,18 +1,26 @@
 package io.arrowraft.cli;
 
+import io.arrowraft.cli.config.ConfigOptions;
+import io.arrowraft.cli.config.SettingFlag;
 import io.arrowraft.cli.process.ProcessMeters;
 import io.arrowraft.cli.process.ServingOptions;
 import io.arrowraft.cli.process.ServingProcess;
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.JvmSizes;
+import io.arrowraft.config.SettingSource;
 import io.arrowraft.pd.main.PdProcess;
-import io.arrowraft.pd.replication.GroupConfig;
-import io.arrowraft.pd.replication.InitialMember;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.PdConfig;
+import io.arrowraft.pd.settings.PdSettings;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** One member of the placement driver in this process. */
 @Command(
@@ -22,76 +30,54 @@ import picocli.CommandLine.Option;
         "Run a member of the placement driver in this process; `up` starts them together with"
             + " stores.")
 final class PdCommand implements Callable<Integer> {
-  @Option(
-      names = "--host",
-      defaultValue = "127.0.0.1",
-      description = "Address to listen on (default: ${DEFAULT-VALUE}).")
-  private String host;
 
-  @Option(
-      names = "--port",
-      defaultValue = "2379",
-      description = "Port to listen on (default: ${DEFAULT-VALUE}).")
-  private int port;
+  private static final List<SettingFlag> FLAGS =
+      Stream.concat(
+              Stream.of(
+                  SettingFlag.of("--data", "DIR", PdSettings.DATA_DIR),
+                  SettingFlag.of("--host", "HOST", PdSettings.HOST),
+                  SettingFlag.of("--port", "PORT", PdSettings.PORT),
+                  SettingFlag.of("--name", "NAME", PdSettings.NAME),
+                  SettingFlag.of("--advertise-host", "HOST", PdSettings.ADVERTISE_HOST),
+                  SettingFlag.of(
+                      "--initial-cluster", "NAME=HOST:PORT,...", PdSettings.INITIAL_CLUSTER),
+                  SettingFlag.of("--join", "HOST:PORT,...", PdSettings.JOIN),
+                  SettingFlag.of("--replicas", "N", ClusterSettings.MAX_REPLICAS),
+                  SettingFlag.of("--manual-wal-flush", "", PdSettings.MANUAL_WAL_FLUSH)),
+              SettingFlag.tls(PdSettings.CA_PATH).stream())
+          .toList();
 
-  @Option(
-      names = "--name",
-      defaultValue = "pd-1",
-      description = "Name, unlike that of any other member (default: ${DEFAULT-VALUE}).")
-  private String name;
-
-  @Option(
-      names = "--advertise-host",
-      defaultValue = "",
-      paramLabel = "HOST",
-      description = "Host that clients and other members are told (default: --host).")
-  private String advertiseHost;
-
-  @Option(
-      names = "--initial-cluster",
-      paramLabel = "NAME=HOST:PORT,...",
-      description = {
-        "All members that begin a cluster together, this one among them.",
-        "Without it, and without --join, this is the only one."
-      })
-  private String initialCluster;
-
-  @Option(
-      names = "--join",
-      split = ",",
-      paramLabel = "HOST:PORT",
-      description = "Members of a running cluster that this one is to join.")
-  private List<String> join = List.of();
-
-  @Option(
-      names = "--replicas",
-      defaultValue = "3",
-      description = "Replicas that each region should have (default: ${DEFAULT-VALUE}).")
-  private int replicas;
-
+  @Mixin private ConfigOptions options;
   @Mixin private ServingOptions serving;
+
+  @Spec
+  void addFlags(CommandSpec spec) {
+    Configuration defaults = PdSettings.fixed();
+    FLAGS.forEach(flag -> flag.addTo(spec, defaults));
+  }
 
   @Override
   public Integer call() throws Exception {
-    serving.applyLogFormat();
+    Configuration settings = serving.settings(PdSettings.CATALOG, options, FLAGS);
+    PdConfig.from(settings).requireReachable();
+    if (serving.printedJvmOptions(PdSettings.jvmSizes(settings))) {
+      return 0;
+    }
+    if (options.isCheck()) {
+      options.printCheck("the placement driver", settings, PdSettings.CATALOG.settings());
+      return 0;
+    }
+    Path data = serving.dataDirectory(settings, PdSettings.DATA_DIR);
+    serving.applyLogFormat(data);
+    if (settings.source(PdSettings.LOG_LEVEL) != SettingSource.DEFAULT) {
+      ServingProcess.setLogLevel(settings.get(PdSettings.LOG_LEVEL));
+    }
     PdProcess process =
         PdProcess.start(
-            serving.data(),
-            PdConfig.defaults(host, port)
-                .withGroup(group())
-                .withAdvertisedHost(advertiseHost)
-                .withReplicas(replicas)
-                .withSecurity(serving.security()),
-            serving.disk(),
+            data,
+            PdConfig.from(PdSettings.inJvm(settings, JvmSizes.current())),
             ServingProcess::onFault,
             ProcessMeters.prometheus());
     return serving.serve(process, new CompletableFuture<>());
-  }
-
-  private GroupConfig group() {
-    GroupConfig group = GroupConfig.alone(name).withJoin(join);
-    return initialCluster == null
-        ? group
-        : group.withInitialCluster(InitialMember.parse(initialCluster));
   }
 }

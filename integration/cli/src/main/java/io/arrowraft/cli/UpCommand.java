@@ -1,19 +1,30 @@
 package io.arrowraft.cli;
 
+import io.arrowraft.cli.config.ConfigOptions;
+import io.arrowraft.cli.config.SettingFlag;
 import io.arrowraft.cli.process.ClusterLayout;
 import io.arrowraft.cli.process.ClusterSupervisor;
 import io.arrowraft.cli.process.LocalPorts;
 import io.arrowraft.cli.process.LogFormat;
 import io.arrowraft.cli.quickstart.DemoTables;
 import io.arrowraft.cli.security.LocalTls;
-import io.arrowraft.cli.store.StoreLabels;
 import io.arrowraft.client.options.ClientOptions;
-import io.arrowraft.server.raw.ApiVersion;
+import io.arrowraft.config.Machine;
+import io.arrowraft.config.Quantities;
+import io.arrowraft.config.SettingSource;
+import io.arrowraft.embedded.ClusterConfig;
+import io.arrowraft.server.settings.RaftSettings;
+import io.arrowraft.server.settings.ServerSettings;
+import io.arrowraft.server.settings.StorageSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -29,6 +40,11 @@ import picocli.CommandLine.Spec;
       "The same --data directory finds all data again."
     })
 final class UpCommand implements Callable<Integer> {
+  private static final List<SettingFlag> FLAGS =
+      List.of(
+          SettingFlag.mebibytes("--split-size", RaftSettings.SPLIT_SIZE),
+          SettingFlag.of("--api-version", "N", StorageSettings.API_VERSION));
+
   @Option(
       names = "--stores",
       defaultValue = "3",
@@ -111,21 +127,13 @@ final class UpCommand implements Callable<Integer> {
   private boolean tls;
 
   @Option(
-      names = "--split-size",
-      defaultValue = "96",
-      paramLabel = "MIB",
-      description = "Size at which a region splits, in MiB (default: ${DEFAULT-VALUE}).")
-  private int splitSizeMib;
-
-  @Option(
-      names = "--api-version",
-      defaultValue = "1",
-      paramLabel = "N",
+      names = "--memory",
+      paramLabel = "SIZE",
       description = {
-        "TiKV's storage.api-version: 1, or 2 for a cluster with keyspaces (default:",
-        "${DEFAULT-VALUE}). Data keeps the version with which it began."
+        "Memory of all processes together, such as 16GiB, which the stores divide",
+        "(default: up to 1GiB for each store)."
       })
-  private int apiVersion;
+  private String memory;
 
   @Option(
       names = "--labels",
@@ -143,14 +151,22 @@ final class UpCommand implements Callable<Integer> {
       description = "How processes log: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
   private LogFormat logFormat;
 
-  @Spec private CommandSpec spec;
+  @Mixin private ConfigOptions options;
+
+  private CommandSpec spec;
+
+  @Spec
+  void addFlags(CommandSpec command) {
+    spec = command;
+    FLAGS.forEach(flag -> flag.addTo(command, StoreSettings.fixed()));
+  }
 
   @Override
   public Integer call() throws Exception {
     if (columnar < 0) {
       throw new IllegalArgumentException("--columnar must be 0 or more, is " + columnar);
     }
-    labels.forEach(StoreLabels::parse);
+    labels.forEach(ServerSettings.LABELS::parse);
     if (demoScale != null) {
       TpchScale.require(spec.commandLine(), "--demo", demoScale);
     }
@@ -160,11 +176,17 @@ final class UpCommand implements Callable<Integer> {
             data.toAbsolutePath(),
             stores,
             placementDrivers == null ? 0 : placementDrivers,
-            LocalPorts.of(pdPort, storePort, statusPort),
-            splitSizeMib,
-            ApiVersion.of(apiVersion));
+            LocalPorts.of(pdPort, storePort, statusPort));
+    ClusterSupervisor.Sizing sizing = sizing();
+    ClusterConfig config = sizing.of(stores + columnar, Math.max(1, layout.placementDrivers()));
+    if (options.isCheck()) {
+      options.printCheck(
+          "each process of the cluster", config.combined(), ClusterConfig.configurable());
+      return 0;
+    }
     LocalTls security = tls ? LocalTls.beside(layout.data()) : LocalTls.none();
-    ClusterSupervisor supervisor = new ClusterSupervisor(layout, labels, logFormat, security, out);
+    ClusterSupervisor supervisor =
+        new ClusterSupervisor(layout, sizing, labels, logFormat, security, out);
     Thread stopper = new Thread(() -> stopBySignal(supervisor), "stop");
     Runtime.getRuntime().addShutdownHook(stopper);
     try {
@@ -184,6 +206,27 @@ final class UpCommand implements Callable<Integer> {
       throw failure;
     }
     return supervisor.awaitEnd();
+  }
+
+  /** Reads the file once, so that restarted and added processes get the same settings. */
+  private ClusterSupervisor.Sizing sizing() {
+    Map<String, String> file = options.fileValues(ClusterConfig.CATALOG);
+    Map<String, String> commandLine = options.commandLineValues(FLAGS);
+    OptionalLong memoryBytes =
+        memory == null
+            ? OptionalLong.empty()
+            : OptionalLong.of(
+                Quantities.parseSize(memory)
+                    .orElseThrow(
+                        () ->
+                            new IllegalArgumentException(
+                                "Invalid value '%s' for --memory: expected a size, such as 16GiB."
+                                    .formatted(memory))));
+    return (storeCount, pdCount) ->
+        ClusterConfig.sharing(Machine.current(), storeCount, pdCount, memoryBytes)
+            .with(SettingSource.FILE, file)
+            .with(SettingSource.COMMAND_LINE, commandLine)
+            .validate(storeCount, pdCount);
   }
 
   /** False once a signal has come, after which hooks can't be taken back. */

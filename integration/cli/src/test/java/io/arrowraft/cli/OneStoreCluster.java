@@ -4,8 +4,9 @@ import io.arrowraft.cli.process.ProcessMeters;
 import io.arrowraft.pd.main.PdProcess;
 import io.arrowraft.pd.settings.PdConfig;
 import io.arrowraft.server.main.StoreProcess;
-import io.arrowraft.server.store.StoreConfig;
-import io.arrowraft.storage.rocks.RocksMemory;
+import io.arrowraft.server.settings.MemorySettings;
+import io.arrowraft.server.settings.ServerSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,7 +16,7 @@ final class OneStoreCluster implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
 
   private final AtomicReference<Throwable> fault = new AtomicReference<>();
-  private final RocksMemory memory = new RocksMemory(16 << 20, 8 << 20);
+
   private final PdProcess pd;
   private final StoreProcess store;
 
@@ -26,13 +27,14 @@ final class OneStoreCluster implements AutoCloseable {
             PdConfig.defaults(HOST, 0).withReplicas(1),
             (component, cause) -> fault.compareAndSet(null, cause),
             ProcessMeters.prometheus());
-    StoreConfig defaults = StoreConfig.defaults(HOST, 0);
+
     store =
         StoreProcess.start(
             directory.resolve("store"),
-            defaults.withListen(defaults.listen().withStatusAddress(HOST + ":0")),
-            List.of(pd.address()),
-            memory,
+            StoreSettings.fixed()
+                .with(ServerSettings.STATUS_ADDRESS, HOST + ":0")
+                .with(ServerSettings.PD_ENDPOINTS, List.of(pd.address()))
+                .with(MemorySettings.BLOCK_CACHE, 16L << 20),
             (component, cause) -> fault.compareAndSet(null, cause),
             ProcessMeters.prometheus());
   }
@@ -49,7 +51,7 @@ final class OneStoreCluster implements AutoCloseable {
   public void close() {
     store.close();
     pd.close();
-    memory.close();
+
     if (fault.get() != null) {
       throw new IllegalStateException("a node met a fault", fault.get());
     }

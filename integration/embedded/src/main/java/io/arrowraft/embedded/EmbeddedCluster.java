@@ -1,11 +1,17 @@
 package io.arrowraft.embedded;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.JvmSizes;
+import io.arrowraft.config.Machine;
+import io.arrowraft.config.SettingSource;
+import io.arrowraft.config.TlsSettings;
 import io.arrowraft.pd.client.ColumnarLabel;
 import io.arrowraft.pd.main.PdProcess;
 import io.arrowraft.pd.placement.ColumnarRules;
-import io.arrowraft.pd.replication.GroupConfig;
 import io.arrowraft.pd.replication.InitialMember;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.PdConfig;
+import io.arrowraft.pd.settings.PdSettings;
 import io.arrowraft.pd.settings.RuleJson;
 import io.arrowraft.rpc.http.HttpAnswer;
 import io.arrowraft.rpc.http.HttpRequest;
@@ -14,11 +20,9 @@ import io.arrowraft.runtime.threads.Blocking;
 import io.arrowraft.runtime.threads.OpenResources;
 import io.arrowraft.server.coprocessor.CoprocessorCounters;
 import io.arrowraft.server.main.StoreProcess;
-import io.arrowraft.server.peer.RegionConfig;
-import io.arrowraft.server.peer.StoreRegions;
-import io.arrowraft.server.store.StoreConfig;
-import io.arrowraft.storage.engine.DiskOptions;
-import io.arrowraft.storage.rocks.RocksMemory;
+import io.arrowraft.server.settings.ServerSettings;
+import io.arrowraft.server.settings.StorageSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -30,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,30 +133,40 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   private void open(EmbeddedOptions options) {
-    RocksMemory memory =
-        opened.add(new RocksMemory(options.cacheBytes(), options.cacheBytes() / 2));
-    startPlacementDrivers(options);
-    StoreConfig defaults = StoreConfig.defaults(HOST, 0);
-    StoreConfig config =
-        defaults
-            .withListen(defaults.listen().withSecurity(options.security()))
-            .withThreads(threads(options))
-            .withServices(
-                defaults
-                    .services()
-                    .withColumnar(
-                        options
-                            .columnar()
-                            .sharedAmong(options.stores() + options.columnarStores())))
-            .withRegions(RegionConfig.defaults().withSplitBytes(options.splitBytes()));
+    int allStores = options.stores() + options.columnarStores();
+    ClusterConfig config =
+        ClusterConfig.sharing(
+                Machine.current(), allStores, options.placementDrivers(), OptionalLong.empty())
+            .with(
+                SettingSource.LOCAL_CLUSTER,
+                Map.of(
+                    ClusterSettings.MAX_REPLICAS.key(),
+                    Integer.toString(options.replicas()),
+                    StorageSettings.RESERVE_SPACE.key(),
+                    "0B"))
+            .with(SettingSource.FILE, options.fileSettings())
+            .with(SettingSource.COMMAND_LINE, options.settings());
+    // The stores divide the heap and the direct memory of this JVM.
+    JvmSizes jvm = JvmSizes.current();
+    Configuration settings =
+        StoreSettings.inJvm(
+                TlsSettings.write(config.store(), ServerSettings.CA_PATH, options.security()),
+                new JvmSizes(jvm.heapBytes() / allStores, jvm.directBytes() / allStores))
+            .with(ServerSettings.ADDRESS, HOST + ":0")
+            .with(ServerSettings.STATUS_ADDRESS, "")
+            .validate();
+    startPlacementDrivers(
+        options,
+        PdSettings.inJvm(
+            TlsSettings.write(config.pd(), PdSettings.CA_PATH, options.security()), jvm));
+    settings = settings.with(ServerSettings.PD_ENDPOINTS, pdAddresses());
     for (int store = 1; store <= options.stores(); store++) {
-      startStore(options, "store-" + store, config, memory);
+      startStore(options, "store-" + store, settings);
     }
-    StoreConfig labelled =
-        config.withListen(
-            config.listen().withLabels(Map.of(ColumnarLabel.KEY, ColumnarLabel.VALUE)));
+    Configuration labelled =
+        settings.with(ServerSettings.LABELS, Map.of(ColumnarLabel.KEY, ColumnarLabel.VALUE));
     for (int store = 1; store <= options.columnarStores(); store++) {
-      startStore(options, "columnar-" + store, labelled, memory);
+      startStore(options, "columnar-" + store, labelled);
     }
     if (options.columnarStores() > 0) {
       askForLearners();
@@ -172,28 +187,19 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  private void startStore(
-      EmbeddedOptions options, String name, StoreConfig config, RocksMemory memory) {
+  private void startStore(EmbeddedOptions options, String name, Configuration settings) {
     MeterRegistry meters = new SimpleMeterRegistry();
     storeMeters.add(meters);
     stores.add(
         opened.add(
             StoreProcess.start(
                 options.directory().resolve(name),
-                config,
-                pdAddresses(),
-                memory,
+                settings,
                 this::onFault,
                 Telemetry.unexposed(meters))));
   }
 
-  /** The stores share the processors. */
-  private static StoreRegions.Threads threads(EmbeddedOptions options) {
-    return StoreRegions.Threads.forProcessors(
-        Runtime.getRuntime().availableProcessors() / options.stores());
-  }
-
-  private void startPlacementDrivers(EmbeddedOptions options) {
+  private void startPlacementDrivers(EmbeddedOptions options, Configuration settings) {
     List<InitialMember> members =
         options.placementDrivers() == 1
             ? List.of()
@@ -201,15 +207,13 @@ public final class EmbeddedCluster implements AutoCloseable {
     for (int i = 1; i <= options.placementDrivers(); i++) {
       String name = "pd-" + i;
       int port = members.isEmpty() ? 0 : port(members.get(i - 1).address());
+      PdConfig config =
+          PdConfig.from(settings.with(PdSettings.NAME, name).with(PdSettings.PORT, port));
       pds.add(
           opened.add(
               PdProcess.begin(
                   options.directory().resolve(i == 1 ? "pd" : name),
-                  PdConfig.defaults(HOST, port)
-                      .withGroup(GroupConfig.alone(name).withInitialCluster(members))
-                      .withReplicas(options.replicas())
-                      .withSecurity(options.security()),
-                  DiskOptions.defaults(),
+                  config.withGroup(config.group().withInitialCluster(members)),
                   this::onFault,
                   Telemetry.unexposed(new SimpleMeterRegistry()))));
     }

@@ -1,25 +1,37 @@
 package io.arrowraft.embedded;
 
+import io.arrowraft.config.ConfigFile;
 import io.arrowraft.runtime.security.SecurityOptions;
-import io.arrowraft.server.columnar.ColumnarConfig;
+import io.arrowraft.server.settings.RaftSettings;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /**
- * Settings of an embedded cluster.
+ * Options of an embedded cluster.
  *
- * @param directory root of the data directories; the same directory finds all data again
- * @param stores how many stores
- * @param columnarStores stores besides those, for analytics: each region gets a learner on one of
- *     them, soon after the start
- * @param replicas of each region; no more than there are stores
- * @param splitBytes size at which a region splits
- * @param placementDrivers members of the placement driver, 1, 3 or 5; the same for a directory from
- *     its first start on
- * @param cacheBytes block cache of all stores together, outside of the heap
+ * <p>Stores and the placement driver accept the settings that {@code arrowraft config template}
+ * lists, except for addresses and directories:
+ *
+ * <pre>{@code
+ * EmbeddedOptions.defaults(directory)
+ *     .withConfigFile(Path.of("cluster.toml"))
+ *     .withSetting("storage.block-cache.capacity", "1GiB");
+ * }</pre>
+ *
+ * @param directory root of the data directories; a cluster restarts from the same directory
+ * @param stores number of stores
+ * @param columnarStores additional stores for analytics; soon after the start, each region has a
+ *     learner on one of them
+ * @param replicas of each region, unless {@code replication.max-replicas} is set; at most {@code
+ *     stores}
+ * @param placementDrivers members of the placement driver: 1, 3 or 5. It cannot be changed for an
+ *     existing directory
  * @param security of every connection
- * @param columnar bounds of the columnar tier; its memory is that of all stores together
+ * @param fileSettings the values of a configuration file, by key
+ * @param settings values by key, which override the file. Sizes apply to each store
  */
 @RecordBuilder
 public record EmbeddedOptions(
@@ -27,13 +39,15 @@ public record EmbeddedOptions(
     int stores,
     int columnarStores,
     int replicas,
-    long splitBytes,
     int placementDrivers,
-    long cacheBytes,
     SecurityOptions security,
-    ColumnarConfig columnar)
+    Map<String, String> fileSettings,
+    Map<String, String> settings)
     implements EmbeddedOptionsBuilder.With {
+
   public EmbeddedOptions {
+    fileSettings = Map.copyOf(fileSettings);
+    settings = Map.copyOf(settings);
     Objects.requireNonNull(directory, "directory");
     Objects.requireNonNull(security, "security");
     if (stores < 1) {
@@ -46,44 +60,46 @@ public record EmbeddedOptions(
     if (columnarStores < 0) {
       throw new IllegalArgumentException("columnarStores must be 0 or more, is " + columnarStores);
     }
-    if (splitBytes < 1) {
-      throw new IllegalArgumentException("splitBytes must be at least 1, is " + splitBytes);
-    }
     if (placementDrivers != 1 && placementDrivers != 3 && placementDrivers != 5) {
       throw new IllegalArgumentException(
           "placementDrivers must be 1, 3 or 5, is " + placementDrivers);
     }
-    if (cacheBytes < 8 << 20) {
-      throw new IllegalArgumentException("cacheBytes must be at least 8 MiB, is " + cacheBytes);
-    }
   }
 
-  /** Three stores with three replicas, regions of 96 MiB, a cache of 256 MiB. */
+  /** Three stores, three replicas and one placement driver. */
   public static EmbeddedOptions defaults(Path directory) {
-    return new EmbeddedOptions(
-        directory,
-        3,
-        0,
-        3,
-        96L << 20,
-        1,
-        256L << 20,
-        SecurityOptions.none(),
-        ColumnarConfig.defaults());
+    return new EmbeddedOptions(directory, 3, 0, 3, 1, SecurityOptions.none(), Map.of(), Map.of());
   }
 
-  /** The same with another number of stores, and as many replicas as they allow, up to three. */
+  /** Sets the number of stores, and as many replicas as they allow, up to three. */
   @Override
   public EmbeddedOptions withStores(int count) {
-    return new EmbeddedOptions(
-        directory,
-        count,
-        columnarStores,
-        Math.min(3, count),
-        splitBytes,
-        placementDrivers,
-        cacheBytes,
-        security,
-        columnar);
+    return with().stores(count).replicas(Math.min(3, count)).build();
+  }
+
+  /**
+   * Reads settings from a TOML file.
+   *
+   * @throws IllegalArgumentException naming each unknown key and invalid value
+   */
+  public EmbeddedOptions withConfigFile(Path file) {
+    return withFileSettings(ConfigFile.read(ClusterConfig.CATALOG, file));
+  }
+
+  /**
+   * Adds one setting, such as {@code ("gc.gc-life-time", "1h")}.
+   *
+   * @throws IllegalArgumentException if the key is unknown or the value is invalid
+   */
+  public EmbeddedOptions withSetting(String key, String value) {
+    ClusterConfig.CATALOG.require(key).parse(value);
+    Map<String, String> more = new TreeMap<>(settings);
+    more.put(key, value);
+    return withSettings(more);
+  }
+
+  /** Sets {@code coprocessor.region-split-size}. */
+  public EmbeddedOptions withSplitBytes(long bytes) {
+    return withSetting(RaftSettings.SPLIT_SIZE.key(), Long.toString(bytes));
   }
 }

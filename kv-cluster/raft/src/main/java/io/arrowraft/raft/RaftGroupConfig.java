@@ -65,6 +65,30 @@ public record RaftGroupConfig(
         tickInterval, raft, lease, 2 * electionTicks, 4096, 8 << 20, 1 << 20, 64, 0);
   }
 
+  /**
+   * Returns the defaults with other timing. The lease keeps its default duration: it relies on the
+   * election timeout of the followers, which may be configured differently from the leader.
+   *
+   * @throws IllegalArgumentException unless {@link #isSafeElection}
+   */
+  public static RaftGroupConfig withElection(
+      Duration tickInterval, int electionTicks, int heartbeatTicks) {
+    if (!isSafeElection(tickInterval, electionTicks)) {
+      throw new IllegalArgumentException(
+          "An election timeout of %d ticks of %s is shorter than the default."
+              .formatted(electionTicks, tickInterval));
+    }
+    return withTicks(tickInterval, electionTicks, heartbeatTicks)
+        .withLease(defaults().leaseDuration());
+  }
+
+  /** Whether a follower with this timing withholds its vote for at least as long as by default. */
+  public static boolean isSafeElection(Duration tickInterval, int electionTicks) {
+    RaftGroupConfig defaults = defaults();
+    Duration required = defaults.tickInterval().multipliedBy(defaults.raft().electionTicks() - 1L);
+    return tickInterval.multipliedBy(electionTicks - 1L).compareTo(required) >= 0;
+  }
+
   public RaftGroupConfig withRaft(RaftOptions options) {
     return new RaftGroupConfig(
         tickInterval,

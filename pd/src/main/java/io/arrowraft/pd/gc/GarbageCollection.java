@@ -3,7 +3,7 @@ package io.arrowraft.pd.gc;
 import com.google.protobuf.ByteString;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.pd.region.Keys;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.pd.settings.Settings;
 import io.arrowraft.pd.state.PdCommand;
@@ -88,16 +88,16 @@ public final class GarbageCollection {
   /** Chooses a target if one is due. */
   public void round() {
     ScheduleConfig config = settings.config();
-    if (choosing || !config.flag(Option.GC_ENABLE)) {
+    if (choosing || !config.get(ClusterSettings.GC_ENABLE)) {
       return;
     }
-    Duration interval = config.span(Option.GC_RUN_INTERVAL);
+    Duration interval = config.get(ClusterSettings.GC_RUN_INTERVAL);
     if (chosen && time.nanos() - chosenAtNanos < interval.toNanos()) {
       return;
     }
     choosing = true;
     long begun = generation;
-    long life = config.span(Option.GC_LIFE_TIME).toMillis();
+    long life = config.get(ClusterSettings.GC_LIFE_TIME).toMillis();
     timestamps
         .get()
         .thenCompose(now -> choose(now, life))
@@ -172,7 +172,7 @@ public final class GarbageCollection {
     long reached = min(coverage.lowest(), target());
     if (advancing
         || Long.compareUnsigned(reached, state.safePoint()) <= 0
-        || !settings.config().flag(Option.GC_ENABLE)) {
+        || !settings.config().get(ClusterSettings.GC_ENABLE)) {
       return;
     }
     advancing = true;
@@ -202,7 +202,9 @@ public final class GarbageCollection {
   /** At most the target: what is younger than the life time of versions is always waited for. */
   private long endBefore(ScheduleConfig config) {
     Duration patience =
-        config.span(Option.GC_MAX_WAIT_TIME).minus(config.span(Option.GC_LIFE_TIME));
+        config
+            .get(ClusterSettings.GC_MAX_WAIT_TIME)
+            .minus(config.get(ClusterSettings.GC_LIFE_TIME));
     long millis = Math.max(0, patience.toMillis());
     return Timestamps.of(Math.max(0, Timestamps.physicalMillis(target()) - millis), 0);
   }

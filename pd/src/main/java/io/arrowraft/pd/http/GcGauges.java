@@ -2,7 +2,7 @@ package io.arrowraft.pd.http;
 
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.pd.gc.GarbageCollection;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.ScheduleConfig;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -48,11 +48,11 @@ final class GcGauges {
       int claims,
       ScheduleConfig config,
       long nowMillis) {
-    boolean shown = serving && config.flag(Option.GC_ENABLE);
+    boolean shown = serving && config.get(ClusterSettings.GC_ENABLE);
     targetLag.set(shown ? lagSeconds(progress.target(), nowMillis) : 0);
     safePointLag.set(shown ? lagSeconds(progress.safePoint(), nowMillis) : 0);
     collectableLag.set(shown ? lagSeconds(progress.collectable(), nowMillis) : 0);
-    lifeTime.set(config.span(Option.GC_LIFE_TIME).toSeconds());
+    lifeTime.set(config.get(ClusterSettings.GC_LIFE_TIME).toSeconds());
     services.set(serving ? claims : 0);
   }
 

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.pd.gc.GarbageCollection;
 import io.arrowraft.pd.service.LeaderState;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.ServiceHold;
@@ -54,10 +54,14 @@ final class GcRoutes {
             .put("gc_safe_point", Json.unsigned(progress.safePoint()))
             .put("gc_target", Json.unsigned(progress.target()))
             .put("gc_collectable", Json.unsigned(progress.collectable()))
-            .put("enabled", config.flag(Option.GC_ENABLE))
-            .put("max_wait_time", Option.text(config.span(Option.GC_MAX_WAIT_TIME)))
-            .put("life_time", Option.text(config.span(Option.GC_LIFE_TIME)))
-            .put("run_interval", Option.text(config.span(Option.GC_RUN_INTERVAL)));
+            .put("enabled", config.get(ClusterSettings.GC_ENABLE))
+            .put(
+                "max_wait_time",
+                ConfigRoutes.goDuration(config.get(ClusterSettings.GC_MAX_WAIT_TIME)))
+            .put("life_time", ConfigRoutes.goDuration(config.get(ClusterSettings.GC_LIFE_TIME)))
+            .put(
+                "run_interval",
+                ConfigRoutes.goDuration(config.get(ClusterSettings.GC_RUN_INTERVAL)));
     long ahead = Timestamps.physicalMillis(progress.safePoint()) - leader.state().timestampLimit();
     now.put("gc_safe_point_ahead_seconds", Math.max(0, (ahead + 999) / 1000));
     long seconds = time.wallMillis() / 1000;

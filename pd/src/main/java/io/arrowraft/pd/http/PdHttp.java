@@ -6,7 +6,7 @@ import io.arrowraft.pd.gc.GarbageCollection;
 import io.arrowraft.pd.member.MemberCalls;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.service.LeaderState;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.PdConfig;
 import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.pd.store.StoreStatus;
@@ -100,7 +100,9 @@ public final class PdHttp implements HttpHandler {
   private JsonNode cluster() {
     return Json.object()
         .put("id", Json.unsigned(leader.state().clusterId()))
-        .put("max_peer_count", leader.scheduling().settings().config().count(Option.MAX_REPLICAS));
+        .put(
+            "max_peer_count",
+            leader.scheduling().settings().config().get(ClusterSettings.MAX_REPLICAS));
   }
 
   private JsonNode status() {
@@ -143,7 +145,7 @@ public final class PdHttp implements HttpHandler {
         picture.serving(),
         new RegionCounts(
             picture.regions().stream().map(picture.health()::current).toList(),
-            picture.config().count(Option.MAX_REPLICAS)),
+            picture.config().get(ClusterSettings.MAX_REPLICAS)),
         picture.stores(),
         picture.config(),
         picture.operators());

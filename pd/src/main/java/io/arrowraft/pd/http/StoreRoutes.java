@@ -3,12 +3,13 @@ package io.arrowraft.pd.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.arrowraft.config.SettingChange;
 import io.arrowraft.pd.operator.StoreLimit;
 import io.arrowraft.pd.schedule.ClusterView;
 import io.arrowraft.pd.schedule.StoreView;
 import io.arrowraft.pd.service.LeaderState;
 import io.arrowraft.pd.service.StoreLife;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.Settings;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
@@ -242,7 +243,9 @@ final class StoreRoutes {
                       leader
                           .log()
                           .propose(
-                              settings.change(Map.of(Option.STORE_LIMIT, Double.toString(rate)))))
+                              settings.change(
+                                  SettingChange.of(
+                                      ClusterSettings.STORE_LIMIT, Double.toString(rate)))))
               : set;
         },
         "The store limit is updated.");

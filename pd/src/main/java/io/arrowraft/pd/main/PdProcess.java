@@ -3,6 +3,7 @@ package io.arrowraft.pd.main;
 import io.arrowraft.pd.PlacementDriver;
 import io.arrowraft.pd.replication.ReplicatedState;
 import io.arrowraft.pd.settings.PdConfig;
+import io.arrowraft.pd.settings.PdSettings;
 import io.arrowraft.rpc.grpc.GrpcRpcClient;
 import io.arrowraft.rpc.grpc.GrpcRpcServers;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
@@ -33,8 +34,6 @@ public final class PdProcess implements AutoCloseable {
   private static final Duration START_BOUND = Duration.ofSeconds(30);
   private static final Duration STOP_BOUND = Duration.ofSeconds(10);
   private static final int HTTP_QUESTIONS_MAX = 64;
-  private static final long CACHE_BYTES = 16L << 20;
-  private static final long WRITE_BUFFER_BYTES = 16L << 20;
 
   /** What to close, the last opened first. */
   private final OpenResources opened = new OpenResources();
@@ -64,17 +63,7 @@ public final class PdProcess implements AutoCloseable {
    */
   public static PdProcess start(
       Path root, PdConfig config, FaultHandler faults, Telemetry telemetry) {
-    return start(root, config, DiskOptions.defaults(), faults, telemetry);
-  }
-
-  /**
-   * The same.
-   *
-   * @param disk how the disk of the data directory is treated
-   */
-  public static PdProcess start(
-      Path root, PdConfig config, DiskOptions disk, FaultHandler faults, Telemetry telemetry) {
-    return begin(root, config, disk, faults, telemetry).awaitServing();
+    return begin(root, config, faults, telemetry).awaitServing();
   }
 
   /**
@@ -82,10 +71,10 @@ public final class PdProcess implements AutoCloseable {
    * followed by {@link #awaitServing}.
    */
   public static PdProcess begin(
-      Path root, PdConfig config, DiskOptions disk, FaultHandler faults, Telemetry telemetry) {
+      Path root, PdConfig config, FaultHandler faults, Telemetry telemetry) {
     PdProcess process = new PdProcess(config);
     try {
-      process.open(root, disk, new TaskFailures(faults, telemetry.meters()), telemetry);
+      process.open(root, new TaskFailures(faults, telemetry.meters()), telemetry);
       return process;
     } catch (RuntimeException failure) {
       process.opened.close();
@@ -135,9 +124,13 @@ public final class PdProcess implements AutoCloseable {
     opened.close();
   }
 
-  private void open(Path root, DiskOptions disk, FaultHandler faults, Telemetry telemetry) {
+  private void open(Path root, FaultHandler faults, Telemetry telemetry) {
+    DiskOptions disk =
+        DiskOptions.defaults()
+            .withManualWalFlush(config.settings().get(PdSettings.MANUAL_WAL_FLUSH));
     directory = opened.add(DataDirectory.open(root, disk));
-    RocksMemory memory = opened.add(new RocksMemory(CACHE_BYTES, WRITE_BUFFER_BYTES));
+    long cacheBytes = config.settings().get(PdSettings.BLOCK_CACHE);
+    RocksMemory memory = opened.add(new RocksMemory(cacheBytes, cacheBytes));
     RocksEngine state =
         opened.add(
             directory.openEngine(

@@ -13,7 +13,7 @@ import io.arrowraft.pd.placement.RegionFit;
 import io.arrowraft.pd.placement.Rule;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.region.RegionTree;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.pd.settings.Settings;
 import io.arrowraft.pd.store.StoreStatus;
@@ -218,7 +218,7 @@ public final class ClusterView {
 
   /** Whether the store has a label that is set to reject leaders. */
   public boolean rejectsLeaders(StoreView store) {
-    for (String property : config.list(Option.REJECT_LEADER)) {
+    for (String property : config.get(ClusterSettings.REJECT_LEADER)) {
       int equals = property.indexOf('=');
       if (store.label(property.substring(0, equals)).equals(property.substring(equals + 1))) {
         return true;
@@ -341,7 +341,7 @@ public final class ClusterView {
   /** Begins an operator from the peers that a region has. */
   public OperatorBuilder change(RegionInfo region, Operator.Kind kind, String description) {
     return new OperatorBuilder(region, kind, description)
-        .joint(config.flag(Option.ENABLE_JOINT_CONSENSUS))
+        .joint(config.get(ClusterSettings.ENABLE_JOINT_CONSENSUS))
         .leaders(this::takesLeaders, byLeaders());
   }
 

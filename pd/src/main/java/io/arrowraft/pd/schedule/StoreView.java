@@ -3,7 +3,7 @@ package io.arrowraft.pd.schedule;
 import io.arrowraft.pd.operator.Influence;
 import io.arrowraft.pd.placement.Located;
 import io.arrowraft.pd.region.StorePeers;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.pd.settings.Settings;
 import io.arrowraft.pd.store.StoreStatus;
@@ -113,10 +113,10 @@ public final class StoreView implements Located {
     StoreStats stats = status.stats();
     return isThere()
         && !isBusy()
-        && storePeers.pending() <= config.count(Option.MAX_PENDING_PEER_COUNT)
-        && stats.getSendingSnapCount() <= config.count(Option.MAX_SNAPSHOT_COUNT)
-        && stats.getReceivingSnapCount() <= config.count(Option.MAX_SNAPSHOT_COUNT)
-        && stats.getApplyingSnapCount() <= config.count(Option.MAX_SNAPSHOT_COUNT);
+        && storePeers.pending() <= config.get(ClusterSettings.MAX_PENDING_PEER_COUNT)
+        && stats.getSendingSnapCount() <= config.get(ClusterSettings.MAX_SNAPSHOT_COUNT)
+        && stats.getReceivingSnapCount() <= config.get(ClusterSettings.MAX_SNAPSHOT_COUNT)
+        && stats.getApplyingSnapCount() <= config.get(ClusterSettings.MAX_SNAPSHOT_COUNT);
   }
 
   /** Whether the store may be given leaders, as far as it itself is concerned. */
@@ -134,7 +134,7 @@ public final class StoreView implements Located {
     if (storePeers.regions() < FEW_REGIONS && available / (1 << 20) > ROOM_MIB) {
       return false;
     }
-    return available < capacity * (1 - config.ratio(Option.LOW_SPACE_RATIO));
+    return available < capacity * (1 - config.get(ClusterSettings.LOW_SPACE_RATIO));
   }
 
   /** Leaders, those on their way included. */
@@ -171,8 +171,8 @@ public final class StoreView implements Located {
     // What a region takes on disk: less than its size where it is compressed.
     double onDisk = used > 1 && reportedMib > 0 ? Math.min(1, used / reportedMib) : 1;
     double available = status.stats().getAvailable() / (double) (1 << 20) - more * onDisk;
-    double roomy = capacity * (1 - config.ratio(Option.HIGH_SPACE_RATIO));
-    double tight = capacity * (1 - config.ratio(Option.LOW_SPACE_RATIO));
+    double roomy = capacity * (1 - config.get(ClusterSettings.HIGH_SPACE_RATIO));
+    double tight = capacity * (1 - config.get(ClusterSettings.LOW_SPACE_RATIO));
     if (available >= roomy || (storePeers.regions() < FEW_REGIONS && available > ROOM_MIB)) {
       return mib;
     }

@@ -1,6 +1,6 @@
 package io.arrowraft.pd.service;
 
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
@@ -143,10 +143,10 @@ final class StoreHandlers {
   /** With strictly-match-label a store says exactly where it stands, and nothing else. */
   private void requireLabels(Store store) {
     ScheduleConfig config = leader.scheduling().settings().config();
-    if (!config.flag(Option.STRICTLY_MATCH_LABEL)) {
+    if (!config.get(ClusterSettings.STRICTLY_MATCH_LABEL)) {
       return;
     }
-    Set<String> wanted = new TreeSet<>(config.list(Option.LOCATION_LABELS));
+    Set<String> wanted = new TreeSet<>(config.get(ClusterSettings.LOCATION_LABELS));
     Set<String> given = new TreeSet<>();
     store.getLabelsList().stream()
         .filter(label -> !label.getValue().isEmpty())

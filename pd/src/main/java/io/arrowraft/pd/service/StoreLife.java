@@ -2,7 +2,7 @@ package io.arrowraft.pd.service;
 
 import io.arrowraft.pd.placement.Rule;
 import io.arrowraft.pd.region.StorePeers;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
 import io.arrowraft.pd.store.StoreStatus;
@@ -89,7 +89,7 @@ public final class StoreLife {
             .filter(store -> store.heardWithin(leader.scheduling().settings().config().downAfter()))
             .count();
     int replicas =
-        columnar ? 0 : leader.scheduling().settings().config().count(Option.MAX_REPLICAS);
+        columnar ? 0 : leader.scheduling().settings().config().get(ClusterSettings.MAX_REPLICAS);
     for (Rule rule : leader.scheduling().settings().rules().rules()) {
       if (rule.asksForLearnersByEngine() == columnar) {
         replicas = Math.max(replicas, rule.count());

@@ -1,74 +1,96 @@
 package io.arrowraft.pd.settings;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.TlsSettings;
 import io.arrowraft.pd.replication.GroupConfig;
+import io.arrowraft.pd.replication.InitialMember;
 import io.arrowraft.pd.tso.TimestampWindow;
+import io.arrowraft.raft.RaftGroupConfig;
 import io.arrowraft.runtime.rpc.AdvertisedAddress;
 import io.arrowraft.runtime.security.SecurityOptions;
 import io.soabase.recordbuilder.core.RecordBuilder;
-import java.util.Objects;
+import java.time.Duration;
+import java.util.List;
 
 /**
- * Settings of one member.
+ * The configuration with which one member starts.
  *
- * @param group its name, and with whom it replicates its state
- * @param host address to listen on
- * @param port port to listen on; 0: any free one
- * @param advertisedHost host that clients are told; empty: {@code host}
- * @param replicas peers that each region should have
- * @param waitersMax callers that may wait for timestamps, and for ids, at once
- * @param security of every connection
+ * @param group its name and the other members
+ * @param settings its validated settings, without the replicated online changes
  */
 @RecordBuilder
-public record PdConfig(
-    GroupConfig group,
-    String host,
-    int port,
-    String advertisedHost,
-    int replicas,
-    int waitersMax,
-    TimestampWindow timestamps,
-    ScheduleLimits schedule,
-    SecurityOptions security)
+public record PdConfig(GroupConfig group, SecurityOptions security, Configuration settings)
     implements PdConfigBuilder.With {
+
   public PdConfig {
-    Objects.requireNonNull(security, "security");
-    if (replicas < 1) {
-      throw new IllegalArgumentException("replicas must be at least 1, is " + replicas);
-    }
-    if (port < 0 || port > 65535) {
-      throw new IllegalArgumentException("port must be between 0 and 65535, is " + port);
-    }
-    if (waitersMax < 1) {
-      throw new IllegalArgumentException("waitersMax must be at least 1, is " + waitersMax);
-    }
+    settings.validate();
   }
 
-  /** What people call it. */
+  /**
+   * Builds the configuration from settings.
+   *
+   * @throws IllegalArgumentException if they contradict each other
+   */
+  public static PdConfig from(Configuration settings) {
+    settings.validate();
+    String initial = settings.get(PdSettings.INITIAL_CLUSTER);
+    RaftGroupConfig raft = RaftGroupConfig.defaults();
+    return new PdConfig(
+        new GroupConfig(
+            settings.get(PdSettings.NAME),
+            initial.isEmpty() ? List.of() : InitialMember.parse(initial),
+            settings.get(PdSettings.JOIN),
+            RaftGroupConfig.withElection(
+                settings.get(PdSettings.TICK_INTERVAL),
+                PdSettings.electionTicks(settings),
+                raft.raft().heartbeatTicks())),
+        TlsSettings.read(settings, PdSettings.CA_PATH),
+        settings);
+  }
+
+  /** A single member on {@code host:port}, with defaults that do not depend on the machine. */
+  public static PdConfig defaults(String host, int port) {
+    return from(PdSettings.fixed().with(PdSettings.HOST, host).with(PdSettings.PORT, port));
+  }
+
+  /** Sets {@code replication.max-replicas}. */
+  public PdConfig withReplicas(int replicas) {
+    return withSettings(settings.with(ClusterSettings.MAX_REPLICAS, replicas));
+  }
+
   public String name() {
     return group.name();
   }
 
-  /** One member on {@code host:port}, three replicas, a hundred thousand waiters. */
-  public static PdConfig defaults(String host, int port) {
-    return new PdConfig(
-        GroupConfig.alone("pd-1"),
-        host,
-        port,
-        "",
-        3,
-        100_000,
-        TimestampWindow.defaults(),
-        ScheduleLimits.defaults(),
-        SecurityOptions.none());
+  /** The address to listen on. */
+  public String host() {
+    return settings.get(PdSettings.HOST);
   }
 
-  /** Refuses to listen at an address that others can't be told. */
+  /** The port to listen on; 0 selects a free one. */
+  public int port() {
+    return settings.get(PdSettings.PORT);
+  }
+
+  /** Callers that may wait for timestamps, and for ids, at the same time. */
+  public int waitersMax() {
+    return settings.get(PdSettings.WAITERS);
+  }
+
+  /** The persisted limit is renewed when half of the window is used up. */
+  public TimestampWindow timestamps() {
+    Duration ahead = settings.get(PdSettings.TSO_SAVE_INTERVAL);
+    return new TimestampWindow(
+        ahead, ahead.dividedBy(2), settings.get(PdSettings.TSO_UPDATE_INTERVAL));
+  }
+
+  /** Rejects a listening address that cannot be advertised. */
   public void requireReachable() {
-    AdvertisedAddress.require(host, advertisedHost);
+    AdvertisedAddress.require(host(), settings.get(PdSettings.ADVERTISE_HOST));
   }
 
-  /** {@code host:port} that clients are told when the server listens at {@code bound}. */
+  /** Returns the {@code host:port} to advertise when the server listens at {@code bound}. */
   public String advertise(String bound) {
-    return AdvertisedAddress.of(bound, advertisedHost);
+    return AdvertisedAddress.of(bound, settings.get(PdSettings.ADVERTISE_HOST));
   }
 }

@@ -3,6 +3,9 @@ package io.arrowraft.pd.settings;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.SettingChange;
+import io.arrowraft.config.SettingSource;
 import io.arrowraft.pd.keyspace.Keyspaces;
 import io.arrowraft.pd.operator.StoreLimit;
 import io.arrowraft.pd.placement.PlacementRules;
@@ -23,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /** The settings in force, and the commands that change them. */
 public final class Settings {
   private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
-  private static final String CONFIG = "config/";
+
   private static final String RULE = "rule/";
   private static final String GROUP = "rule-group/";
   private static final String SCHEDULER = "scheduler/";
@@ -46,8 +49,7 @@ public final class Settings {
   }
 
   private final PdState state;
-  private final ScheduleLimits limits;
-  private final int replicas;
+  private final Configuration own;
   private final Map<Long, Weight> weights = new HashMap<>();
   private final Map<Long, StoreLimit> storeLimits = new HashMap<>();
   private ScheduleConfig config;
@@ -57,13 +59,11 @@ public final class Settings {
   private int apiVersion;
 
   /**
-   * @param limits in force where nobody has set others
-   * @param replicas the same
+   * @param own this member's settings, which online changes override
    */
-  public Settings(PdState state, ScheduleLimits limits, int replicas) {
+  public Settings(PdState state, Configuration own) {
     this.state = state;
-    this.limits = limits;
-    this.replicas = replicas;
+    this.own = own;
     refresh();
   }
 
@@ -85,7 +85,7 @@ public final class Settings {
   public StoreLimit storeLimit(long store) {
     refresh();
     StoreLimit own = storeLimits.get(store);
-    double usual = config.ratio(Option.STORE_LIMIT);
+    double usual = config.get(ClusterSettings.STORE_LIMIT);
     return own == null ? new StoreLimit(usual, usual) : own;
   }
 
@@ -107,26 +107,12 @@ public final class Settings {
   }
 
   /**
-   * Changes options.
+   * Sets and resets online settings.
    *
-   * @throws IllegalArgumentException if a value is wrong, or does not go with the others
+   * @throws IllegalArgumentException if a value is invalid or contradicts another setting
    */
-  public PdCommand.ChangeSettings change(Map<Option, String> changes) {
-    ScheduleConfig changed = config().with(changes);
-    ScheduleConfig usual = ScheduleConfig.defaults(limits, replicas);
-    Map<String, String> put = new TreeMap<>();
-    List<String> removed = new ArrayList<>();
-    for (Option option : changes.keySet()) {
-      Object value = changed.values().get(option);
-      if (value.equals(usual.values().get(option)) && option != Option.MAX_REPLICAS) {
-        removed.add(CONFIG + option.key());
-      } else {
-        put.put(
-            CONFIG + option.key(),
-            JsonNodeFactory.instance.textNode(Option.text(value)).toString());
-      }
-    }
-    return new PdCommand.ChangeSettings(put, removed);
+  public PdCommand.ChangeSettings change(SettingChange change) {
+    return OnlineValues.command(config().values(), state.settings(), change);
   }
 
   /**
@@ -220,7 +206,14 @@ public final class Settings {
     apiVersion = state.apiVersion();
     revision = state.settings().revision();
     clusterReplicas = wanted;
-    config = readConfig(ScheduleConfig.defaults(limits, wanted > 0 ? wanted : replicas));
+    Configuration base =
+        wanted > 0
+            ? own.with(
+                SettingSource.ONLINE,
+                ClusterSettings.MAX_REPLICAS,
+                Math.min(wanted, ClusterSettings.REPLICAS_MAX))
+            : own;
+    config = new ScheduleConfig(OnlineValues.addTo(base, state.settings()));
     rules = readRules();
     List<ByteString> borders = Keyspaces.borders(state);
     if (!borders.isEmpty()) {
@@ -242,33 +235,15 @@ public final class Settings {
                     node.path("add-peer").asDouble(), node.path("remove-peer").asDouble())));
   }
 
-  private ScheduleConfig readConfig(ScheduleConfig usual) {
-    ScheduleConfig read = usual;
-    Map<Option, String> changes = new TreeMap<>();
-    state
-        .settings()
-        .under(CONFIG)
-        .forEach(
-            (name, value) ->
-                Option.named(name.substring(CONFIG.length()))
-                    .ifPresent(option -> changes.put(option, RuleJson.parse(value).asText())));
-    try {
-      read = usual.with(changes);
-    } catch (IllegalArgumentException foreign) {
-      LOG.warn("stored settings are not understood, the defaults are in force", foreign);
-    }
-    return read;
-  }
-
   private PlacementRules readRules() {
     TreeMap<String, Rule> read = new TreeMap<>();
     Rule usual =
         Rule.usual(
-            config.count(Option.MAX_REPLICAS),
-            config.list(Option.LOCATION_LABELS),
-            config.text(Option.ISOLATION_LEVEL));
+            config.get(ClusterSettings.MAX_REPLICAS),
+            config.get(ClusterSettings.LOCATION_LABELS),
+            config.get(ClusterSettings.ISOLATION_LEVEL));
     read.put(nameOf(usual), usual);
-    if (!config.flag(Option.ENABLE_PLACEMENT_RULES)) {
+    if (!config.get(ClusterSettings.ENABLE_PLACEMENT_RULES)) {
       return new PlacementRules(read.values(), List.of());
     }
     List<RuleGroup> groups = new ArrayList<>();

@@ -9,7 +9,7 @@
  * <p>Invariants:
  *
  * <ol>
- *   <li>Only what differs from the defaults is stored, so that new defaults reach old clusters.
+ *   <li>Only values that were set online are stored, so that new defaults reach old clusters.
  *   <li>A value is checked before it is proposed, alone and against the others; what is stored can
  *       be read.
  *   <li>A stored name that this version does not know is left alone.

@@ -6,8 +6,8 @@ import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.region.RegionTree;
 import io.arrowraft.pd.region.ReportOutcome;
 import io.arrowraft.pd.schedule.round.Scheduling;
+import io.arrowraft.pd.settings.PdSettings;
 import io.arrowraft.pd.settings.RuleJson;
-import io.arrowraft.pd.settings.ScheduleLimits;
 import io.arrowraft.pd.settings.Settings;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdState;
@@ -40,7 +40,7 @@ final class ToyCluster {
   final TreeMap<Long, Long> slowScores = new TreeMap<>();
   final PdState state = new PdState();
   final StoreRegistry stores = new StoreRegistry(state, loop);
-  private final Settings settings = new Settings(state, ScheduleLimits.defaults(), 3);
+  private final Settings settings = new Settings(state, PdSettings.fixed());
   final Scheduling scheduling =
       new Scheduling(
           tree, stores, settings, () -> OptionalLong.of(nextId++), loop, new SplittableRandom(7));

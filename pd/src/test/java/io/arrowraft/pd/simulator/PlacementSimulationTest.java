@@ -9,7 +9,7 @@ import io.arrowraft.pd.placement.PeerRoleType;
 import io.arrowraft.pd.placement.Rule;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.region.StorePeers;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
 import java.time.Duration;
@@ -113,7 +113,7 @@ class PlacementSimulationTest {
   void noStoreGainsOrLosesMorePeersThanItsLimitAllows() {
     SimulatedCluster cluster = new SimulatedCluster(14, 3);
     cluster.addRegions(REGIONS);
-    cluster.set(Option.STORE_LIMIT, "15");
+    cluster.set(ClusterSettings.STORE_LIMIT, "15");
     cluster.addStore(4);
     cluster.run(Duration.ofMinutes(10));
 
@@ -174,8 +174,8 @@ class PlacementSimulationTest {
 
   private SimulatedCluster threeRacks(String isolationLevel) {
     SimulatedCluster cluster = new SimulatedCluster(11, 0);
-    cluster.set(Option.LOCATION_LABELS, "rack,host");
-    cluster.set(Option.ISOLATION_LEVEL, isolationLevel);
+    cluster.set(ClusterSettings.LOCATION_LABELS, "rack,host");
+    cluster.set(ClusterSettings.ISOLATION_LEVEL, isolationLevel);
     addRack(cluster, "a", 1);
     addRack(cluster, "b", 4);
     addRack(cluster, "c", 7);

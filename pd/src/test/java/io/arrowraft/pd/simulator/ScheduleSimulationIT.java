@@ -6,7 +6,7 @@ import io.arrowraft.pd.flow.Aspect;
 import io.arrowraft.pd.flow.Rates;
 import io.arrowraft.pd.operator.Operator;
 import io.arrowraft.pd.region.RegionInfo;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.pdpb.OperatorStatus;
 import java.time.Duration;
@@ -66,7 +66,7 @@ class ScheduleSimulationIT {
     long needed = lost.values().stream().mapToInt(Integer::intValue).sum();
 
     // Nothing but leaders moves until the stores count as down.
-    cluster.set(Option.MAX_STORE_DOWN_TIME, "10m");
+    cluster.set(ClusterSettings.MAX_STORE_DOWN_TIME, "10m");
     cluster.run(Duration.ofMinutes(9));
     assertThat(cluster.peerMoves().count()).isEqualTo(before);
     Duration took = cluster.settle(Duration.ofHours(3));

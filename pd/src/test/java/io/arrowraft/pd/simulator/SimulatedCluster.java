@@ -1,6 +1,8 @@
 package io.arrowraft.pd.simulator;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.config.Setting;
+import io.arrowraft.config.SettingChange;
 import io.arrowraft.pd.operator.Operator;
 import io.arrowraft.pd.operator.Progress;
 import io.arrowraft.pd.placement.Rule;
@@ -10,8 +12,8 @@ import io.arrowraft.pd.region.RegionTree;
 import io.arrowraft.pd.region.ReportOutcome;
 import io.arrowraft.pd.region.StorePeers;
 import io.arrowraft.pd.schedule.round.Scheduling;
-import io.arrowraft.pd.settings.Option;
-import io.arrowraft.pd.settings.ScheduleLimits;
+import io.arrowraft.pd.settings.ClusterSettings;
+import io.arrowraft.pd.settings.PdSettings;
 import io.arrowraft.pd.settings.Settings;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdState;
@@ -89,20 +91,20 @@ final class SimulatedCluster {
         new Scheduling(
             tree,
             stores,
-            new Settings(state, ScheduleLimits.defaults(), 3),
+            new Settings(state, PdSettings.fixed()),
             () -> OptionalLong.of(nextId++),
             clock,
             random.split());
     // The usual limit would only make the simulation longer: 15 a minute are 200 minutes.
-    set(Option.STORE_LIMIT, "60");
-    set(Option.PATROL_REGION_BATCH, "256");
+    set(ClusterSettings.STORE_LIMIT, "60");
+    set(ClusterSettings.PATROL_REGION_BATCH, "256");
     for (long id = 1; id <= storeCount; id++) {
       addStore(id);
     }
   }
 
-  void set(Option option, String value) {
-    state.apply(scheduling.settings().change(Map.of(option, value)));
+  void set(Setting<?> option, String value) {
+    state.apply(scheduling.settings().change(SettingChange.of(option, value)));
   }
 
   void set(Rule... rules) {

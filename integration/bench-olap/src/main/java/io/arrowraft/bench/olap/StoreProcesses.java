@@ -7,7 +7,8 @@ import io.arrowraft.cli.process.LogFormat;
 import io.arrowraft.cli.quickstart.DemoTables;
 import io.arrowraft.cli.security.LocalTls;
 import io.arrowraft.client.options.ClientOptions;
-import io.arrowraft.server.raw.ApiVersion;
+import io.arrowraft.config.Machine;
+import io.arrowraft.embedded.ClusterConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -19,12 +20,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Three stores and a placement driver, as {@code arrowraft up --demo} runs them. */
 final class StoreProcesses implements AutoCloseable {
   private static final int STORES = 3;
-  private static final int SPLIT_SIZE_MIB = 96;
+
   private static final Duration METRICS_BOUND = Duration.ofMinutes(1);
   private static final Duration BUILD_BOUND = Duration.ofMinutes(20);
   private static final long LOOK_AGAIN_MILLIS = 200;
@@ -47,15 +49,16 @@ final class StoreProcesses implements AutoCloseable {
   private int stores = STORES;
 
   StoreProcesses(Path directory, int port) {
-    layout =
-        new ClusterLayout(
-            directory,
-            STORES,
-            1,
-            LocalPorts.of(port, null, null),
-            SPLIT_SIZE_MIB,
-            ApiVersion.of(1));
-    supervisor = new ClusterSupervisor(layout, List.of(), LogFormat.text, LocalTls.none(), out);
+    layout = new ClusterLayout(directory, STORES, 1, LocalPorts.of(port, null, null));
+    supervisor =
+        new ClusterSupervisor(
+            layout,
+            (storeCount, pdCount) ->
+                ClusterConfig.sharing(Machine.current(), storeCount, pdCount, OptionalLong.empty()),
+            List.of(),
+            LogFormat.text,
+            LocalTls.none(),
+            out);
   }
 
   void start() throws IOException, InterruptedException {

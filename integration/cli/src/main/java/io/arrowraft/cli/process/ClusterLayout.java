@@ -1,6 +1,5 @@
 package io.arrowraft.cli.process;
 
-import io.arrowraft.server.raw.ApiVersion;
 import io.arrowraft.storage.rocks.DataDirectory;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,16 +13,8 @@ import java.util.TreeSet;
  * @param stores how many stores
  * @param placementDrivers how many members the placement driver has; 0: as many as the data says
  * @param ports where they listen
- * @param splitSizeMib size at which regions split
- * @param apiVersion what the cluster speaks
  */
-public record ClusterLayout(
-    Path data,
-    int stores,
-    int placementDrivers,
-    LocalPorts ports,
-    int splitSizeMib,
-    ApiVersion apiVersion) {
+public record ClusterLayout(Path data, int stores, int placementDrivers, LocalPorts ports) {
   /** Where a cluster's data are if nobody says so: in the folder where it is started. */
   public static final String USUAL_DATA = "arrowraft-data";
 
@@ -37,10 +28,6 @@ public record ClusterLayout(
     }
     if (!PD_COUNTS.contains(placementDrivers)) {
       throw new IllegalArgumentException("--pd must be 1, 3 or 5, not " + placementDrivers);
-    }
-    if (splitSizeMib < 1) {
-      throw new IllegalArgumentException(
-          "--split-size must be at least 1 MiB, not " + splitSizeMib);
     }
     int lastPdPort = ports.pd() + Math.max(1, placementDrivers) - 1;
     int lastStorePort = ports.store() + stores - 1;

@@ -1,7 +1,11 @@
 package io.arrowraft.cli.process;
 
 import io.arrowraft.cli.security.LocalTls;
+import io.arrowraft.config.JvmSizes;
+import io.arrowraft.embedded.ClusterConfig;
 import io.arrowraft.pd.client.ColumnarLabel;
+import io.arrowraft.pd.settings.PdSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import io.arrowraft.storage.rocks.DataDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,12 +24,16 @@ import java.util.stream.IntStream;
 public final class ClusterSupervisor implements AutoCloseable {
   private static final Duration STOP_BOUND = Duration.ofSeconds(15);
 
-  /** Six processes within 4 GiB: heap, direct memory and what RocksDB keeps outside of both. */
-  private static final List<String> PD_JVM =
-      List.of("-Xms64m", "-Xmx256m", "-XX:MaxDirectMemorySize=64m", "-XX:+UseSerialGC");
+  /** Up to this heap, the serial collector's pauses are short and it needs the least memory. */
+  private static final long SERIAL_HEAP_BYTES_MAX = 1L << 30;
 
-  private static final List<String> STORE_JVM =
-      List.of("-Xms128m", "-Xmx512m", "-XX:MaxDirectMemorySize=256m", "-XX:+UseSerialGC");
+  private static final long INITIAL_HEAP_MIB_MAX = 128;
+
+  /** Computes the settings, once the data directory has shown how many nodes there are. */
+  @FunctionalInterface
+  public interface Sizing {
+    ClusterConfig of(int stores, int placementDrivers);
+  }
 
   /** The first placement driver's name here; those of the others begin with it. */
   private static final String PD = "pd";
@@ -40,6 +48,8 @@ public final class ClusterSupervisor implements AutoCloseable {
   private final List<String> labels;
   private final LogFormat logFormat;
   private final LocalTls security;
+  private final Sizing sizing;
+  private ClusterConfig config;
   private PdMembership pds;
   private StoreRoster roster;
   private ControlSocket control;
@@ -53,11 +63,13 @@ public final class ClusterSupervisor implements AutoCloseable {
    */
   public ClusterSupervisor(
       ClusterLayout layout,
+      Sizing sizing,
       List<String> labels,
       LogFormat logFormat,
       LocalTls security,
       PrintWriter out) {
     this.layout = layout;
+    this.sizing = sizing;
     this.labels = List.copyOf(labels);
     this.logFormat = logFormat;
     this.security = security;
@@ -76,6 +88,8 @@ public final class ClusterSupervisor implements AutoCloseable {
     roster = StoreRoster.open(layout.data());
     List<Integer> numbers = roster.numbers(layout.stores());
     firstStore = numbers.get(0);
+    int there = (int) numbers.stream().filter(store -> labels(store).contains(COLUMNAR)).count();
+    config = sizing.of(numbers.size() + Math.max(0, columnar - there), pds.members());
     boolean isNew = numbers.stream().map(layout::storeData).noneMatch(DataDirectory::isUsed);
     say(
         "starting %s and %d stores in %s",
@@ -94,7 +108,7 @@ public final class ClusterSupervisor implements AutoCloseable {
           "no store serves; what each said is above, their logs are in " + layout.data());
     }
     FirstPlacement placement = new FirstPlacement(security.administrator(), layout.pdAddress(1));
-    int there = (int) numbers.stream().filter(store -> labels(store).contains(COLUMNAR)).count();
+
     if (isNew && serving > 1 && !placement.awaitVoters(serving - there)) {
       say("the first region still lacks replicas; `ctl region` shows when it has them");
     }
@@ -333,7 +347,9 @@ public final class ClusterSupervisor implements AutoCloseable {
     arguments.add("--log-format=" + logFormat);
     arguments.add("--stop-with-parent");
     arguments.addAll(security.arguments());
-    return new ServerProcess(name, PD_JVM, arguments, layout.pdData(member));
+    arguments.addAll(ServingOptions.inheritArguments(config.pd()));
+    return new ServerProcess(
+        name, jvmOptions(PdSettings.jvmSizes(config.pd())), arguments, layout.pdData(member));
   }
 
   /** Such a member joins anew, as soon as what it was before has been removed from the group. */
@@ -376,10 +392,22 @@ public final class ClusterSupervisor implements AutoCloseable {
             "--status-address=" + layout.statusAddress(store),
             "--pd=" + pdAddresses(),
             "--data=" + layout.storeData(store),
-            "--split-size=" + layout.splitSizeMib(),
-            "--api-version=" + layout.apiVersion().number(),
             "--stop-with-parent"));
-    return new ServerProcess("store-" + store, STORE_JVM, arguments, layout.storeData(store));
+    arguments.addAll(ServingOptions.inheritArguments(config.store()));
+    return new ServerProcess(
+        "store-" + store,
+        jvmOptions(StoreSettings.jvmSizes(config.store())),
+        arguments,
+        layout.storeData(store));
+  }
+
+  private static List<String> jvmOptions(JvmSizes sizes) {
+    List<String> options = new ArrayList<>(sizes.options());
+    options.add("-Xms" + Math.min(INITIAL_HEAP_MIB_MAX, (sizes.heapBytes() >> 20) / 4) + "m");
+    if (sizes.heapBytes() <= SERIAL_HEAP_BYTES_MAX) {
+      options.add("-XX:+UseSerialGC");
+    }
+    return options;
   }
 
   private String labels(int store) {

@@ -1,21 +1,26 @@
 package io.arrowraft.cli.process;
 
-import io.arrowraft.cli.security.ServerTlsOptions;
-import io.arrowraft.runtime.security.SecurityOptions;
-import io.arrowraft.storage.engine.DiskOptions;
+import io.arrowraft.cli.config.ConfigOptions;
+import io.arrowraft.cli.config.SettingFlag;
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.JvmSizes;
+import io.arrowraft.config.Machine;
+import io.arrowraft.config.Setting;
+import io.arrowraft.config.SettingCatalog;
+import io.arrowraft.config.SettingSource;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Options that every server process has, and what they come to. */
 public final class ServingOptions {
-  @Option(names = "--data", required = true, paramLabel = "DIR", description = "Data directory.")
-  private Path data;
-
   @Option(
       names = "--log-format",
       paramLabel = "FORMAT",
@@ -26,43 +31,82 @@ public final class ServingOptions {
   private LogFormat logFormat;
 
   @Option(
-      names = "--manual-wal-flush",
-      hidden = true,
-      description = "Keep in memory what is not synced, so that a kill loses it; for crash tests.")
-  private boolean manualWalFlush;
-
-  @Option(
       names = "--stop-with-parent",
       hidden = true,
       description = "Stop when standard input ends.")
   private boolean stopWithParent;
 
-  @Mixin private ServerTlsOptions security;
+  @Option(
+      names = "--inherit",
+      hidden = true,
+      description = "SOURCE:KEY=VALUE, by which `up` passes on a value together with its source.")
+  private List<String> inherited = List.of();
+
+  @Option(
+      names = "--print-jvm-options",
+      hidden = true,
+      description =
+          "Print the memory options with which the launcher should start the JVM, and exit.")
+  private boolean printJvmOptions;
 
   private final CompletableFuture<Void> clusterStops = new CompletableFuture<>();
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
-  /** From now on the log goes where it was asked to. */
-  public void applyLogFormat() {
+  /** Returns the arguments that pass the given settings on to a child process. */
+  static List<String> inheritArguments(Configuration settings) {
+    List<String> arguments = new ArrayList<>();
+    for (SettingSource source : SettingSource.values()) {
+      settings
+          .values(source)
+          .forEach((key, value) -> arguments.add("--inherit=" + source + ":" + key + "=" + value));
+    }
+    return arguments;
+  }
+
+  /**
+   * Collects the settings from all options. The caller validates their relations.
+   *
+   * @throws IllegalArgumentException for an unknown key or an invalid value
+   */
+  public Configuration settings(
+      SettingCatalog catalog, ConfigOptions options, List<SettingFlag> flags) {
+    Configuration settings = catalog.defaults(Machine.current());
+    for (String value : inherited) {
+      String[] parts = value.split("[:=]", 3);
+      settings = settings.with(SettingSource.valueOf(parts[0]), Map.of(parts[1], parts[2]));
+    }
+    return settings
+        .with(SettingSource.FILE, options.fileValues(catalog))
+        .with(SettingSource.COMMAND_LINE, options.commandLineValues(flags));
+  }
+
+  /** Prints the JVM's memory options if the launcher requested them, and returns whether it did. */
+  public boolean printedJvmOptions(JvmSizes sizes) {
+    if (printJvmOptions) {
+      spec.commandLine().getOut().println(String.join(" ", sizes.options()));
+      spec.commandLine().getOut().flush();
+    }
+    return printJvmOptions;
+  }
+
+  /** Returns the data directory, which has no default. */
+  public Path dataDirectory(Configuration settings, Setting<String> setting) {
+    if (settings.get(setting).isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "A data directory is required. Use --data=DIR, or set %s in the configuration file."
+              .formatted(setting.key()));
+    }
+    return Path.of(settings.get(setting));
+  }
+
+  /** Redirects the log into the data directory, if a log format was given. */
+  public void applyLogFormat(Path data) {
     if (logFormat != null) {
       logFormat.apply(data);
     }
-  }
-
-  public Path data() {
-    return data;
-  }
-
-  /** Whom this process lets in. */
-  public SecurityOptions security() {
-    return security.options();
-  }
-
-  /** How the engines use the disk. */
-  public DiskOptions disk() {
-    return DiskOptions.defaults().withManualWalFlush(manualWalFlush);
   }
 
   /**

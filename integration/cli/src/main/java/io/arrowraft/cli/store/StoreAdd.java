@@ -2,6 +2,7 @@ package io.arrowraft.cli.store;
 
 import io.arrowraft.cli.process.ClusterLayout;
 import io.arrowraft.cli.process.ControlSocket;
+import io.arrowraft.server.settings.ServerSettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -41,7 +42,7 @@ final class StoreAdd implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    StoreLabels.parse(labels);
+    ServerSettings.LABELS.parse(labels);
     PrintWriter out = spec.commandLine().getOut();
     out.println(ControlSocket.ask(data, "add-store " + labels));
     out.flush();

@@ -1,23 +1,29 @@
 package io.arrowraft.cli.store;
 
+import io.arrowraft.cli.config.ConfigOptions;
+import io.arrowraft.cli.config.SettingFlag;
 import io.arrowraft.cli.process.FatalExit;
 import io.arrowraft.cli.process.ProcessMeters;
 import io.arrowraft.cli.process.ServingOptions;
 import io.arrowraft.cli.process.ServingProcess;
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.JvmSizes;
+import io.arrowraft.config.Machine;
+import io.arrowraft.server.main.OnlineConfigFile;
 import io.arrowraft.server.main.StoreProcess;
-import io.arrowraft.server.peer.RegionConfig;
-import io.arrowraft.server.peer.StoreRegions;
-import io.arrowraft.server.raw.ApiVersion;
+import io.arrowraft.server.settings.MemorySettings;
+import io.arrowraft.server.settings.RaftSettings;
+import io.arrowraft.server.settings.ServerSettings;
+import io.arrowraft.server.settings.StorageSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import io.arrowraft.server.store.StoreConfig;
-import io.arrowraft.storage.rocks.RocksMemory;
-import java.time.Duration;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** One store in this process. */
@@ -27,126 +33,57 @@ import picocli.CommandLine.Spec;
     description =
         "Run a store in this process; `up` starts several together with a placement driver.")
 final class StoreRun implements Callable<Integer> {
-  private static final long CACHE_BYTES = 128L << 20;
-  private static final long WRITE_BUFFER_BYTES = 96L << 20;
 
-  @Option(
-      names = "--address",
-      defaultValue = "127.0.0.1:20160",
-      paramLabel = "HOST:PORT",
-      description = "Address to listen on and to be reached at (default: ${DEFAULT-VALUE}).")
-  private String address;
+  private static final List<SettingFlag> FLAGS =
+      Stream.concat(
+              Stream.of(
+                  SettingFlag.of("--data", "DIR", StorageSettings.DATA_DIR),
+                  SettingFlag.of("--address", "HOST:PORT", ServerSettings.ADDRESS),
+                  SettingFlag.of("--advertise-host", "HOST", ServerSettings.ADVERTISE_HOST),
+                  SettingFlag.of("--status-address", "HOST:PORT", ServerSettings.STATUS_ADDRESS),
+                  SettingFlag.of("--pd", "HOST:PORT,...", ServerSettings.PD_ENDPOINTS),
+                  SettingFlag.of("--labels", "KEY=VALUE,...", ServerSettings.LABELS),
+                  SettingFlag.of("--api-version", "N", StorageSettings.API_VERSION),
+                  SettingFlag.mebibytes("--split-size", RaftSettings.SPLIT_SIZE),
+                  SettingFlag.mebibytes("--reserve-space", StorageSettings.RESERVE_SPACE),
+                  SettingFlag.mebibytes("--columnar-cache", MemorySettings.COLUMNAR_CACHE),
+                  SettingFlag.mebibytes("--columnar-delta", MemorySettings.COLUMNAR_DELTA),
+                  SettingFlag.mebibytes("--columnar-disk", StorageSettings.COLUMNAR_DISK),
+                  new SettingFlag(
+                      List.of("--slow-request"), "MS", ServerSettings.SLOW_LOG_THRESHOLD, "ms"),
+                  SettingFlag.of("--manual-wal-flush", "", StorageSettings.MANUAL_WAL_FLUSH)),
+              SettingFlag.tls(ServerSettings.CA_PATH).stream())
+          .toList();
 
-  @Option(
-      names = "--advertise-host",
-      defaultValue = "",
-      paramLabel = "HOST",
-      description = "Host that clients and other stores are told (default: that of --address).")
-  private String advertiseHost;
-
-  @Option(
-      names = "--status-address",
-      defaultValue = "127.0.0.1:20180",
-      paramLabel = "HOST:PORT",
-      description = {
-        "Address of /metrics, /status, /config and /regions over HTTP (default: ${DEFAULT-VALUE}).",
-        "An empty one opens none."
-      })
-  private String statusAddress;
-
-  @Option(
-      names = "--pd",
-      defaultValue = "127.0.0.1:2379",
-      paramLabel = "HOST:PORT",
-      description = "Addresses of the placement driver (default: ${DEFAULT-VALUE}).")
-  private String pd;
-
-  @Option(
-      names = "--split-size",
-      defaultValue = "96",
-      paramLabel = "MIB",
-      description = "Size at which a region splits, in MiB (default: ${DEFAULT-VALUE}).")
-  private int splitSizeMib;
-
-  @Option(
-      names = "--api-version",
-      defaultValue = "1",
-      paramLabel = "N",
-      description = {
-        "TiKV's storage.api-version, the same for all stores of a cluster: 1, or 2 for one with",
-        "keyspaces (default: ${DEFAULT-VALUE})."
-      })
-  private int apiVersion;
-
-  @Option(
-      names = "--labels",
-      defaultValue = "",
-      paramLabel = "KEY=VALUE,...",
-      description = "Where the store stands, such as zone=a,host=h1.")
-  private String labels;
-
-  @Option(
-      names = "--slow-request",
-      defaultValue = "1000",
-      paramLabel = "MS",
-      description =
-          "Requests that take longer are logged, with where they spent it (default:"
-              + " ${DEFAULT-VALUE}).")
-  private int slowRequestMillis;
-
-  @Option(
-      names = "--reserve-space",
-      defaultValue = "128",
-      paramLabel = "MIB",
-      description = {
-        "Room that a file takes up and gives back when the disk is full, so that the store can",
-        "start again (default: ${DEFAULT-VALUE}; 0: none)."
-      })
-  private int reserveSpaceMib;
-
-  @Mixin private ColumnarOptions columnar;
-
+  @Mixin private ConfigOptions options;
   @Mixin private ServingOptions serving;
 
-  @Spec private CommandSpec spec;
+  @Spec
+  void addFlags(CommandSpec spec) {
+    Configuration defaults = StoreSettings.CATALOG.defaults(Machine.REFERENCE);
+    FLAGS.forEach(flag -> flag.addTo(spec, defaults));
+  }
 
   @Override
   public Integer call() throws Exception {
-    serving.applyLogFormat();
-    int colon = address.lastIndexOf(':');
-    StoreConfig defaults =
-        StoreConfig.defaults(address.substring(0, Math.max(0, colon)), port(colon));
-    StoreConfig config =
-        defaults
-            .withListen(
-                defaults
-                    .listen()
-                    .withAdvertisedHost(advertiseHost.trim())
-                    .withStatusAddress(statusAddress.trim())
-                    .withLabels(StoreLabels.parse(labels))
-                    .withSecurity(serving.security()))
-            .withServices(
-                defaults
-                    .services()
-                    .withCoprocessor(
-                        defaults
-                            .services()
-                            .coprocessor()
-                            .withThreads(Math.max(2, Runtime.getRuntime().availableProcessors())))
-                    .withSlowRequest(Duration.ofMillis(slowRequestMillis))
-                    .withColumnar(columnar.config())
-                    .withApi(ApiVersion.of(apiVersion)))
-            .withThreads(
-                StoreRegions.Threads.forProcessors(Runtime.getRuntime().availableProcessors()))
-            .withRegions(RegionConfig.defaults().withSplitBytes((long) splitSizeMib << 20))
-            .withDisk(serving.disk().withReservedBytes((long) reserveSpaceMib << 20));
-    RocksMemory memory = new RocksMemory(CACHE_BYTES, WRITE_BUFFER_BYTES);
+    Configuration settings = serving.settings(StoreSettings.CATALOG, options, FLAGS);
+    String directory = settings.get(StorageSettings.DATA_DIR);
+    Configuration effective =
+        directory.isEmpty() ? settings : new OnlineConfigFile(Path.of(directory)).addTo(settings);
+    StoreConfig.from(effective).listen().requireReachable();
+    if (serving.printedJvmOptions(StoreSettings.jvmSizes(effective))) {
+      return 0;
+    }
+    if (options.isCheck()) {
+      options.printCheck("the store", effective, StoreSettings.CATALOG.settings());
+      return 0;
+    }
+    Path data = serving.dataDirectory(settings, StorageSettings.DATA_DIR);
+    serving.applyLogFormat(data);
     StoreProcess store =
         StoreProcess.start(
-            serving.data(),
-            config,
-            List.of(pd.trim().split("\\s*,\\s*")),
-            memory,
+            data,
+            StoreSettings.inJvm(settings, JvmSizes.current()),
             ServingProcess::onFault,
             ProcessMeters.prometheus(),
             ServingProcess::setLogLevel);
@@ -157,20 +94,8 @@ final class StoreRun implements Callable<Integer> {
             store.leave(serving.clusterStops());
           } finally {
             store.close();
-            memory.close();
           }
         };
     return serving.serve(both, store.node().removed().thenApply(FatalExit::removed));
-  }
-
-  private int port(int colon) {
-    try {
-      return Integer.parseInt(address.substring(colon + 1));
-    } catch (NumberFormatException notANumber) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--address must be host:port, such as 127.0.0.1:20160, not '" + address + "'",
-          notANumber);
-    }
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.arrowraft.cli.store.StoreCommand;
-import io.arrowraft.server.raw.ApiVersion;
 import io.arrowraft.storage.rocks.DataDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -65,8 +64,7 @@ class DrainedClusterTest {
 
   @Test
   void aStoreIsCalledByItsId() {
-    ClusterLayout layout =
-        new ClusterLayout(data, 4, 1, LocalPorts.of(2379, null, null), 96, ApiVersion.V1);
+    ClusterLayout layout = new ClusterLayout(data, 4, 1, LocalPorts.of(2379, null, null));
     assertThat(layout.storeName(4)).contains(layout.storeData(4).toString());
     try (DataDirectory directory = DataDirectory.open(layout.storeData(4))) {
       directory.claim(new DataDirectory.Owner("store", 7, 8));

@@ -3,7 +3,6 @@ package io.arrowraft.cli.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.server.raw.ApiVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +13,7 @@ class PdMembershipTest {
   @TempDir private Path data;
 
   private ClusterLayout layout(int placementDrivers) {
-    return new ClusterLayout(
-        data, 3, placementDrivers, new LocalPorts(2379, 20160, 20180), 96, ApiVersion.V1);
+    return new ClusterLayout(data, 3, placementDrivers, new LocalPorts(2379, 20160, 20180));
   }
 
   @Test
@@ -47,10 +45,7 @@ class PdMembershipTest {
 
   @Test
   void portsOfPlacementDriversMayNotMeetThoseOfStores() {
-    assertThatThrownBy(
-            () ->
-                new ClusterLayout(
-                    data, 3, 3, new LocalPorts(20158, 20160, 20180), 96, ApiVersion.V1))
+    assertThatThrownBy(() -> new ClusterLayout(data, 3, 3, new LocalPorts(20158, 20160, 20180)))
         .hasMessageContaining("--pd-port 20158 lies among the stores' ports");
     assertThatThrownBy(() -> layout(2)).hasMessageContaining("--pd must be 1, 3 or 5");
   }

@@ -47,7 +47,7 @@ abstract class SparkBesideParquet extends JavaDataFrameSuiteBase {
         EmbeddedCluster.start(
             EmbeddedOptions.defaults(directory.resolve("cluster"))
                 .withStores(1)
-                .withColumnar(columnar()));
+                .withSettings(settings()));
     client = ArrowraftClient.connect(ClientOptions.of(cluster.pdAddress()));
   }
 
@@ -59,8 +59,8 @@ abstract class SparkBesideParquet extends JavaDataFrameSuiteBase {
     }
   }
 
-  ColumnarConfig columnar() {
-    return ColumnarConfig.defaults();
+  Map<String, String> settings() {
+    return Map.of();
   }
 
   /** Reads all columns of a table until chunks have them. */

@@ -7,7 +7,6 @@ import io.arrowraft.client.table.LoadOptions;
 import io.arrowraft.client.table.TableHandle;
 import io.arrowraft.e2e.spark.RandomQueries.Operator;
 import io.arrowraft.e2e.spark.RandomQueries.Query;
-import io.arrowraft.server.columnar.ColumnarConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,8 +66,8 @@ class SparkDifferentialIT extends SparkBesideParquet {
   private RandomQueries queries;
 
   @Override
-  ColumnarConfig columnar() {
-    return ColumnarConfig.defaults().withScanRowsMin(64).withChunkRowsMax(128);
+  Map<String, String> settings() {
+    return Map.of("columnar.min-scan-rows", "64", "columnar.max-chunk-rows", "128");
   }
 
   @BeforeEach

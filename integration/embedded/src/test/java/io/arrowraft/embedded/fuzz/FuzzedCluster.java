@@ -6,9 +6,10 @@ import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.runtime.threads.OpenResources;
 import io.arrowraft.server.main.StoreProcess;
-import io.arrowraft.server.peer.StoreRegions;
-import io.arrowraft.server.store.StoreConfig;
-import io.arrowraft.storage.rocks.RocksMemory;
+import io.arrowraft.server.settings.MemorySettings;
+import io.arrowraft.server.settings.ServerSettings;
+import io.arrowraft.server.settings.StoreSettings;
+import io.arrowraft.server.settings.ThreadSettings;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ final class FuzzedCluster implements AutoCloseable {
 
   /** Starts on new or used directories, and waits until all nodes serve. */
   FuzzedCluster(Path directory) {
-    RocksMemory memory = opened.add(new RocksMemory(64L << 20, 32L << 20));
+
     try {
       pd =
           opened.add(
@@ -39,16 +40,17 @@ final class FuzzedCluster implements AutoCloseable {
                   faults("pd"),
                   Telemetry.unexposed(new SimpleMeterRegistry())));
       for (int i = 1; i <= STORES; i++) {
-        StoreConfig config = StoreConfig.defaults(HOST, 0);
+
         stores.add(
             opened.add(
                 StoreProcess.start(
                     directory.resolve("store-" + i),
-                    config
-                        .withThreads(StoreRegions.Threads.forProcessors(1))
-                        .withListen(config.listen().withStatusAddress(HOST + ":0")),
-                    List.of(pd.address()),
-                    memory,
+                    StoreSettings.fixed()
+                        .with(ThreadSettings.RAFT_THREADS, 1)
+                        .with(ThreadSettings.APPLY_THREADS, 1)
+                        .with(ServerSettings.STATUS_ADDRESS, HOST + ":0")
+                        .with(ServerSettings.PD_ENDPOINTS, List.of(pd.address()))
+                        .with(MemorySettings.BLOCK_CACHE, 32L << 20),
                     faults("store-" + i),
                     Telemetry.unexposed(new SimpleMeterRegistry()))));
       }

@@ -5,8 +5,8 @@ import io.arrowraft.pd.replication.GroupConfig;
 import io.arrowraft.pd.replication.InitialMember;
 import io.arrowraft.pd.replication.ReplicatedState;
 import io.arrowraft.pd.replication.StateRecordStore;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.PdConfig;
-import io.arrowraft.pd.settings.ScheduleLimits;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.simulation.check.ReplicationHistory;
@@ -163,18 +163,18 @@ final class SimulatedPlacement implements SimulatedMachine, MemberWorkload.Machi
   }
 
   private PdConfig config() {
-    ScheduleLimits limits = ScheduleLimits.defaults();
     Duration disconnected = tuning.heartbeat().multipliedBy(3);
-    return PdConfig.defaults(node.name(), PORT)
-        .withGroup(group())
-        .withReplicas(ClusterOptions.REPLICAS)
-        .withSchedule(
-            new ScheduleLimits(
-                limits.interval(),
-                disconnected.compareTo(tuning.downAfter()) < 0 ? disconnected : tuning.downAfter(),
-                tuning.downAfter(),
-                limits.replicaOperatorsMax(),
-                limits.leaderOperatorsMax()));
+    PdConfig config =
+        PdConfig.defaults(node.name(), PORT)
+            .withGroup(group())
+            .withReplicas(ClusterOptions.REPLICAS);
+    return config.withSettings(
+        config
+            .settings()
+            .with(
+                ClusterSettings.STORE_DISCONNECT_TIME,
+                disconnected.compareTo(tuning.downAfter()) < 0 ? disconnected : tuning.downAfter())
+            .with(ClusterSettings.MAX_STORE_DOWN_TIME, tuning.downAfter()));
   }
 
   /** How far the state on this member's disk has come, which its log may lag behind. */

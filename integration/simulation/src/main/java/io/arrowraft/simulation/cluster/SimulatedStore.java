@@ -19,6 +19,7 @@ import io.arrowraft.server.gc.GcConfig;
 import io.arrowraft.server.peer.RegionConfig;
 import io.arrowraft.server.peer.StoreRegions;
 import io.arrowraft.server.peer.Supervision;
+import io.arrowraft.server.settings.StoreSettings;
 import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.server.status.OnlineConfig;
 import io.arrowraft.server.status.StoreStatusHttp;
@@ -150,7 +151,7 @@ final class SimulatedStore implements SimulatedMachine {
 
   private HttpHandler newStatus(Environment environment, StoreNode node) {
     return new StoreStatusHttp(
-        config(),
+        StoreSettings.fixed(),
         StoreNode.PROTOCOL_VERSION,
         () ->
             serving && node == store
@@ -163,10 +164,7 @@ final class SimulatedStore implements SimulatedMachine {
                         node.replicas().unavailable(),
                         Optional.of(
                             new OnlineConfig(
-                                node.services().flow(),
-                                node.services().maxTsLimit(),
-                                node.replicas(),
-                                level -> {}))))
+                                StoreSettings.fixed(), node, values -> {}, level -> {}))))
                 : Optional.empty(),
         environment.meters(),
         () -> "",

@@ -66,6 +66,18 @@ public record GrpcTransportOptions(
         SecurityOptions.none());
   }
 
+  public GrpcTransportOptions withIoThreads(int threads) {
+    return new GrpcTransportOptions(
+        threads,
+        inboundMessageBytesMax,
+        flowControlWindowBytes,
+        requestWindowBytes,
+        callsPerConnectionMax,
+        keepAlive,
+        shutdownBound,
+        security);
+  }
+
   public GrpcTransportOptions withSecurity(SecurityOptions other) {
     return new GrpcTransportOptions(
         ioThreads,

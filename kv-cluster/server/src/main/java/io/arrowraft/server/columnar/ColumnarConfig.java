@@ -1,5 +1,9 @@
 package io.arrowraft.server.columnar;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.server.settings.MemorySettings;
+import io.arrowraft.server.settings.StorageSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
@@ -41,16 +45,19 @@ public record ColumnarConfig(
     }
   }
 
-  /** A quarter of the heap for columns, a sixteenth for deltas, and 16 GiB of the disk. */
+  /** Returns the defaults, which do not depend on the machine. */
   public static ColumnarConfig defaults() {
-    long heap = Runtime.getRuntime().maxMemory();
-    return new ColumnarConfig(
-        CHUNK_ROWS_LIMIT, 4_096, heap / 4, heap / 16, 16L << 30, Duration.ofSeconds(10));
+    return from(StoreSettings.fixed());
   }
 
-  /** The share of one among several stores in a JVM. */
-  public ColumnarConfig sharedAmong(int stores) {
-    return withCacheBytesMax(cacheBytesMax / stores).withDeltaBytesMax(deltaBytesMax / stores);
+  public static ColumnarConfig from(Configuration settings) {
+    return new ColumnarConfig(
+        settings.get(StorageSettings.COLUMNAR_CHUNK_ROWS),
+        settings.get(StorageSettings.COLUMNAR_SCAN_ROWS),
+        settings.get(MemorySettings.COLUMNAR_CACHE),
+        settings.get(MemorySettings.COLUMNAR_DELTA),
+        settings.get(StorageSettings.COLUMNAR_DISK),
+        settings.get(StorageSettings.COLUMNAR_CHECKPOINT_INTERVAL));
   }
 
   /** A range of fewer rows is a look-up, which is not worth a chunk's columns. */

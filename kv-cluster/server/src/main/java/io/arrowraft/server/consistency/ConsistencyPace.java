@@ -1,5 +1,8 @@
 package io.arrowraft.server.consistency;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.server.settings.RaftSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import java.time.Duration;
 
 /**
@@ -10,7 +13,6 @@ import java.time.Duration;
  * @param bytesPerSecond that a store hashes at most, whoever asks in the background
  */
 public record ConsistencyPace(Duration round, long bytesPerSecond) {
-  private static final long BYTES_PER_SECOND = 16L << 20;
 
   public ConsistencyPace {
     if (round.isNegative() || bytesPerSecond < 1) {
@@ -22,13 +24,14 @@ public record ConsistencyPace(Duration round, long bytesPerSecond) {
     }
   }
 
-  /** Each region once a day, at 16 MiB a second: about 400 GiB of replicas on one store. */
-  public static ConsistencyPace defaults() {
-    return within(Duration.ofDays(1));
+  public static ConsistencyPace from(Configuration settings) {
+    return new ConsistencyPace(
+        settings.get(RaftSettings.CONSISTENCY_INTERVAL),
+        settings.get(RaftSettings.CONSISTENCY_RATE));
   }
 
   public static ConsistencyPace within(Duration round) {
-    return new ConsistencyPace(round, BYTES_PER_SECOND);
+    return new ConsistencyPace(round, StoreSettings.fixed().get(RaftSettings.CONSISTENCY_RATE));
   }
 
   public boolean isOn() {

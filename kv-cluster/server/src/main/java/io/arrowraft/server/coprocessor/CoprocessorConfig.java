@@ -1,5 +1,9 @@
 package io.arrowraft.server.coprocessor;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.server.settings.MemorySettings;
+import io.arrowraft.server.settings.StoreSettings;
+import io.arrowraft.server.settings.ThreadSettings;
 import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
@@ -39,7 +43,18 @@ public record CoprocessorConfig(
     }
   }
 
+  /** Returns the defaults, which do not depend on the machine. */
   public static CoprocessorConfig defaults() {
-    return new CoprocessorConfig(2, 1_024, 64L << 20, 1 << 20, 8L << 20, 1 << 20);
+    return from(StoreSettings.fixed());
+  }
+
+  public static CoprocessorConfig from(Configuration settings) {
+    return new CoprocessorConfig(
+        settings.get(ThreadSettings.COPROCESSOR_THREADS),
+        settings.get(ThreadSettings.COPROCESSOR_QUEUE),
+        settings.get(MemorySettings.PLAN_MEMORY),
+        1 << 20,
+        8L << 20,
+        1 << 20);
   }
 }

@@ -1,5 +1,9 @@
 package io.arrowraft.server.flow;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.server.settings.MemorySettings;
+import io.arrowraft.server.settings.StorageSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Objects;
@@ -20,7 +24,7 @@ import java.util.Objects;
  * @param queuedWritesMin so many may always wait, however slow the store is
  * @param probeInterval how often the engine and the disk are looked at
  * @param memoryBytesMax for unpacked requests, answers under way, plans and pieces of snapshots
- *     together, see {@link MemoryLedger}; 0: what suits the JVM
+ *     together, see {@link MemoryLedger}
  */
 @RecordBuilder
 public record FlowLimits(
@@ -72,9 +76,8 @@ public record FlowLimits(
               + " and "
               + fullBuffers.hard());
     }
-    if (memoryBytesMax < 0) {
-      throw new IllegalArgumentException(
-          "memoryBytesMax must not be negative, is " + memoryBytesMax);
+    if (memoryBytesMax < 1) {
+      throw new IllegalArgumentException("memoryBytesMax must be positive, is " + memoryBytesMax);
     }
     if (throttledBytesPerSecondMin < 1 || queuedWritesMin < 1) {
       throw new IllegalArgumentException(
@@ -97,17 +100,28 @@ public record FlowLimits(
     }
   }
 
+  /** Returns the defaults, which do not depend on the machine. */
   public static FlowLimits defaults() {
+    return from(StoreSettings.fixed());
+  }
+
+  public static FlowLimits from(Configuration settings) {
     return new FlowLimits(
-        new Bounds(20, 36),
-        new Bounds(3, 5),
-        new Bounds(32L << 30, 128L << 30),
+        new Bounds(
+            settings.get(StorageSettings.L0_FILES_SOFT),
+            settings.get(StorageSettings.L0_FILES_HARD)),
+        new Bounds(
+            settings.get(StorageSettings.MEMTABLES_SOFT),
+            settings.get(StorageSettings.MEMTABLES_HARD)),
+        new Bounds(
+            settings.get(StorageSettings.COMPACTION_BYTES_SOFT),
+            settings.get(StorageSettings.COMPACTION_BYTES_HARD)),
         1L << 20,
         Duration.ofMillis(100),
-        Duration.ofMillis(200),
+        settings.get(StorageSettings.QUEUE_DELAY),
         256,
         Duration.ofMillis(250),
-        0);
+        settings.get(MemorySettings.REQUEST_MEMORY));
   }
 
   public FlowLimits withQueue(Duration delay, int writesMin) {

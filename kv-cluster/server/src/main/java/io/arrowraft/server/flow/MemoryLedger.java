@@ -31,7 +31,7 @@ public final class MemoryLedger {
   private MemoryClaim exempt;
 
   /**
-   * @param bytesMax what may be claimed in all; 0: what suits the JVM
+   * @param bytesMax what may be claimed in all
    */
   public MemoryLedger(long bytesMax, MeterRegistry meters) {
     reconfigure(bytesMax);
@@ -47,13 +47,12 @@ public final class MemoryLedger {
         .register(meters);
   }
 
-  /** Changes the bound of a running store; what is claimed stays. 0: what suits the JVM. */
+  /** Changes the bound of a running store; what is claimed stays. */
   public void reconfigure(long changedBytesMax) {
-    if (changedBytesMax < 0) {
-      throw new IllegalArgumentException(
-          "memoryBytesMax must not be negative, is " + changedBytesMax);
+    if (changedBytesMax < 1) {
+      throw new IllegalArgumentException("memoryBytesMax must be positive, is " + changedBytesMax);
     }
-    bytesMax = changedBytesMax == 0 ? JvmMemory.forRequests() : changedBytesMax;
+    bytesMax = changedBytesMax;
   }
 
   /** A claim on nothing yet. */

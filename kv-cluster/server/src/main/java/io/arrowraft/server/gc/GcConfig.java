@@ -1,5 +1,8 @@
 package io.arrowraft.server.gc;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.server.settings.StorageSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import io.arrowraft.storage.mvcc.GarbageScan;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
@@ -45,13 +48,18 @@ public record GcConfig(
     }
   }
 
+  /** Returns the defaults, which do not depend on the machine. */
   public static GcConfig defaults() {
+    return from(StoreSettings.fixed());
+  }
+
+  public static GcConfig from(Configuration settings) {
     return new GcConfig(
-        Duration.ofSeconds(10),
+        settings.get(StorageSettings.GC_POLL_INTERVAL),
         4,
         Duration.ofSeconds(5),
         new GarbageScan.Limits(512, 10_000),
-        100_000,
-        0.1);
+        settings.get(StorageSettings.GC_RATE),
+        settings.get(StorageSettings.GC_GARBAGE_RATIO));
   }
 }

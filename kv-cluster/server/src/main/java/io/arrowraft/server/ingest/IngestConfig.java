@@ -1,6 +1,10 @@
 package io.arrowraft.server.ingest;
 
+import io.arrowraft.config.Configuration;
 import io.arrowraft.server.raw.ApiVersion;
+import io.arrowraft.server.settings.StorageSettings;
+import io.arrowraft.server.settings.StoreSettings;
+import io.arrowraft.server.settings.ThreadSettings;
 import io.arrowraft.storage.mvcc.MvccKeys;
 import java.time.Duration;
 
@@ -52,16 +56,21 @@ public record IngestConfig(
     }
   }
 
+  /** Returns the defaults, which do not depend on the machine. */
   public static IngestConfig defaults() {
+    return from(StoreSettings.fixed());
+  }
+
+  public static IngestConfig from(Configuration settings) {
     return new IngestConfig(
-        2,
+        settings.get(ThreadSettings.IMPORT_THREADS),
         64,
-        32L << 30,
+        settings.get(StorageSettings.IMPORT_STAGED_BYTES),
         512L << 20,
         8 << 10,
-        Duration.ofHours(6),
+        settings.get(StorageSettings.IMPORT_FILE_TTL),
         Duration.ofMinutes(10),
-        ApiVersion.V1);
+        ApiVersion.of(settings.get(StorageSettings.API_VERSION)));
   }
 
   /** The same with other bounds of bytes. */

@@ -1,5 +1,8 @@
 package io.arrowraft.server.lockwait;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.server.settings.ServerSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -19,7 +22,13 @@ public record LockWaitLimits(Duration waitMax, int waitersMax) {
     }
   }
 
+  /** Returns the defaults, which do not depend on the machine. */
   public static LockWaitLimits defaults() {
-    return new LockWaitLimits(Duration.ofSeconds(1), 10_000);
+    return from(StoreSettings.fixed());
+  }
+
+  public static LockWaitLimits from(Configuration settings) {
+    return new LockWaitLimits(
+        settings.get(ServerSettings.LOCK_WAIT_TIMEOUT), settings.get(ServerSettings.LOCK_WAITERS));
   }
 }

@@ -1,5 +1,7 @@
 package io.arrowraft.server.main;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.SettingSource;
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.pd.client.PdClientConfig;
 import io.arrowraft.pd.client.RpcPdClient;
@@ -19,6 +21,10 @@ import io.arrowraft.runtime.threads.SystemRandom;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.runtime.threads.ThreadLoopFactory;
 import io.arrowraft.server.peer.StoreRegions;
+import io.arrowraft.server.settings.MemorySettings;
+import io.arrowraft.server.settings.ServerSettings;
+import io.arrowraft.server.settings.StorageSettings;
+import io.arrowraft.server.settings.ThreadSettings;
 import io.arrowraft.server.status.OnlineConfig;
 import io.arrowraft.server.status.StoreStatusHttp;
 import io.arrowraft.server.store.StoreConfig;
@@ -32,7 +38,6 @@ import io.arrowraft.storage.rocks.RocksMemory;
 import io.arrowraft.storage.rocks.RocksOptions;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -67,22 +72,16 @@ public final class StoreProcess implements AutoCloseable {
   /**
    * Starts a store and waits until it serves.
    *
-   * @param root data directory; made if it is not there
-   * @param pdAddresses {@code host:port} of members of the placement driver
-   * @param memory of this process, shared by all its engines; the caller closes it last
-   * @param faults told when the store must stop at once
-   * @param telemetry shown at the status address, if the configuration names one
-   * @throws RuntimeException naming the port, the directory or the placement driver that stands in
-   *     the way
+   * @param root data directory; created if it does not exist
+   * @param settings see {@link StoreSettings}; the store adds its persisted online changes
+   * @param faults notified when the store must stop immediately
+   * @param telemetry shown at the status address, if there is one
+   * @throws RuntimeException naming the setting, port, directory or placement driver that prevents
+   *     the start
    */
   public static StoreProcess start(
-      Path root,
-      StoreConfig config,
-      List<String> pdAddresses,
-      RocksMemory memory,
-      FaultHandler faults,
-      Telemetry telemetry) {
-    return start(root, config, pdAddresses, memory, faults, telemetry, level -> {});
+      Path root, Configuration settings, FaultHandler faults, Telemetry telemetry) {
+    return start(root, settings, faults, telemetry, level -> {});
   }
 
   /**
@@ -92,21 +91,13 @@ public final class StoreProcess implements AutoCloseable {
    */
   public static StoreProcess start(
       Path root,
-      StoreConfig config,
-      List<String> pdAddresses,
-      RocksMemory memory,
+      Configuration settings,
       FaultHandler faults,
       Telemetry telemetry,
       Consumer<String> logLevels) {
     StoreProcess process = new StoreProcess(logLevels);
     try {
-      process.open(
-          root,
-          config,
-          pdAddresses,
-          memory,
-          new TaskFailures(faults, telemetry.meters()),
-          telemetry);
+      process.open(root, settings, new TaskFailures(faults, telemetry.meters()), telemetry);
       return process;
     } catch (RuntimeException failure) {
       process.opened.close();
@@ -162,43 +153,41 @@ public final class StoreProcess implements AutoCloseable {
     return log.syncs();
   }
 
-  private void open(
-      Path root,
-      StoreConfig config,
-      List<String> pdAddresses,
-      RocksMemory memory,
-      FaultHandler faults,
-      Telemetry telemetry) {
+  private void open(Path root, Configuration configured, FaultHandler faults, Telemetry telemetry) {
+    OnlineConfigFile onlineFile = new OnlineConfigFile(root);
+    Configuration settings = onlineFile.addTo(configured);
+    StoreConfig config = StoreConfig.from(settings);
+    if (settings.source(ServerSettings.LOG_LEVEL) != SettingSource.DEFAULT) {
+      logLevels.accept(settings.get(ServerSettings.LOG_LEVEL));
+    }
+    RocksMemory memory =
+        opened.add(
+            new RocksMemory(
+                settings.get(MemorySettings.BLOCK_CACHE),
+                settings.get(MemorySettings.WRITE_BUFFER_LIMIT)));
     DataDirectory directory = opened.add(DataDirectory.open(root, config.disk()));
     RocksEngine data =
         opened.add(
             directory.openEngine(
-                "data",
-                ColumnFamily.dataFamilies(),
-                RocksOptions.dataDefaults()
-                    .withReplicas()
-                    .withManualWalFlush(config.disk().manualWalFlush()),
-                memory));
+                "data", ColumnFamily.dataFamilies(), dataOptions(settings), memory));
     RocksEngine logEngine =
         opened.add(
             directory.openEngine(
-                DataDirectory.RAFT_LOG,
-                ColumnFamily.logFamilies(),
-                RocksOptions.logDefaults().withManualWalFlush(config.disk().manualWalFlush()),
-                memory));
+                DataDirectory.RAFT_LOG, ColumnFamily.logFamilies(), logOptions(settings), memory));
     data.measure("data", telemetry.meters());
     logEngine.measure("log", telemetry.meters());
     opened.add(this::closeNode);
     String name = directory.root().getFileName().toString();
     // Closed after the loops: what a loop still sends must find the transport's threads alive.
-    GrpcTransportOptions transport = transport(config);
+    GrpcTransportOptions transport =
+        transport(config).withIoThreads(settings.get(ThreadSettings.GRPC_THREADS));
     IoThreads ioThreads = opened.add(IoThreads.start(name, transport));
     client = opened.add(new GrpcRpcClient(ioThreads, transport));
     ThreadLoopFactory loops = opened.add(new ThreadLoopFactory(name, faults));
     Environment environment =
         new Environment(SystemTime.INSTANCE, new SystemRandom(), loops, faults, telemetry.meters());
     opened.add(LockCompaction.start(data, config.disk().locks(), loops.newLoop("lock-compaction")));
-    PdClientConfig pdConfig = PdClientConfig.defaults(pdAddresses);
+    PdClientConfig pdConfig = PdClientConfig.defaults(settings.get(ServerSettings.PD_ENDPOINTS));
     PdClient pd =
         opened.add(
             new RpcPdClient(
@@ -213,7 +202,7 @@ public final class StoreProcess implements AutoCloseable {
         new RaftLogEngine(logEngine, loops.newLoop("raft-log"), faults)
             .readingOn(loops.newPool("raft-log-read", 1, LOG_READS_MAX));
     log.measure(telemetry.meters());
-    StoreConfig listening = openStatus(config, telemetry, loops, name);
+    StoreConfig listening = openStatus(config, settings, telemetry, loops, name);
     node =
         new StoreNode(
             listening,
@@ -239,10 +228,25 @@ public final class StoreProcess implements AutoCloseable {
     directory.claim(new DataDirectory.Owner("store", clusterId, storeId));
     serving =
         new Serving(
-            clusterId,
-            node,
-            new OnlineConfig(
-                node.services().flow(), node.services().maxTsLimit(), node.replicas(), logLevels));
+            clusterId, node, new OnlineConfig(settings, node, onlineFile::write, logLevels));
+  }
+
+  private static RocksOptions dataOptions(Configuration settings) {
+    return RocksOptions.dataDefaults()
+        .withReplicas()
+        .withWriteBufferBytes(settings.get(MemorySettings.WRITE_BUFFER))
+        .withBlockBytes(settings.get(StorageSettings.BLOCK_SIZE))
+        .withTableBytes(settings.get(StorageSettings.TARGET_FILE_SIZE))
+        .withBloomBitsPerKey(settings.get(StorageSettings.BLOOM_BITS))
+        .withBackgroundJobs(settings.get(ThreadSettings.BACKGROUND_JOBS))
+        .withManualWalFlush(settings.get(StorageSettings.MANUAL_WAL_FLUSH));
+  }
+
+  private static RocksOptions logOptions(Configuration settings) {
+    return RocksOptions.logDefaults()
+        .withWriteBufferBytes(settings.get(MemorySettings.RAFT_WRITE_BUFFER))
+        .withBackgroundJobs(settings.get(ThreadSettings.RAFT_BACKGROUND_JOBS))
+        .withManualWalFlush(settings.get(StorageSettings.MANUAL_WAL_FLUSH));
   }
 
   private static GrpcTransportOptions transport(StoreConfig config) {
@@ -251,7 +255,11 @@ public final class StoreProcess implements AutoCloseable {
 
   /** Opens the status address first, so that a store that cannot start can still be looked into. */
   private StoreConfig openStatus(
-      StoreConfig config, Telemetry telemetry, ThreadLoopFactory loops, String name) {
+      StoreConfig config,
+      Configuration settings,
+      Telemetry telemetry,
+      ThreadLoopFactory loops,
+      String name) {
     String asked = config.listen().statusAddress();
     if (asked.isEmpty()) {
       return config;
@@ -259,7 +267,7 @@ public final class StoreProcess implements AutoCloseable {
     int colon = asked.lastIndexOf(':');
     StoreStatusHttp http =
         new StoreStatusHttp(
-            config,
+            settings,
             StoreNode.PROTOCOL_VERSION,
             this::shown,
             telemetry.meters(),

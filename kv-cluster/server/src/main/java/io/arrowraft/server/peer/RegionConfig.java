@@ -1,6 +1,9 @@
 package io.arrowraft.server.peer;
 
+import io.arrowraft.config.Configuration;
 import io.arrowraft.server.replica.ReplicaHost;
+import io.arrowraft.server.settings.RaftSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import io.arrowraft.server.snapshot.SnapshotLimits;
 import io.arrowraft.server.split.LoadSplitConfig;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -63,21 +66,26 @@ public record RegionConfig(
     }
   }
 
+  /** Returns the defaults, which do not depend on the machine. */
   public static RegionConfig defaults() {
+    return from(StoreSettings.fixed());
+  }
+
+  public static RegionConfig from(Configuration settings) {
     return new RegionConfig(
-        96L << 20,
-        2_560_000,
-        LoadSplitConfig.defaults(),
-        Duration.ofSeconds(2),
-        8L << 20,
+        settings.get(RaftSettings.SPLIT_SIZE),
+        settings.get(RaftSettings.SPLIT_KEYS),
+        LoadSplitConfig.from(settings),
+        settings.get(RaftSettings.SPLIT_CHECK_INTERVAL),
+        settings.get(RaftSettings.ENTRY_SIZE),
         8192,
-        SnapshotLimits.defaults(),
+        SnapshotLimits.from(settings),
         Duration.ofMillis(50),
-        Duration.ofSeconds(10),
-        1024,
-        64 * 1024,
-        Duration.ofSeconds(60),
-        Supervision.defaults());
+        settings.get(RaftSettings.LOG_GC_INTERVAL),
+        settings.get(RaftSettings.LOG_ENTRIES_KEPT),
+        settings.get(RaftSettings.LOG_ENTRIES_MAX),
+        settings.get(RaftSettings.LEADER_MISSING_AFTER),
+        Supervision.from(settings));
   }
 
   /** The same with other reasons to split. */

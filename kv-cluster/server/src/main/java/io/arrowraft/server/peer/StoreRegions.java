@@ -1,5 +1,6 @@
 package io.arrowraft.server.peer;
 
+import io.arrowraft.config.Configuration;
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.store.RegionState;
@@ -27,6 +28,7 @@ import io.arrowraft.server.region.RegionObservers;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.region.UnavailableReplica;
 import io.arrowraft.server.replica.StoreMeters;
+import io.arrowraft.server.settings.ThreadSettings;
 import io.arrowraft.server.snapshot.SnapshotBudget;
 import io.arrowraft.server.snapshot.SnapshotInstaller;
 import io.arrowraft.server.state.HeldSafePoint;
@@ -73,7 +75,6 @@ public final class StoreRegions {
    * @param workers tasks that scan or hash at a time
    */
   public record Threads(int regionLoops, int applyLoops, int workers) {
-    private static final int PROCESSORS_PER_LOOP = 4;
 
     public Threads {
       if (regionLoops < 1 || applyLoops < 1 || workers < 1) {
@@ -82,16 +83,11 @@ public final class StoreRegions {
       }
     }
 
-    public static Threads defaults() {
-      return new Threads(2, 2, 2);
-    }
-
-    /**
-     * As few loops as keep a store's share of the processors busy: what shares a loop shares work.
-     */
-    public static Threads forProcessors(int processors) {
-      int loops = Math.max(1, Math.min(4, processors / PROCESSORS_PER_LOOP));
-      return new Threads(loops, loops, 2);
+    public static Threads from(Configuration settings) {
+      return new Threads(
+          settings.get(ThreadSettings.RAFT_THREADS),
+          settings.get(ThreadSettings.APPLY_THREADS),
+          settings.get(ThreadSettings.WORKER_THREADS));
     }
   }
 

@@ -1,6 +1,9 @@
 package io.arrowraft.server.peer;
 
+import io.arrowraft.config.Configuration;
 import io.arrowraft.server.consistency.ConsistencyPace;
+import io.arrowraft.server.settings.RaftSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
@@ -32,16 +35,17 @@ public record Supervision(
     }
   }
 
-  /**
-   * Down after ten minutes, slow from half a second, stalled after three, each region compared once
-   * a day.
-   */
+  /** Returns the defaults, which do not depend on the machine. */
   public static Supervision defaults() {
+    return from(StoreSettings.fixed());
+  }
+
+  public static Supervision from(Configuration settings) {
     return new Supervision(
-        Duration.ofMinutes(10),
+        settings.get(RaftSettings.PEER_DOWN_AFTER),
         Duration.ofMillis(500),
-        Duration.ofSeconds(3),
-        ConsistencyPace.defaults());
+        settings.get(RaftSettings.LOG_STALL_TIMEOUT),
+        ConsistencyPace.from(settings));
   }
 
   /** The same with another time after which a region is compared again; zero: never. */

@@ -1,9 +1,14 @@
 package io.arrowraft.server.service;
 
+import io.arrowraft.config.Configuration;
 import io.arrowraft.server.columnar.ColumnarConfig;
 import io.arrowraft.server.coprocessor.CoprocessorConfig;
 import io.arrowraft.server.lockwait.LockWaitLimits;
 import io.arrowraft.server.raw.ApiVersion;
+import io.arrowraft.server.settings.ServerSettings;
+import io.arrowraft.server.settings.StorageSettings;
+import io.arrowraft.server.settings.StoreSettings;
+import io.arrowraft.server.settings.ThreadSettings;
 import io.arrowraft.server.txn.SchedulerLimits;
 import io.arrowraft.storage.mvcc.MvccKeys;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -24,6 +29,7 @@ import java.util.Objects;
  * @param coprocessor bounds of the coprocessor
  * @param columnar bounds of the columnar tier
  * @param slowRequest requests that take longer are logged
+ * @param maxTsDrift how far a request's timestamp may be ahead of the placement driver's
  * @param api what the cluster speaks
  */
 @RecordBuilder
@@ -39,6 +45,7 @@ public record ServiceConfig(
     CoprocessorConfig coprocessor,
     ColumnarConfig columnar,
     Duration slowRequest,
+    Duration maxTsDrift,
     ApiVersion api)
     implements ServiceConfigBuilder.With {
   public ServiceConfig {
@@ -93,20 +100,30 @@ public record ServiceConfig(
         lockWaits,
         coprocessor,
         ColumnarConfig.defaults(),
-        Duration.ofSeconds(1),
+        StoreSettings.fixed().get(ServerSettings.SLOW_LOG_THRESHOLD),
+        StoreSettings.fixed().get(ServerSettings.MAX_TS_DRIFT),
         ApiVersion.V1);
   }
 
+  /** Returns the defaults, which do not depend on the machine. */
   public static ServiceConfig defaults() {
+    return from(StoreSettings.fixed());
+  }
+
+  public static ServiceConfig from(Configuration settings) {
     return new ServiceConfig(
         8 << 10,
         60L << 20,
-        Duration.ofSeconds(60),
-        4,
-        10_000,
-        2,
-        SchedulerLimits.defaults(),
-        LockWaitLimits.defaults(),
-        CoprocessorConfig.defaults());
+        settings.get(ServerSettings.REQUEST_TIMEOUT),
+        settings.get(ThreadSettings.READ_THREADS),
+        settings.get(ThreadSettings.READ_QUEUE),
+        settings.get(ThreadSettings.WRITE_THREADS),
+        SchedulerLimits.from(settings),
+        LockWaitLimits.from(settings),
+        CoprocessorConfig.from(settings),
+        ColumnarConfig.from(settings),
+        settings.get(ServerSettings.SLOW_LOG_THRESHOLD),
+        settings.get(ServerSettings.MAX_TS_DRIFT),
+        ApiVersion.of(settings.get(StorageSettings.API_VERSION)));
   }
 }

@@ -119,6 +119,7 @@ public final class StoreServices implements AutoCloseable {
     this.columnar = newColumnarTier(environment, served, config.columnar(), schedulerLoop);
     this.coprocessor = coprocessor(environment, regions, config.coprocessor(), schedulerLoop);
     this.maxTsLimit = new MaxTsLimit(time, timestamps);
+    maxTsLimit.reconfigure(config.maxTsDrift());
     RequestGate gate = new RequestGate(config, time, maxTsLimit);
     Answers answers = new Answers(environment.faults(), maxTsLimit);
     RegionLocks locks = new RegionLocks(reads, commands, time);

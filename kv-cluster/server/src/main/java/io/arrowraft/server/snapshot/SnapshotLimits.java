@@ -1,5 +1,9 @@
 package io.arrowraft.server.snapshot;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.server.settings.RaftSettings;
+import io.arrowraft.server.settings.StoreSettings;
+
 /**
  * Limits on what snapshots may take of a store.
  *
@@ -20,9 +24,17 @@ public record SnapshotLimits(int sentMax, int receivedMax, long bytesPerSecond, 
     }
   }
 
-  /** 32 each way, 100 MiB/s, pieces of 1 MiB. */
+  /** Returns the defaults, which do not depend on the machine. */
   public static SnapshotLimits defaults() {
-    return new SnapshotLimits(32, 32, 100L << 20, 1L << 20);
+    return from(StoreSettings.fixed());
+  }
+
+  public static SnapshotLimits from(Configuration settings) {
+    return new SnapshotLimits(
+        settings.get(RaftSettings.SNAPSHOTS_SENT),
+        settings.get(RaftSettings.SNAPSHOTS_RECEIVED),
+        settings.get(RaftSettings.SNAPSHOT_RATE),
+        1L << 20);
   }
 
   public SnapshotLimits withBytesPerSecond(long bytes) {

@@ -1,5 +1,8 @@
 package io.arrowraft.server.split;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.server.settings.RaftSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import java.time.Duration;
 
 /**
@@ -26,9 +29,17 @@ public record LoadSplitConfig(
     }
   }
 
-  /** 3,000 requests or 30 MB a second for 10 s. */
+  /** Returns the defaults, which do not depend on the machine. */
   public static LoadSplitConfig defaults() {
-    return new LoadSplitConfig(3_000, 30L << 20, Duration.ofSeconds(10), Duration.ofSeconds(1));
+    return from(StoreSettings.fixed());
+  }
+
+  public static LoadSplitConfig from(Configuration settings) {
+    return new LoadSplitConfig(
+        settings.get(RaftSettings.SPLIT_QPS),
+        settings.get(RaftSettings.SPLIT_BYTE_RATE),
+        Duration.ofSeconds(10),
+        Duration.ofSeconds(1));
   }
 
   boolean isOn() {

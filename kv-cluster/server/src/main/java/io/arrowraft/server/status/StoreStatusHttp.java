@@ -7,21 +7,23 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.arrowraft.config.ConfigJson;
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.SettingChange;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.rpc.http.HttpAnswer;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpRoutes;
 import io.arrowraft.runtime.TaskFailures;
-import io.arrowraft.runtime.security.SecurityOptions;
 import io.arrowraft.server.region.RegionView;
 import io.arrowraft.server.region.UnavailableReplica;
-import io.arrowraft.server.store.StoreConfig;
+import io.arrowraft.server.settings.ServerSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.UncheckedIOException;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -58,7 +60,7 @@ public final class StoreStatusHttp implements HttpHandler {
     }
   }
 
-  private final StoreConfig config;
+  private final Configuration initial;
   private final String version;
   private final Supplier<Optional<Serving>> store;
   private final Supplier<String> exposition;
@@ -68,6 +70,7 @@ public final class StoreStatusHttp implements HttpHandler {
   private final HttpRoutes routes;
 
   /**
+   * @param initial the settings that are shown until the store serves
    * @param version what this store says of its version
    * @param store asked at each request; empty while the store does not serve
    * @param meters where what the store holds is registered
@@ -75,13 +78,13 @@ public final class StoreStatusHttp implements HttpHandler {
    * @param pool makes the answers; refuses when it is full
    */
   public StoreStatusHttp(
-      StoreConfig config,
+      Configuration initial,
       String version,
       Supplier<Optional<Serving>> store,
       MeterRegistry meters,
       Supplier<String> exposition,
       Executor pool) {
-    this.config = config;
+    this.initial = initial;
     this.version = version;
     this.store = store;
     this.exposition = exposition;
@@ -92,6 +95,7 @@ public final class StoreStatusHttp implements HttpHandler {
         HttpRoutes.builder()
             .get("/metrics", (request, parts) -> onPool(this::metrics))
             .get("/config", (request, parts) -> onPool(this::config))
+            .get("/config/settings", (request, parts) -> onPool(this::details))
             .post("/config", (request, parts) -> onPool(() -> change(request.body())))
             .get("/status", (request, parts) -> onPool(() -> serving(this::status)))
             .get("/regions", (request, parts) -> onPool(() -> serving(StoreStatusHttp::regions)))
@@ -132,49 +136,20 @@ public final class StoreStatusHttp implements HttpHandler {
     return HttpAnswer.metrics(exposition.get());
   }
 
-  /** Settings under TiKV's names: clients look at {@code storage} before they write raw data. */
+  private Configuration settings() {
+    return store.get().flatMap(Serving::online).map(OnlineConfig::current).orElse(initial);
+  }
+
+  /** TiKV's format: its clients read {@code storage} before they write raw data. */
   private HttpAnswer config() {
-    ObjectNode root = object();
-    root.putObject("storage")
-        .put("api-version", config.services().api().number())
-        .put("enable-ttl", true);
-    root.putObject("server")
-        .put("addr", config.listen().host() + ":" + config.listen().port())
-        .put("status-addr", config.listen().statusAddress());
-    SecurityOptions security = config.listen().security();
-    root.putObject("security")
-        .put("ca-path", security.caPath())
-        .put("cert-path", security.certPath())
-        .put("key-path", security.keyPath())
-        .putPOJO("cert-allowed-cn", security.names().allowed());
-    root.putObject("coprocessor").put("region-split-size", config.regions().splitBytes() + "B");
-    root.putObject("raftstore")
-        .put("pd-heartbeat-tick-interval", config.regionHeartbeat().toMillis() + "ms")
-        .put("pd-store-heartbeat-tick-interval", config.storeHeartbeat().toMillis() + "ms")
-        .put("lock-cf-compact-interval", config.disk().locks().interval().toMillis() + "ms")
-        .put("lock-cf-compact-bytes-threshold", config.disk().locks().bytesThreshold() + "B")
-        .put("raft-entry-max-size", config.raft().entryBytesMax() + "B")
-        .put("capacity", config.capacityBytes() + "B");
-    store.get().flatMap(Serving::online).ifPresent(online -> show(online, root));
-    return HttpAnswer.json(root.toString());
+    return HttpAnswer.json(ConfigJson.tree(settings()).toString());
   }
 
-  /** Each part of a name is an object in the next. */
-  private static void show(OnlineConfig online, ObjectNode root) {
-    online
-        .values()
-        .forEach(
-            (name, value) -> {
-              String[] parts = name.split("\\.");
-              ObjectNode place = root;
-              for (int i = 0; i < parts.length - 1; i++) {
-                place = place.withObjectProperty(parts[i]);
-              }
-              place.put(parts[parts.length - 1], value);
-            });
+  private HttpAnswer details() {
+    return HttpAnswer.json(ConfigJson.details(settings()).toString());
   }
 
-  /** Takes {@code {"name": value, ...}}, as TiKV does. */
+  /** Takes {@code {"name": value, ...}}, as TiKV does. A null value resets a setting. */
   private HttpAnswer change(String body) {
     Optional<OnlineConfig> online = store.get().flatMap(Serving::online);
     if (online.isEmpty()) {
@@ -186,13 +161,13 @@ public final class StoreStatusHttp implements HttpHandler {
         return HttpAnswer.error(
             400, "send an object such as {\"storage.flow-control.l0-files-threshold\": 20}");
       }
-      Map<String, String> changes = new LinkedHashMap<>();
-      wanted.properties().forEach(each -> changes.put(each.getKey(), each.getValue().asText()));
-      online.get().change(changes);
+      online.get().change(SettingChange.read(StoreSettings.CATALOG, wanted));
     } catch (JsonProcessingException malformed) {
       return HttpAnswer.error(400, "not JSON: " + malformed.getOriginalMessage());
-    } catch (IllegalArgumentException | ArithmeticException refused) {
-      return HttpAnswer.error(400, String.valueOf(refused.getMessage()));
+    } catch (IllegalArgumentException invalid) {
+      return HttpAnswer.error(400, invalid.getMessage());
+    } catch (UncheckedIOException unsaved) {
+      return HttpAnswer.error(500, "The settings were not changed. " + unsaved.getMessage());
     }
     return config();
   }
@@ -206,7 +181,7 @@ public final class StoreStatusHttp implements HttpHandler {
             .put("cluster_id", Long.toUnsignedString(serving.clusterId()))
             .put("store_id", serving.storeId())
             .put("address", serving.address())
-            .put("status_address", config.listen().statusAddress())
+            .put("status_address", initial.get(ServerSettings.STATUS_ADDRESS))
             .put("region_count", serving.regions().size())
             .put("leader_count", leaders)
             .put("failed_tasks", TaskFailures.count(meters));

@@ -1,5 +1,7 @@
 package io.arrowraft.server.store;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.TlsSettings;
 import io.arrowraft.raft.RaftGroupConfig;
 import io.arrowraft.raft.grpc.RpcTransportOptions;
 import io.arrowraft.runtime.rpc.AdvertisedAddress;
@@ -9,6 +11,10 @@ import io.arrowraft.server.ingest.IngestConfig;
 import io.arrowraft.server.peer.RegionConfig;
 import io.arrowraft.server.peer.StoreRegions;
 import io.arrowraft.server.service.ServiceConfig;
+import io.arrowraft.server.settings.RaftSettings;
+import io.arrowraft.server.settings.ServerSettings;
+import io.arrowraft.server.settings.StorageSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import io.arrowraft.storage.engine.DiskOptions;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
@@ -52,6 +58,9 @@ public record StoreConfig(
    */
   private static final int REST_TICKS = 50;
 
+  /** Larger than any disk, so that the store reports the size of its disk. */
+  private static final long UNLIMITED_CAPACITY_BYTES = 1L << 50;
+
   /**
    * @param host address to listen on
    * @param port port to listen on; 0: any free one
@@ -87,7 +96,7 @@ public record StoreConfig(
     }
 
     /** Refuses to listen at an address that others can't be told. */
-    void requireReachable() {
+    public void requireReachable() {
       AdvertisedAddress.require(host, advertisedHost);
     }
 
@@ -140,21 +149,54 @@ public record StoreConfig(
     }
   }
 
-  /** A store on {@code host:port} with the defaults of all its parts. */
+  /** A store on {@code host:port}, with defaults that do not depend on the machine. */
   public static StoreConfig defaults(String host, int port) {
+    return from(StoreSettings.fixed().with(ServerSettings.ADDRESS, host + ":" + port));
+  }
+
+  /**
+   * Builds the configuration of all components from settings.
+   *
+   * @throws IllegalArgumentException if the settings contradict each other
+   */
+  public static StoreConfig from(Configuration settings) {
+    settings.validate();
+    String address = settings.get(ServerSettings.ADDRESS);
+    long capacity = settings.get(StorageSettings.CAPACITY);
+    RaftGroupConfig raft =
+        RaftGroupConfig.withElection(
+            settings.get(RaftSettings.TICK_INTERVAL),
+            settings.get(RaftSettings.ELECTION_TICKS),
+            settings.get(RaftSettings.HEARTBEAT_TICKS));
     return new StoreConfig(
-        new Listen(host, port, "", "", Map.of(), SecurityOptions.none()),
-        1L << 40,
-        Duration.ofSeconds(10),
-        Duration.ofSeconds(60),
-        StoreRegions.Threads.defaults(),
-        RegionConfig.defaults(),
-        RaftGroupConfig.defaults().withLazyCommitNotice(true).withRest(REST_TICKS),
+        new Listen(
+            ServerSettings.host(address),
+            ServerSettings.port(address),
+            settings.get(ServerSettings.ADVERTISE_HOST),
+            settings.get(ServerSettings.STATUS_ADDRESS),
+            settings.get(ServerSettings.LABELS),
+            TlsSettings.read(settings, ServerSettings.CA_PATH)),
+        capacity == 0 ? UNLIMITED_CAPACITY_BYTES : capacity,
+        settings.get(RaftSettings.STORE_HEARTBEAT),
+        settings.get(RaftSettings.REGION_HEARTBEAT),
+        StoreRegions.Threads.from(settings),
+        RegionConfig.from(settings),
+        raft.withProposals(
+                raft.proposalsMax(), Math.toIntExact(settings.get(RaftSettings.ENTRY_SIZE)))
+            .withLazyCommitNotice(true)
+            .withRest(settings.get(RaftSettings.HIBERNATE) ? REST_TICKS : 0),
         RpcTransportOptions.defaults(),
-        ServiceConfig.defaults(),
-        DiskOptions.defaults(),
-        GcConfig.defaults(),
-        IngestConfig.defaults());
+        ServiceConfig.from(settings),
+        new DiskOptions(
+            settings.get(StorageSettings.MANUAL_WAL_FLUSH),
+            settings.get(StorageSettings.RESERVE_SPACE),
+            settings.get(StorageSettings.LOW_SPACE),
+            settings.get(StorageSettings.LOW_SPACE_PERCENT),
+            new DiskOptions.LockCompaction(
+                settings.get(StorageSettings.LOCK_COMPACT_INTERVAL),
+                settings.get(StorageSettings.LOCK_COMPACT_BYTES))),
+        GcConfig.from(settings),
+        IngestConfig.from(settings));
   }
 
   public StoreConfig withHeartbeats(Duration store, Duration region) {

@@ -2,6 +2,8 @@ package io.arrowraft.server.txn;
 
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.runtime.TimeSource;
+import io.arrowraft.server.settings.ServerSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -21,9 +23,6 @@ import org.slf4j.LoggerFactory;
  * for use by any thread.
  */
 public final class MaxTsLimit {
-  /** TiKV's, too. */
-  public static final Duration MAX_DRIFT_DEFAULT = Duration.ofSeconds(60);
-
   /** TiKV's {@code storage.max-ts.cache-sync-interval}. */
   private static final Duration SYNC_INTERVAL = Duration.ofSeconds(15);
 
@@ -33,7 +32,7 @@ public final class MaxTsLimit {
   private final Supplier<? extends CompletionStage<Long>> timestamps;
   private final AtomicBoolean asking = new AtomicBoolean();
   private volatile Heard heard;
-  private volatile Duration maxDrift = MAX_DRIFT_DEFAULT;
+  private volatile Duration maxDrift = StoreSettings.fixed().get(ServerSettings.MAX_TS_DRIFT);
 
   /** What the placement driver said, and when by the monotonic clock. */
   private record Heard(long physicalMillis, long nanos) {}

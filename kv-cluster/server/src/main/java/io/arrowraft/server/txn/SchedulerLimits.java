@@ -1,6 +1,9 @@
 package io.arrowraft.server.txn;
 
+import io.arrowraft.config.Configuration;
 import io.arrowraft.server.flow.FlowLimits;
+import io.arrowraft.server.settings.StorageSettings;
+import io.arrowraft.server.settings.StoreSettings;
 import java.util.Objects;
 
 /**
@@ -27,8 +30,16 @@ public record SchedulerLimits(int pendingCommandsMax, long pendingBytesMax, Flow
     this(pendingCommandsMax, pendingBytesMax, FlowLimits.defaults());
   }
 
+  /** Returns the defaults, which do not depend on the machine. */
   public static SchedulerLimits defaults() {
-    return new SchedulerLimits(10_000, 100L << 20);
+    return from(StoreSettings.fixed());
+  }
+
+  public static SchedulerLimits from(Configuration settings) {
+    return new SchedulerLimits(
+        settings.get(StorageSettings.PENDING_COMMANDS),
+        settings.get(StorageSettings.PENDING_BYTES),
+        FlowLimits.from(settings));
   }
 
   public SchedulerLimits withFlow(FlowLimits other) {

@@ -80,14 +80,6 @@ class MemoryLedgerTest {
     assertThat(ledger.usedBytes()).isZero();
   }
 
-  @Test
-  void theBoundFollowsTheJvm() {
-    assertThat(JvmMemory.forRequests(512 * MB, 256 * MB)).isEqualTo(128 * MB);
-    assertThat(JvmMemory.forRequests(4096 * MB, 512 * MB)).isEqualTo(256 * MB);
-    assertThat(JvmMemory.forRequests(128 * MB, 64 * MB)).as("one answer fits").isEqualTo(64 * MB);
-    assertThat(new MemoryLedger(0, new SimpleMeterRegistry()).bytesMax()).isPositive();
-  }
-
   /** What is on account is always the sum of the open claims, and nothing stays of closed ones. */
   @Property(tries = 100)
   void nothingLeaksWhateverClaimsDo(@ForAll long seed) {

@@ -11,7 +11,7 @@ import io.arrowraft.rpc.http.HttpAnswer;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.runtime.security.RoleTable;
 import io.arrowraft.server.region.RegionView;
-import io.arrowraft.server.store.StoreConfig;
+import io.arrowraft.server.settings.StoreSettings;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,7 @@ class StoreStatusHttpTest {
   private Executor pool = Runnable::run;
   private final StoreStatusHttp http =
       new StoreStatusHttp(
-          StoreConfig.defaults("127.0.0.1", 20160),
+          StoreSettings.fixed(),
           "6.5.0",
           () -> store,
           meters,

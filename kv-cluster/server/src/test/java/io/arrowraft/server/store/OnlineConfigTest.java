@@ -4,17 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.arrowraft.config.SettingSource;
 import io.arrowraft.rpc.http.HttpAnswer;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.server.peer.TestPd;
+import io.arrowraft.server.settings.StoreSettings;
 import io.arrowraft.server.status.OnlineConfig;
 import io.arrowraft.server.status.StoreStatusHttp;
 import io.arrowraft.storage.memory.MemoryEngine;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Settings that are changed over HTTP while the store runs. */
 class OnlineConfigTest {
   private final List<String> levels = new ArrayList<>();
+  private Consumer<Map<String, String>> persist = values -> {};
   private RunningStore store;
   private OnlineConfig online;
   private StoreStatusHttp http;
@@ -41,13 +48,10 @@ class OnlineConfigTest {
     RunningStore.get(store.node.start());
     online =
         new OnlineConfig(
-            store.node.services().flow(),
-            store.node.services().maxTsLimit(),
-            store.node.replicas(),
-            levels::add);
+            StoreSettings.fixed(), store.node, values -> persist.accept(values), levels::add);
     http =
         new StoreStatusHttp(
-            StoreConfig.defaults("127.0.0.1", 20160),
+            StoreSettings.fixed(),
             "6.5.0",
             () ->
                 Optional.of(
@@ -101,29 +105,42 @@ class OnlineConfigTest {
 
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.body())
-        .contains(
-            "'soon' is no value for storage.flow-control.queue-delay: write a duration such as");
+        .contains("Invalid value 'soon' for storage.flow-control.queue-delay: expected a duration");
     assertThat(store.node.replicas().snapshots().limits().bytesPerSecond()).isEqualTo(100L << 20);
   }
 
   @Test
   void valuesThatDoNotGoTogetherAreRefused() {
-    assertThat(post("{\"storage.flow-control.l0-files-threshold\": 50}").body())
-        .contains("these settings do not go together", "need 0 <= soft < hard, not 50, 36");
+    assertThat(post("{\"storage.flow-control.l0-files-threshold\": 37}").body())
+        .contains(
+            "l0-files-threshold (37, source: online) must be less than", "l0-files-limit (36)");
     assertThat(post("{\"storage.flow-control.l0-files-limit\": 60}").body())
-        .contains("must be refused before the engine stops everybody");
+        .contains("'60' for storage.flow-control.l0-files-limit: expected 1 to 39");
     assertThat(post("{\"log.level\": \"loud\"}").body())
-        .contains("'loud' is no value for log.level: use one of trace, debug, info, warn, error");
+        .contains("'loud' for log.level: expected one of trace, debug, info, warn, error");
   }
 
   @Test
   void whatCannotBeChangedOnlineIsSaid() {
     assertThat(post("{\"raftstore.capacity\": \"1GB\"}").body())
-        .contains(
-            "'raftstore.capacity' (here '1GB') is no setting that can be changed while the store"
-                + " runs");
+        .contains("raftstore.capacity cannot be changed online");
     assertThat(post("nonsense").body()).contains("not JSON");
     assertThat(post("[]").body()).contains("send an object such as");
+  }
+
+  @Test
+  void changeThatCannotBePersistedHasNoEffect() {
+    persist =
+        values -> {
+          throw new UncheckedIOException("disk full", new IOException());
+        };
+
+    HttpAnswer answer = post("{\"coprocessor.region-split-size\": \"64MiB\"}");
+
+    assertThat(answer.status()).isEqualTo(500);
+    assertThat(answer.body()).contains("were not changed", "disk full");
+    assertThat(store.node.replicas().config().splitBytes()).isEqualTo(96L << 20);
+    assertThat(online.current().values(SettingSource.ONLINE)).isEmpty();
   }
 
   private HttpAnswer post(String body) {

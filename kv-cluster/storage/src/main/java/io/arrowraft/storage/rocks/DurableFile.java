@@ -9,11 +9,11 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /** Small files that a power cut leaves as they were or as they are to be, and never in between. */
-final class DurableFile {
+public final class DurableFile {
   private DurableFile() {}
 
   /** Writes or replaces a file; on return it is durable. */
-  static void write(Path file, String text) throws IOException {
+  public static void write(Path file, String text) throws IOException {
     write(file, text.getBytes(StandardCharsets.UTF_8));
   }
 

@@ -6,7 +6,7 @@ import io.arrowraft.pd.region.StorePeers;
 import io.arrowraft.pd.schedule.ClusterView;
 import io.arrowraft.pd.schedule.Scheduler;
 import io.arrowraft.pd.schedule.StoreView;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -156,7 +156,7 @@ public final class BalanceRegion implements Scheduler {
     for (StoreView store : view.stores()) {
       most = Math.max(most, store.storePeers().regions());
     }
-    double set = view.config().ratio(Option.TOLERANT_SIZE_RATIO);
+    double set = view.config().get(ClusterSettings.TOLERANT_SIZE_RATIO);
     return meanMib(view) * (set > 0 ? set : Math.max(1, most * TOLERANCE));
   }
 

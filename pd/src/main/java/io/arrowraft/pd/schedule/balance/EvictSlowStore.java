@@ -4,7 +4,7 @@ import io.arrowraft.pd.operator.Operator;
 import io.arrowraft.pd.schedule.ClusterView;
 import io.arrowraft.pd.schedule.Scheduler;
 import io.arrowraft.pd.schedule.StoreView;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -55,7 +55,7 @@ public final class EvictSlowStore implements Scheduler {
       }
       return;
     }
-    int bound = view.config().count(Option.SLOW_STORE_EVICTING_SCORE);
+    int bound = view.config().get(ClusterSettings.SLOW_STORE_EVICTING_SCORE);
     List<StoreView> slow =
         view.stores().stream().filter(s -> s.takesLeaders() && score(s) >= bound).toList();
     long well =

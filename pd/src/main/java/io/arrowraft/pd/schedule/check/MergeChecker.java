@@ -8,7 +8,7 @@ import io.arrowraft.pd.schedule.Checker;
 import io.arrowraft.pd.schedule.CheckerPauses;
 import io.arrowraft.pd.schedule.ClusterView;
 import io.arrowraft.pd.schedule.StoreView;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.proto.metapb.Peer;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class MergeChecker implements Checker {
 
   @Override
   public List<Operator> check(ClusterView view, RegionInfo region) {
-    if (view.config().count(Option.MERGE_SCHEDULE_LIMIT) == 0
+    if (view.config().get(ClusterSettings.MERGE_SCHEDULE_LIMIT) == 0
         || pauses.isPaused(name())
         || !isSmall(view, region, 1)
         || splitLately.test(region.id())
@@ -51,7 +51,7 @@ public final class MergeChecker implements Checker {
     Optional<RegionInfo> after =
         view.regions().after(region).filter(other -> mayJoin(view, region, other, other));
     Optional<RegionInfo> before =
-        view.config().flag(Option.ENABLE_ONE_WAY_MERGE)
+        view.config().get(ClusterSettings.ENABLE_ONE_WAY_MERGE)
             ? Optional.empty()
             : view.regions().before(region).filter(other -> mayJoin(view, region, other, region));
     Optional<RegionInfo> target = after;
@@ -125,7 +125,7 @@ public final class MergeChecker implements Checker {
         && !splitLately.test(other.id())
         && isCalm(view, other)
         && view.rules().splitKeys(first.startKey(), second.endKey()).isEmpty()
-        && (view.config().flag(Option.ENABLE_CROSS_TABLE_MERGE)
+        && (view.config().get(ClusterSettings.ENABLE_CROSS_TABLE_MERGE)
             || !TableBorders.separates(first.startKey(), second.startKey()))
         && storesTake(view, region, other);
   }
@@ -143,8 +143,8 @@ public final class MergeChecker implements Checker {
   }
 
   private static boolean isSmall(ClusterView view, RegionInfo region, int factor) {
-    long mib = (long) factor * view.config().count(Option.MAX_MERGE_REGION_SIZE);
-    long keys = (long) factor * view.config().count(Option.MAX_MERGE_REGION_KEYS);
+    long mib = (long) factor * view.config().get(ClusterSettings.MAX_MERGE_REGION_SIZE);
+    long keys = (long) factor * view.config().get(ClusterSettings.MAX_MERGE_REGION_KEYS);
     // A region of which nothing is known yet is not small.
     return region.approximateBytes() > 0
         && region.approximateBytes() <= mib << 20

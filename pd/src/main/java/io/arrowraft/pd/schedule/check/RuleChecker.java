@@ -11,7 +11,7 @@ import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.schedule.Checker;
 import io.arrowraft.pd.schedule.ClusterView;
 import io.arrowraft.pd.schedule.StoreView;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
 import java.util.Comparator;
@@ -47,7 +47,7 @@ public final class RuleChecker implements Checker {
 
   private static Optional<Operator> serve(ClusterView view, RegionInfo region, RuleFit fit) {
     if (fit.peers().size() < fit.rule().count()) {
-      return view.config().flag(Option.ENABLE_MAKE_UP_REPLICA)
+      return view.config().get(ClusterSettings.ENABLE_MAKE_UP_REPLICA)
           ? add(view, region, fit)
           : Optional.empty();
     }
@@ -84,7 +84,10 @@ public final class RuleChecker implements Checker {
             || view.store(peer.getStoreId()).filter(StoreView::isDown).isPresent();
     boolean wanted =
         view.config()
-            .flag(down ? Option.ENABLE_REMOVE_DOWN_REPLICA : Option.ENABLE_REPLACE_OFFLINE_REPLICA);
+            .get(
+                down
+                    ? ClusterSettings.ENABLE_REMOVE_DOWN_REPLICA
+                    : ClusterSettings.ENABLE_REPLACE_OFFLINE_REPLICA);
     return wanted
         ? replace(
             view,
@@ -173,7 +176,7 @@ public final class RuleChecker implements Checker {
   private static Optional<Operator> improve(ClusterView view, RegionInfo region, RuleFit fit) {
     List<String> labels = fit.rule().locationLabels();
     if (labels.isEmpty()
-        || !view.config().flag(Option.ENABLE_LOCATION_REPLACEMENT)
+        || !view.config().get(ClusterSettings.ENABLE_LOCATION_REPLACEMENT)
         || !region.down().isEmpty()
         || !region.pending().isEmpty()) {
       return Optional.empty();
@@ -207,7 +210,7 @@ public final class RuleChecker implements Checker {
   private static Optional<Operator> removeOrphan(
       ClusterView view, RegionInfo region, RegionFit fit) {
     if (fit.orphans().isEmpty()
-        || !view.config().flag(Option.ENABLE_REMOVE_EXTRA_REPLICA)
+        || !view.config().get(ClusterSettings.ENABLE_REMOVE_EXTRA_REPLICA)
         || fit.rules().stream().anyMatch(rule -> !rule.satisfied())) {
       return Optional.empty();
     }

@@ -9,7 +9,7 @@ import io.arrowraft.pd.schedule.Checker;
 import io.arrowraft.pd.schedule.ClusterView;
 import io.arrowraft.pd.schedule.StoreView;
 import io.arrowraft.pd.schedule.check.JointStateChecker;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ final class Patrol {
   }
 
   void run(ClusterView view, OperatorController controller) {
-    int batch = view.config().count(Option.PATROL_REGION_BATCH);
+    int batch = view.config().get(ClusterSettings.PATROL_REGION_BATCH);
     for (long id : takeSuspects(batch)) {
       view.regions().find(id).ifPresent(region -> check(view, controller, region));
     }

@@ -14,7 +14,7 @@ import io.arrowraft.pd.schedule.balance.Scatterer;
 import io.arrowraft.pd.schedule.check.MergeChecker;
 import io.arrowraft.pd.schedule.check.RuleChecker;
 import io.arrowraft.pd.schedule.check.SplitChecker;
-import io.arrowraft.pd.settings.Option;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.Settings;
 import io.arrowraft.pd.store.StoreRegistry;
 import io.arrowraft.pd.store.StoreStatus;
@@ -69,11 +69,12 @@ public final class Scheduling {
     this.limiter = new StoreLimiter(time, settings::storeLimit);
     this.flow =
         new HotRegionStatistics(
-            time, () -> settings.config().count(Option.HOT_REGION_CACHE_HITS_THRESHOLD));
+            time, () -> settings.config().get(ClusterSettings.HOT_REGION_CACHE_HITS_THRESHOLD));
     this.controller = new OperatorController(time, regions, limiter, this::isAlive);
     this.damage = new DamageReports(regions);
     this.pauses = new CheckerPauses(time);
-    this.splits = new SplitTimes(time, () -> settings.config().span(Option.SPLIT_MERGE_INTERVAL));
+    this.splits =
+        new SplitTimes(time, () -> settings.config().get(ClusterSettings.SPLIT_MERGE_INTERVAL));
     this.patrol =
         new Patrol(
             List.of(
@@ -135,7 +136,8 @@ public final class Scheduling {
   /** A region has got another shape, as its leader or the store where it was split says. */
   public void changed(RegionInfo region, ReportOutcome.Accepted outcome) {
     outcome.removed().forEach(flow::forget);
-    patrol.heard(region, outcome.shapeChanged(), settings.config().count(Option.MAX_REPLICAS));
+    patrol.heard(
+        region, outcome.shapeChanged(), settings.config().get(ClusterSettings.MAX_REPLICAS));
   }
 
   /** A region came of a split. */
@@ -171,7 +173,7 @@ public final class Scheduling {
     controller.sweep();
     flow.sweep();
     storeWatch.look(stores.all(), settings.config());
-    if (settings.config().flag(Option.HALT_SCHEDULING)) {
+    if (settings.config().get(ClusterSettings.HALT_SCHEDULING)) {
       return;
     }
     ClusterView view = view();

@@ -2,8 +2,8 @@ package io.arrowraft.pd.schedule.round;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.pd.settings.PdSettings;
 import io.arrowraft.pd.settings.ScheduleConfig;
-import io.arrowraft.pd.settings.ScheduleLimits;
 import io.arrowraft.pd.store.StoreStatus;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.metapb.StoreState;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the log tells of stores that come and go. */
 class StoreWatchTest {
-  private final ScheduleConfig config = ScheduleConfig.defaults(ScheduleLimits.defaults(), 3);
+  private final ScheduleConfig config = new ScheduleConfig(PdSettings.fixed());
   private final StoreWatch watch = new StoreWatch();
 
   @Test

@@ -1,0 +1,42 @@
+package io.arrowraft.config;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+
+/** The limits of a JVM's heap and direct memory. */
+public record JvmSizes(long heapBytes, long directBytes) {
+
+  /** Returns the limits of this JVM. Without an explicit limit, direct memory equals the heap. */
+  public static JvmSizes current() {
+    long heap = option("MaxHeapSize", Runtime.getRuntime().maxMemory());
+    return new JvmSizes(heap, option("MaxDirectMemorySize", heap));
+  }
+
+  private static long option(String name, long unset) {
+    HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    long value = vm == null ? 0 : Long.parseLong(vm.getVMOption(name).getValue());
+    return value > 0 ? value : unset;
+  }
+
+  /** Returns the options that start a JVM with these limits. */
+  public List<String> options() {
+    return List.of(
+        "-Xmx" + (heapBytes >> 20) + "m", "-XX:MaxDirectMemorySize=" + (directBytes >> 20) + "m");
+  }
+
+  /**
+   * Records these limits in a configuration where they differ from the configured ones, so that
+   * budgets derive from the memory that the JVM really has.
+   */
+  public Configuration override(Configuration settings, Setting<Long> heap, Setting<Long> direct) {
+    Configuration actual = settings;
+    if (actual.get(heap) != heapBytes) {
+      actual = actual.withUnchecked(SettingSource.JVM, heap, heapBytes);
+    }
+    if (actual.get(direct) != directBytes) {
+      actual = actual.withUnchecked(SettingSource.JVM, direct, directBytes);
+    }
+    return actual;
+  }
+}

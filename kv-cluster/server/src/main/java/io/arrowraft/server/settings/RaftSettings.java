@@ -1,0 +1,167 @@
+package io.arrowraft.server.settings;
+
+import io.arrowraft.config.Relation;
+import io.arrowraft.config.Setting;
+import io.arrowraft.pd.client.RegionInfo;
+import io.arrowraft.raft.RaftGroupConfig;
+import io.arrowraft.raft.grpc.RpcTransportOptions;
+import java.time.Duration;
+import java.util.List;
+
+/** Raft timing, the Raft log, snapshots, region splits and heartbeats of a store. */
+public final class RaftSettings {
+  private static final RaftGroupConfig RAFT = RaftGroupConfig.defaults();
+  private static final int SNAPSHOTS_MAX = RpcTransportOptions.defaults().snapshotsMax();
+
+  public static final Setting<Duration> TICK_INTERVAL =
+      Setting.duration("raftstore.raft-base-tick-interval", RAFT.tickInterval())
+          .range("10ms", "10s")
+          .description("Duration of a Raft tick. Use the same value on all stores.");
+
+  public static final Setting<Integer> ELECTION_TICKS =
+      Setting.integer("raftstore.raft-election-timeout-ticks", RAFT.raft().electionTicks())
+          .unit("ticks")
+          .range(3, 1_000)
+          .description(
+              "A follower starts an election after one to two times this many ticks without a"
+                  + " message from the leader. Use the same value on all stores.");
+
+  public static final Setting<Integer> HEARTBEAT_TICKS =
+      Setting.integer("raftstore.raft-heartbeat-ticks", RAFT.raft().heartbeatTicks())
+          .unit("ticks")
+          .range(1, 100)
+          .description("Interval between a leader's heartbeats. Use the same value on all stores.");
+
+  public static final Setting<Boolean> HIBERNATE =
+      Setting.flag("raftstore.hibernate-regions", true)
+          .description("Stop the ticks and heartbeats of a region while it is idle.");
+
+  public static final Setting<Long> ENTRY_SIZE =
+      Setting.size("raftstore.raft-entry-max-size", RAFT.entryBytesMax())
+          .range("8MiB", "32MiB")
+          .description("Maximum size of one write to a region.");
+
+  public static final Setting<Duration> LOG_GC_INTERVAL =
+      Setting.duration("raftstore.raft-log-gc-tick-interval", "10s")
+          .range("100ms", "1h")
+          .description("How often Raft logs are compacted.");
+
+  public static final Setting<Integer> LOG_ENTRIES_KEPT =
+      Setting.integer("raftstore.raft-log-gc-threshold", 1_024)
+          .unit("entries")
+          .description("Applied entries that a region's log retains for followers that lag.");
+
+  public static final Setting<Integer> LOG_ENTRIES_MAX =
+      Setting.integer("raftstore.raft-log-gc-count-limit", 65_536)
+          .unit("entries")
+          .description("A follower that lags by more entries receives a snapshot instead.");
+
+  public static final Setting<Duration> LOG_STALL_TIMEOUT =
+      Setting.duration("raftstore.log-stall-timeout", "3s")
+          .range("500ms", "10m")
+          .description("The store gives up its leaders when a Raft log write takes longer.");
+
+  public static final Setting<Duration> REGION_HEARTBEAT =
+      Setting.duration("raftstore.pd-heartbeat-tick-interval", "1m")
+          .range("100ms", "10m")
+          .description("How often a leader reports an unchanged region to the placement driver.");
+
+  public static final Setting<Duration> STORE_HEARTBEAT =
+      Setting.duration("raftstore.pd-store-heartbeat-tick-interval", "10s")
+          .range("100ms", "10m")
+          .description(
+              "How often the store reports to the placement driver. Keep it well below the"
+                  + " placement driver's schedule.store-disconnect-time.");
+
+  public static final Setting<Duration> PEER_DOWN_AFTER =
+      Setting.duration("raftstore.max-peer-down-duration", "10m")
+          .range("1s", "720h")
+          .description("A leader reports a peer as down after this time without a response.");
+
+  public static final Setting<Duration> LEADER_MISSING_AFTER =
+      Setting.duration("raftstore.max-leader-missing-duration", "1m")
+          .range("1s", "24h")
+          .description(
+              "After this time without a leader, a replica checks with the placement driver whether"
+                  + " it has been removed from its region.");
+
+  public static final Setting<Duration> CONSISTENCY_INTERVAL =
+      Setting.duration("raftstore.consistency-check-interval", "24h")
+          .range("0s", "8760h")
+          .description("How often the replicas of a region are compared. 0s disables the check.");
+
+  public static final Setting<Long> CONSISTENCY_RATE =
+      Setting.size("raftstore.consistency-check-bytes-per-sec", "16MiB")
+          .range("1KiB", "1TiB")
+          .description("Data that background consistency checks may read per second.");
+
+  public static final Setting<Long> SNAPSHOT_RATE =
+      Setting.size("server.snap-io-max-bytes-per-sec", "100MiB")
+          .range("1MiB", "1TiB")
+          .online()
+          .description("Snapshot data that the store may send, and may receive, per second.");
+
+  public static final Setting<Integer> SNAPSHOTS_SENT =
+      Setting.integer("server.concurrent-send-snap-limit", SNAPSHOTS_MAX)
+          .unit("snapshots")
+          .range(1, SNAPSHOTS_MAX)
+          .online()
+          .description("Snapshots that the store may send concurrently.");
+
+  public static final Setting<Integer> SNAPSHOTS_RECEIVED =
+      Setting.integer("server.concurrent-recv-snap-limit", SNAPSHOTS_MAX)
+          .unit("snapshots")
+          .range(1, 1_024)
+          .online()
+          .description("Snapshots that the store may receive concurrently.");
+
+  public static final Setting<Long> SPLIT_SIZE =
+      Setting.size("coprocessor.region-split-size", RegionInfo.DEFAULT_SPLIT_BYTES)
+          .range("1KiB", "1TiB")
+          .online()
+          .description("Target size of a region. A region is split at 1.5 times this size.");
+
+  public static final Setting<Integer> SPLIT_KEYS =
+      Setting.integer("coprocessor.region-split-keys", 2_560_000)
+          .unit("keys")
+          .range(2, 1_000_000_000)
+          .online()
+          .description("Target number of keys in a region. It is split at 1.5 times this number.");
+
+  public static final Setting<Duration> SPLIT_CHECK_INTERVAL =
+      Setting.duration("raftstore.split-region-check-tick-interval", "2s")
+          .range("100ms", "1h")
+          .description("How often regions that received writes are checked for their size.");
+
+  public static final Setting<Integer> SPLIT_QPS =
+      Setting.integer("split.qps-threshold", 3_000)
+          .unit("requests per second")
+          .description(
+              "A region is split when its reads or its writes stay above this rate for 10 seconds."
+                  + " 0 disables load-based splits.");
+
+  public static final Setting<Long> SPLIT_BYTE_RATE =
+      Setting.size("split.byte-threshold", "30MiB")
+          .range("1KiB", "1TiB")
+          .description(
+              "A region is split when more data than this is read or written per second for 10"
+                  + " seconds.");
+
+  public static final Relation HEARTBEAT = Relation.below(HEARTBEAT_TICKS, ELECTION_TICKS);
+
+  /** See {@link RaftGroupConfig#withElection}. */
+  public static final Relation ELECTION_OUTLASTS_LEASE =
+      new Relation(
+          List.of(TICK_INTERVAL, ELECTION_TICKS),
+          values ->
+              RaftGroupConfig.isSafeElection(values.get(TICK_INTERVAL), values.get(ELECTION_TICKS)),
+          "%s and %s give an election timeout that is shorter than the default, so a leader's lease"
+              + " could outlast it. Increase one of them.");
+
+  public static final Relation LOG_ENTRIES = Relation.below(LOG_ENTRIES_KEPT, LOG_ENTRIES_MAX);
+
+  public static final Relation ENTRY_FITS =
+      Relation.atMost(ENTRY_SIZE, StorageSettings.PENDING_BYTES);
+
+  private RaftSettings() {}
+}

@@ -1,0 +1,53 @@
+package io.arrowraft.server.settings;
+
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.JvmSizes;
+import io.arrowraft.config.Machine;
+import io.arrowraft.config.SettingCatalog;
+import io.arrowraft.config.SettingSource;
+import io.arrowraft.config.TlsSettings;
+
+/** The catalog of a store's settings. */
+public final class StoreSettings {
+  public static final SettingCatalog CATALOG =
+      SettingCatalog.of(
+          "a store",
+          ServerSettings.class,
+          TlsSettings.class,
+          MemorySettings.class,
+          ThreadSettings.class,
+          StorageSettings.class,
+          RaftSettings.class);
+
+  /**
+   * Two loops of each kind, so that regions on different loops interact even on a small machine.
+   */
+  private static final Configuration FIXED =
+      CATALOG
+          .defaults(Machine.REFERENCE)
+          .with(SettingSource.LOCAL_CLUSTER, ThreadSettings.RAFT_THREADS, 2)
+          .with(SettingSource.LOCAL_CLUSTER, ThreadSettings.APPLY_THREADS, 2)
+          .with(SettingSource.LOCAL_CLUSTER, StorageSettings.RESERVE_SPACE, 0L)
+          .with(SettingSource.LOCAL_CLUSTER, ServerSettings.ADDRESS, "127.0.0.1:0")
+          .with(SettingSource.LOCAL_CLUSTER, ServerSettings.STATUS_ADDRESS, "");
+
+  private StoreSettings() {}
+
+  /**
+   * Returns settings that are the same on every machine, for simulations, tests and benchmarks. The
+   * store listens on a free port, has no status address and reserves no disk space.
+   */
+  public static Configuration fixed() {
+    return FIXED;
+  }
+
+  /** Returns the limits that the JVM of a store should have. */
+  public static JvmSizes jvmSizes(Configuration settings) {
+    return new JvmSizes(settings.get(MemorySettings.HEAP), settings.get(MemorySettings.DIRECT));
+  }
+
+  /** Records the JVM memory that a store really has. */
+  public static Configuration inJvm(Configuration settings, JvmSizes actual) {
+    return actual.override(settings, MemorySettings.HEAP, MemorySettings.DIRECT);
+  }
+}

@@ -1,0 +1,82 @@
+package io.arrowraft.server.settings;
+
+import io.arrowraft.config.Setting;
+
+/** Thread pools of a store and their queues. The default sizes derive from {@link #CPU_COUNT}. */
+public final class ThreadSettings {
+  private static final int THREADS_MAX = 1024;
+
+  public static final Setting<Integer> CPU_COUNT =
+      Setting.integer(
+              "cpu-count",
+              "the processors of the machine or container",
+              values -> values.machine().processors())
+          .unit("processors")
+          .range(1, THREADS_MAX)
+          .description("Number of processors from which the default thread counts are derived.");
+
+  public static final Setting<Integer> GRPC_THREADS =
+      threads("server.grpc-concurrency", 4, 1, THREADS_MAX)
+          .description("Threads that read from and write to network connections.");
+
+  public static final Setting<Integer> READ_THREADS =
+      threads("readpool.storage.normal-concurrency", 2, 4, THREADS_MAX)
+          .description("Threads that serve key-value gets and scans.");
+
+  public static final Setting<Integer> READ_QUEUE =
+      Setting.integer("readpool.storage.max-tasks", 10_000)
+          .unit("requests")
+          .range(1, 1_000_000)
+          .description("Reads that may wait for a thread. Further reads receive ServerIsBusy.");
+
+  public static final Setting<Integer> COPROCESSOR_THREADS =
+      threads("readpool.coprocessor.normal-concurrency", 1, 2, THREADS_MAX)
+          .description("Threads that execute coprocessor plans.");
+
+  public static final Setting<Integer> COPROCESSOR_QUEUE =
+      Setting.integer("readpool.coprocessor.max-tasks", 1_024)
+          .unit("plans")
+          .range(1, 1_000_000)
+          .description("Plans that may run or wait. Further plans receive ServerIsBusy.");
+
+  public static final Setting<Integer> WRITE_THREADS =
+      threads("storage.scheduler-worker-pool-size", 4, 2, 8)
+          .description("Threads that check write commands for conflicts before they are proposed.");
+
+  public static final Setting<Integer> RAFT_THREADS =
+      threads("raftstore.store-pool-size", 4, 1, 4)
+          .description("Event loops that run the Raft groups of the store's regions.");
+
+  public static final Setting<Integer> APPLY_THREADS =
+      threads("raftstore.apply-pool-size", 4, 1, 4)
+          .description("Event loops that apply committed Raft entries to RocksDB.");
+
+  public static final Setting<Integer> WORKER_THREADS =
+      threads("raftstore.worker-pool-size", 8, 2, 4)
+          .description("Threads for background work on regions, such as snapshots and splits.");
+
+  public static final Setting<Integer> BACKGROUND_JOBS =
+      threads("rocksdb.max-background-jobs", 2, 2, 8)
+          .description("Concurrent flushes and compactions of the data.");
+
+  public static final Setting<Integer> RAFT_BACKGROUND_JOBS =
+      threads("raftdb.max-background-jobs", 4, 2, 4)
+          .description("Concurrent flushes and compactions of the Raft log.");
+
+  public static final Setting<Integer> IMPORT_THREADS =
+      threads("import.num-threads", 4, 2, 8)
+          .description("Threads that sort and write the files of bulk imports.");
+
+  private ThreadSettings() {}
+
+  private static Setting.Builder<Integer> threads(String key, int divisor, int min, int max) {
+    String share = divisor == 1 ? "cpu-count" : "cpu-count / " + divisor;
+    String limits = max == THREADS_MAX ? "at least " + min : "between " + min + " and " + max;
+    return Setting.integer(
+            key,
+            share + ", " + limits,
+            values -> Math.max(min, Math.min(max, values.get(CPU_COUNT) / divisor)))
+        .unit("threads")
+        .range(1, THREADS_MAX);
+  }
+}

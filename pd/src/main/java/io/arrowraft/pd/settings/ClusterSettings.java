@@ -1,0 +1,265 @@
+package io.arrowraft.pd.settings;
+
+import io.arrowraft.config.Relation;
+import io.arrowraft.config.Setting;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Settings of the whole cluster: scheduling, replication and garbage collection. Online changes are
+ * replicated. Read the effective values from {@link Settings#config}.
+ */
+public final class ClusterSettings {
+  static final int REPLICAS_MAX = 1_000;
+
+  public static final Setting<Integer> LEADER_SCHEDULE_LIMIT =
+      Setting.integer("schedule.leader-schedule-limit", 8)
+          .unit("operators")
+          .online()
+          .description("Leader transfers that may run concurrently.");
+
+  public static final Setting<Integer> REGION_SCHEDULE_LIMIT =
+      Setting.integer("schedule.region-schedule-limit", 2048)
+          .unit("operators")
+          .online()
+          .description("Region moves for balancing that may run concurrently.");
+
+  public static final Setting<Integer> REPLICA_SCHEDULE_LIMIT =
+      Setting.integer("schedule.replica-schedule-limit", 16)
+          .unit("operators")
+          .online()
+          .description("Replica repairs that may run concurrently.");
+
+  public static final Setting<Integer> MERGE_SCHEDULE_LIMIT =
+      Setting.integer("schedule.merge-schedule-limit", 8)
+          .unit("merges")
+          .online()
+          .description("Region merges that may run concurrently. 0 disables merging.");
+
+  public static final Setting<Integer> HOT_REGION_SCHEDULE_LIMIT =
+      Setting.integer("schedule.hot-region-schedule-limit", 4)
+          .unit("operators")
+          .online()
+          .description("Moves of hot regions that may run concurrently.");
+
+  public static final Setting<Integer> HOT_REGION_CACHE_HITS_THRESHOLD =
+      Setting.integer("schedule.hot-region-cache-hits-threshold", 3)
+          .unit("reports")
+          .range(1, 1_000)
+          .online()
+          .description("A region counts as hot after this many reports of high traffic.");
+
+  public static final Setting<Integer> MAX_SNAPSHOT_COUNT =
+      Setting.integer("schedule.max-snapshot-count", 64)
+          .unit("snapshots")
+          .online()
+          .description(
+              "A store that sends, receives or applies more snapshots is not given further"
+                  + " moves.");
+
+  public static final Setting<Integer> MAX_PENDING_PEER_COUNT =
+      Setting.integer("schedule.max-pending-peer-count", 64)
+          .unit("peers")
+          .online()
+          .description("A store that has more lagging peers is not given further moves.");
+
+  public static final Setting<Integer> MAX_MERGE_REGION_SIZE =
+      Setting.integer("schedule.max-merge-region-size", 20)
+          .unit("MiB")
+          .online()
+          .description("A region up to this size may be merged with a neighbor.");
+
+  public static final Setting<Integer> MAX_MERGE_REGION_KEYS =
+      Setting.integer("schedule.max-merge-region-keys", 200_000)
+          .unit("keys")
+          .online()
+          .description("A region with up to this many keys may be merged with a neighbor.");
+
+  public static final Setting<Duration> SPLIT_MERGE_INTERVAL =
+      Setting.duration("schedule.split-merge-interval", "1h")
+          .online()
+          .description("A region is not merged within this time after a split.");
+
+  public static final Setting<Boolean> ENABLE_ONE_WAY_MERGE =
+      Setting.flag("schedule.enable-one-way-merge", false)
+          .online()
+          .description("Merge a region only into the next region, never into the previous one.");
+
+  public static final Setting<Boolean> ENABLE_CROSS_TABLE_MERGE =
+      Setting.flag("schedule.enable-cross-table-merge", true)
+          .online()
+          .description("Allow merging regions that belong to different tables.");
+
+  public static final Setting<Duration> PATROL_REGION_INTERVAL =
+      Setting.duration("schedule.patrol-region-interval", "200ms")
+          .range("10ms", "1h")
+          .online()
+          .description("Interval between two scheduling rounds.");
+
+  public static final Setting<Integer> PATROL_REGION_BATCH =
+      Setting.integer("schedule.patrol-region-batch", 512)
+          .unit("regions")
+          .range(1, 1_000_000)
+          .online()
+          .description("Regions that are checked in each scheduling round.");
+
+  public static final Setting<Duration> MAX_STORE_DOWN_TIME =
+      Setting.duration("schedule.max-store-down-time", "30m")
+          .online()
+          .description(
+              "After this time without a heartbeat, the replicas of a store are re-created on"
+                  + " other stores.");
+
+  public static final Setting<Duration> STORE_DISCONNECT_TIME =
+      Setting.duration("schedule.store-disconnect-time", "20s")
+          .online()
+          .description(
+              "After this time without a heartbeat, a store receives no new peers or leaders.");
+
+  public static final Setting<Double> LOW_SPACE_RATIO =
+      Setting.number("schedule.low-space-ratio", 0.8)
+          .range(0, 1)
+          .online()
+          .description(
+              "A store that uses more than this fraction of its capacity receives no new peers.");
+
+  public static final Setting<Double> HIGH_SPACE_RATIO =
+      Setting.number("schedule.high-space-ratio", 0.7)
+          .range(0, 1)
+          .online()
+          .description(
+              "Above this fraction of used capacity, balancing takes the free space of a store"
+                  + " into account.");
+
+  public static final Setting<Double> TOLERANT_SIZE_RATIO =
+      Setting.number("schedule.tolerant-size-ratio", 0)
+          .online()
+          .description(
+              "Imbalance between stores that is tolerated, as a multiple of the region size."
+                  + " With 0, it is chosen automatically.");
+
+  public static final Setting<Double> STORE_LIMIT =
+      Setting.number("schedule.store-limit", 15)
+          .unit("peers per minute")
+          .range("0.001", "1000000000")
+          .online()
+          .description("Rate at which peers may be added to a store, and removed from it.");
+
+  public static final Setting<Boolean> ENABLE_JOINT_CONSENSUS =
+      Setting.flag("schedule.enable-joint-consensus", true)
+          .online()
+          .description("Use joint consensus to replace a peer in one membership change.");
+
+  public static final Setting<Boolean> ENABLE_REMOVE_DOWN_REPLICA =
+      Setting.flag("schedule.enable-remove-down-replica", true)
+          .online()
+          .description("Replace the replicas on stores that are down.");
+
+  public static final Setting<Boolean> ENABLE_REPLACE_OFFLINE_REPLICA =
+      Setting.flag("schedule.enable-replace-offline-replica", true)
+          .online()
+          .description("Replace the replicas on stores that are being drained.");
+
+  public static final Setting<Boolean> ENABLE_MAKE_UP_REPLICA =
+      Setting.flag("schedule.enable-make-up-replica", true)
+          .online()
+          .description("Add replicas to regions that have too few.");
+
+  public static final Setting<Boolean> ENABLE_REMOVE_EXTRA_REPLICA =
+      Setting.flag("schedule.enable-remove-extra-replica", true)
+          .online()
+          .description("Remove replicas from regions that have too many.");
+
+  public static final Setting<Boolean> ENABLE_LOCATION_REPLACEMENT =
+      Setting.flag("schedule.enable-location-replacement", true)
+          .online()
+          .description("Move replicas to improve their isolation by location.");
+
+  public static final Setting<Boolean> HALT_SCHEDULING =
+      Setting.flag("schedule.halt-scheduling", false)
+          .online()
+          .description("Stop all automatic scheduling.");
+
+  public static final Setting<Integer> SLOW_STORE_EVICTING_SCORE =
+      Setting.integer("schedule.slow-store-evicting-score", 80)
+          .online()
+          .description(
+              "Leaders are moved away from a store whose slow score, which ranges from 1 to"
+                  + " 100, reaches this value.");
+
+  public static final Setting<Integer> MAX_REPLICAS =
+      Setting.integer("replication.max-replicas", 3)
+          .unit("replicas")
+          .range(1, REPLICAS_MAX)
+          .online()
+          .description("Voting replicas of each region.");
+
+  public static final Setting<List<String>> LOCATION_LABELS =
+      Setting.list("replication.location-labels")
+          .online()
+          .description(
+              "Store labels that describe the topology, from the largest failure domain to the"
+                  + " smallest, such as zone and host.");
+
+  public static final Setting<String> ISOLATION_LEVEL =
+      Setting.string("replication.isolation-level", "")
+          .online()
+          .description(
+              "A location label in which all replicas of a region must differ. If empty,"
+                  + " isolation is best effort.");
+
+  public static final Setting<Boolean> STRICTLY_MATCH_LABEL =
+      Setting.flag("replication.strictly-match-label", false)
+          .online()
+          .description("Reject a store whose labels do not match replication.location-labels.");
+
+  public static final Setting<Boolean> ENABLE_PLACEMENT_RULES =
+      Setting.flag("replication.enable-placement-rules", true)
+          .online()
+          .description("Apply the stored placement rules.");
+
+  public static final Setting<List<String>> REJECT_LEADER =
+      Setting.list("label-property.reject-leader")
+          .matching(
+              "labels such as zone=b",
+              all -> all.stream().allMatch(label -> label.indexOf('=') > 0))
+          .online()
+          .description("Stores with one of these labels do not receive leaders.");
+
+  public static final Setting<Boolean> GC_ENABLE =
+      Setting.flag("gc.gc-enable", true)
+          .online()
+          .description("Advance the GC safe point automatically.");
+
+  public static final Setting<Duration> GC_LIFE_TIME =
+      Setting.duration("gc.gc-life-time", "10m")
+          .range("1s", "876000h")
+          .online()
+          .description("How long old versions remain readable.");
+
+  public static final Setting<Duration> GC_RUN_INTERVAL =
+      Setting.duration("gc.gc-run-interval", "10m")
+          .range("1s", "876000h")
+          .online()
+          .description("How often the GC safe point advances.");
+
+  public static final Setting<Duration> GC_MAX_WAIT_TIME =
+      Setting.duration("gc.gc-max-wait-time", "24h")
+          .online()
+          .description("How long a running transaction can hold back the GC safe point.");
+
+  public static final Relation SPACE_RATIOS = Relation.atMost(HIGH_SPACE_RATIO, LOW_SPACE_RATIO);
+
+  public static final Relation STORE_TIMEOUTS =
+      Relation.atMost(STORE_DISCONNECT_TIME, MAX_STORE_DOWN_TIME);
+
+  public static final Relation ISOLATION_IS_A_LABEL =
+      new Relation(
+          List.of(ISOLATION_LEVEL, LOCATION_LABELS),
+          values ->
+              values.get(ISOLATION_LEVEL).isEmpty()
+                  || values.get(LOCATION_LABELS).contains(values.get(ISOLATION_LEVEL)),
+          "%s must be one of the location-labels. Add it to %s.");
+
+  private ClusterSettings() {}
+}

@@ -1,0 +1,99 @@
+package io.arrowraft.pd.settings;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.Relation;
+import io.arrowraft.config.Setting;
+import io.arrowraft.config.SettingChange;
+import io.arrowraft.config.SettingSource;
+import io.arrowraft.pd.state.PdCommand;
+import io.arrowraft.pd.state.SettingsState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores online changes of settings in the replicated state, as {@code config/KEY}. Earlier
+ * versions stored the name without its section; such records are still read.
+ */
+final class OnlineValues {
+  private static final Logger LOG = LoggerFactory.getLogger(OnlineValues.class);
+  private static final String PREFIX = "config/";
+
+  private OnlineValues() {}
+
+  /**
+   * Returns the one command that applies a change.
+   *
+   * @throws IllegalArgumentException if the change is invalid
+   */
+  static PdCommand.ChangeSettings command(
+      Configuration current, SettingsState stored, SettingChange change) {
+    Configuration changed = current.with(change);
+    Map<String, String> put = new TreeMap<>();
+    for (String key : change.set().keySet()) {
+      put.put(
+          PREFIX + key, TextNode.valueOf(changed.text(changed.catalog().require(key))).toString());
+    }
+    List<String> removed = new ArrayList<>();
+    change.reset().forEach(key -> removed.add(PREFIX + key));
+    for (String name : stored.under(PREFIX).keySet()) {
+      String key = keyOf(name);
+      if (!name.equals(PREFIX + key)
+          && (put.containsKey(PREFIX + key) || change.reset().contains(key))) {
+        removed.add(name);
+      }
+    }
+    return new PdCommand.ChangeSettings(put, removed);
+  }
+
+  /**
+   * Adds the stored values to a member's own settings. This never fails, because a member cannot
+   * refuse the replicated state: it skips only the values that it cannot use.
+   */
+  static Configuration addTo(Configuration own, SettingsState stored) {
+    Configuration values = own;
+    for (Map.Entry<String, String> record : stored.under(PREFIX).entrySet()) {
+      String key = keyOf(record.getKey());
+      try {
+        values =
+            values.with(
+                SettingSource.ONLINE, Map.of(key, RuleJson.parse(record.getValue()).asText()));
+      } catch (IllegalArgumentException unusable) {
+        LOG.atWarn().addKeyValue("reason", unusable.getMessage()).log("ignoring a stored setting");
+      }
+    }
+    for (Relation relation : own.catalog().relations()) {
+      values = satisfy(relation, values);
+    }
+    return values;
+  }
+
+  /**
+   * A member's file, or two concurrent changes, can contradict the stored values. The settings of
+   * the relation then fall back, starting with the source of the lowest precedence.
+   */
+  private static Configuration satisfy(Relation relation, Configuration configured) {
+    Configuration values = configured;
+    List<String> keys = relation.settings().stream().map(Setting::key).toList();
+    for (SettingSource source : SettingSource.values()) {
+      Optional<String> violation = relation.violation(values);
+      if (violation.isPresent() && keys.stream().anyMatch(values.values(source)::containsKey)) {
+        LOG.atWarn()
+            .addKeyValue("source", source.label())
+            .addKeyValue("reason", violation.get())
+            .log("ignoring contradictory settings");
+        values = values.without(source, keys);
+      }
+    }
+    return values;
+  }
+
+  private static String keyOf(String name) {
+    return PdSettings.CATALOG.qualify(name.substring(PREFIX.length()));
+  }
+}

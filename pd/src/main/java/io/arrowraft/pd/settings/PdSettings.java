@@ -1,0 +1,192 @@
+package io.arrowraft.pd.settings;
+
+import static io.arrowraft.config.Machine.fraction;
+
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.JvmSizes;
+import io.arrowraft.config.Machine;
+import io.arrowraft.config.Relation;
+import io.arrowraft.config.Setting;
+import io.arrowraft.config.SettingCatalog;
+import io.arrowraft.config.SettingSource;
+import io.arrowraft.config.TlsSettings;
+import io.arrowraft.pd.tso.TimestampWindow;
+import io.arrowraft.raft.RaftGroupConfig;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The catalog of the placement driver's settings, and the settings that concern one member. These
+ * take effect at the start. Settings for the whole cluster are declared in {@link ClusterSettings}.
+ */
+public final class PdSettings {
+  private static final RaftGroupConfig RAFT = RaftGroupConfig.defaults();
+  private static final TimestampWindow WINDOW = TimestampWindow.defaults();
+
+  /** The memory of a member on a small machine and in a local cluster. */
+  public static final long SMALL_MEMORY_BYTES = 384L << 20;
+
+  public static final Setting<String> NAME =
+      Setting.string("name", "pd-1")
+          .matching("a name that is not empty", name -> !name.isEmpty())
+          .description("Name of this member, unique within the cluster.");
+
+  public static final Setting<String> DATA_DIR =
+      Setting.string("data-dir", "")
+          .description("Data directory of this member. It is created if it does not exist.");
+
+  public static final Setting<String> HOST =
+      Setting.string("host", "127.0.0.1").description("Address to listen on.");
+
+  public static final Setting<Integer> PORT =
+      Setting.integer("port", 2379)
+          .range(0, 65_535)
+          .description("Port for gRPC and HTTP, used by clients, stores and other members.");
+
+  public static final Setting<String> ADVERTISE_HOST =
+      Setting.string("advertise-host", "")
+          .description(
+              "Host name that clients and other members use to reach this member. If empty, host is"
+                  + " used.");
+
+  public static final Setting<String> INITIAL_CLUSTER =
+      Setting.string("initial-cluster", "")
+          .description(
+              "All members that start a new cluster together, including this one, as"
+                  + " NAME=HOST:PORT,... Without this setting and join, this is the only member.");
+
+  public static final Setting<List<String>> JOIN =
+      Setting.list("join")
+          .description("Addresses of members of a running cluster that this member joins.");
+
+  public static final Setting<String> CA_PATH = TlsSettings.caPath("security.cacert-path");
+
+  public static final Setting<String> LOG_LEVEL =
+      Setting.string("log.level", "info")
+          .oneOf("trace", "debug", "info", "warn", "error")
+          .description("Minimum severity of the messages that are logged.");
+
+  public static final Setting<Duration> TICK_INTERVAL =
+      Setting.duration("tick-interval", RAFT.tickInterval())
+          .range("10ms", "10s")
+          .description("Duration of a tick of the members' Raft group.");
+
+  public static final Setting<Duration> ELECTION_INTERVAL =
+      Setting.duration(
+              "election-interval", RAFT.tickInterval().multipliedBy(RAFT.raft().electionTicks()))
+          .range("1s", "1m")
+          .description(
+              "A member starts an election after one to two times this time without a message from"
+                  + " the leader.");
+
+  public static final Setting<Duration> TSO_SAVE_INTERVAL =
+      Setting.duration("tso-save-interval", WINDOW.ahead())
+          .range("1s", "1m")
+          .description("How far ahead of the clock the persisted limit for timestamps is set.");
+
+  public static final Setting<Duration> TSO_UPDATE_INTERVAL =
+      Setting.duration("tso-update-physical-interval", WINDOW.tick())
+          .range("1ms", "250ms")
+          .description("How often the physical part of timestamps is advanced to the clock.");
+
+  public static final Setting<Integer> WAITERS =
+      Setting.integer("pd-server.max-waiters", 100_000)
+          .unit("requests")
+          .range(1, 10_000_000)
+          .description("Requests that may wait for timestamps, and for ids, at the same time.");
+
+  public static final Setting<Boolean> MANUAL_WAL_FLUSH =
+      Setting.flag("pd-server.manual-wal-flush", false)
+          .description(
+              "Keep unsynced WAL data in the process, so that killing it has the effect of a power"
+                  + " failure. Intended for crash tests.");
+
+  public static final Setting<Long> MEMORY_LIMIT =
+      Setting.size(
+              "pd-server.server-memory-limit",
+              "1/2 of the memory of the machine or container, and at least 384MiB",
+              values ->
+                  Math.max(SMALL_MEMORY_BYTES, fraction(values.machine().memoryBytes(), 1, 2)))
+          .range("192MiB", "1PiB")
+          .description(
+              "Memory that the member's process should use. The defaults of the heap, direct memory"
+                  + " and the block cache are parts of it.");
+
+  public static final Setting<Long> HEAP =
+      Setting.size(
+              "pd-server.heap-size",
+              "2/3 of pd-server.server-memory-limit, and at most 31GiB",
+              values -> Math.min(31L << 30, fraction(values.get(MEMORY_LIMIT), 2, 3)))
+          .range("128MiB", "1PiB")
+          .description("Maximum heap size. The launcher passes it to the JVM as -Xmx.");
+
+  public static final Setting<Long> DIRECT =
+      Setting.size(
+              "pd-server.direct-memory-size",
+              "1/4 of pd-server.heap-size",
+              values -> fraction(values.get(HEAP), 1, 4))
+          .range("32MiB", "1PiB")
+          .description(
+              "Maximum memory for network buffers. The launcher passes it to the JVM as"
+                  + " -XX:MaxDirectMemorySize.");
+
+  public static final Setting<Long> BLOCK_CACHE =
+      Setting.size("pd-server.block-cache-capacity", "16MiB")
+          .range("8MiB", "1TiB")
+          .description(
+              "Size of RocksDB's block cache and write buffers. The member serves from the heap, so"
+                  + " a small cache suffices.");
+
+  public static final Relation PARTS_FIT =
+      new Relation(
+          List.of(HEAP, DIRECT, BLOCK_CACHE, MEMORY_LIMIT),
+          PdSettings::partsFit,
+          "%s, %s and %s together exceed %s. Reduce one of them, or raise the limit.");
+
+  /** See {@link RaftGroupConfig#withElection}. */
+  public static final Relation ELECTION_OUTLASTS_LEASE =
+      new Relation(
+          List.of(ELECTION_INTERVAL, TICK_INTERVAL),
+          values ->
+              electionTicks(values) > RAFT.raft().heartbeatTicks()
+                  && RaftGroupConfig.isSafeElection(
+                      values.get(TICK_INTERVAL), electionTicks(values)),
+          "%s is too short for %s: it must be at least 3 ticks, and at least 900ms plus one tick."
+              + " Increase the election interval.");
+
+  public static final SettingCatalog CATALOG =
+      SettingCatalog.of(
+          "the placement driver", PdSettings.class, TlsSettings.class, ClusterSettings.class);
+
+  private PdSettings() {}
+
+  /** Returns defaults that are the same on every machine, for simulations, tests and benchmarks. */
+  public static Configuration fixed() {
+    return CATALOG.defaults(Machine.REFERENCE);
+  }
+
+  /** Returns the limits that the JVM of a member should have. */
+  public static JvmSizes jvmSizes(Configuration settings) {
+    return new JvmSizes(settings.get(HEAP), settings.get(DIRECT));
+  }
+
+  /** Records the JVM memory that a member really has. */
+  public static Configuration inJvm(Configuration settings, JvmSizes actual) {
+    return actual.override(settings, HEAP, DIRECT);
+  }
+
+  static int electionTicks(Configuration values) {
+    return (int) values.get(ELECTION_INTERVAL).dividedBy(values.get(TICK_INTERVAL));
+  }
+
+  /** Sizes that came from JVM options are not checked: the JVM may never use them. */
+  private static boolean partsFit(Configuration values) {
+    long sum = values.get(BLOCK_CACHE);
+    for (Setting<Long> part : List.of(HEAP, DIRECT)) {
+      sum += values.source(part) == SettingSource.JVM ? 0 : values.get(part);
+    }
+    return values.source(MEMORY_LIMIT).compareTo(SettingSource.FILE) >= 0
+        ? sum <= values.get(MEMORY_LIMIT)
+        : sum <= Math.max(values.get(MEMORY_LIMIT), values.machine().memoryBytes());
+  }
+}
