@@ -54,6 +54,15 @@
     </dependency>
     <dependency><groupId>com.holdenkarau</groupId><artifactId>spark-testing-base_${scala.binary.version}</artifactId><scope>test</scope></dependency>
 
+    <!-- Uses the Jackson, Parquet and Hadoop versions that Spark brings. -->
+    <dependency>
+      <groupId>io.arrowraft</groupId>
+      <artifactId>arrowraft-backup</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-embedded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-client</artifactId><scope>test</scope></dependency>

@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
 import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.write.RowLevelOperationTable;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
@@ -72,6 +73,7 @@ final class ReadTimestampRule extends Rule<LogicalPlan> {
     @Override
     public boolean isDefinedAt(LogicalPlan plan) {
       return isOf(ClusterTable.class, plan)
+          || (plan instanceof DataSourceV2Relation read && ChangeFeed.of(read.table()).isPresent())
           || (plan instanceof V2WriteCommand write && isOf(TikvTable.class, write.table()));
     }
 
@@ -94,13 +96,16 @@ final class ReadTimestampRule extends Rule<LogicalPlan> {
     }
 
     private DataSourceV2Relation read(DataSourceV2Relation relation) {
-      ClusterTable table = ((ClusterTable) relation.table()).read();
+      Optional<ChangeFeed> feed = ChangeFeed.of(relation.table());
+      Table table = feed.isPresent() ? relation.table() : ((ClusterTable) relation.table()).read();
+      TikvCluster cluster =
+          feed.isPresent() ? feed.get().cluster() : ((ClusterTable) table).cluster();
       return relation.copy(
           table,
           relation.output(),
           relation.catalog(),
           relation.identifier(),
-          new StampedOptions(relation.options(), timestampOf(table.cluster())),
+          new StampedOptions(relation.options(), timestampOf(cluster)),
           relation.timeTravelSpec());
     }
 

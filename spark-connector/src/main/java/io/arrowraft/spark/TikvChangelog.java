@@ -36,7 +36,7 @@ record TikvChangelog(
     TableSchema schema,
     ChangeInterval range,
     CaseInsensitiveStringMap catalogOptions)
-    implements Changelog {
+    implements Changelog, ChangeFeed {
 
   /**
    * The changes of a table; empty if there is no such table.
@@ -52,10 +52,22 @@ record TikvChangelog(
     ChangeInterval range = interval(context.range());
     Optional<TableSchema> schema =
         range.upTo().isPresent()
-            ? cluster.tableAt(name, QueryTimestamp.fixed(cluster, range.upTo().getAsLong()).value())
+            ? tableAt(
+                cluster, name, QueryTimestamp.fixed(cluster, range.upTo().getAsLong()).value())
             : cluster.table(name);
     return schema.map(
         found -> new TikvChangelog(cluster, requireNoClash(found), range, catalogOptions));
+  }
+
+  /** The table that had the name at a timestamp, or else the one that has been renamed to it. */
+  private static Optional<TableSchema> tableAt(TikvCluster cluster, TableName name, long upTo) {
+    return cluster
+        .tableAt(name, upTo)
+        .or(
+            () ->
+                cluster
+                    .table(name)
+                    .flatMap(now -> cluster.history().tableWithId(now.tableId(), upTo)));
   }
 
   private static TableSchema requireNoClash(TableSchema schema) {
@@ -139,6 +151,8 @@ record TikvChangelog(
         TikvReadOptions.merged(
             catalogOptions,
             TikvReadOptions.ofSession(CollectionConverters.asJava(SQLConf.get().getAllConfs())));
-    return new ChangelogScanBuilder(cluster, schema, range, ChangelogOptions.of(options, session));
+    ChangelogOptions parsed = ChangelogOptions.of(options, session);
+    QueryTimestamp end = TikvTable.timestamp(cluster, range.upTo(), parsed.read(), options);
+    return new ChangelogScanBuilder(cluster, schema, range, parsed, end);
   }
 }

@@ -18,8 +18,10 @@ public final class TikvSessionExtensions
     extensions.injectPlanNormalizationRule(session -> new DeleteAllRule());
     extensions.injectPlanNormalizationRule(session -> new RandomSplitRule());
     extensions.injectPlanNormalizationRule(session -> new ReadTimestampRule());
+    extensions.injectPlanNormalizationRule(session -> new ChangeSequenceRule());
     // Hints are resolved before a transaction loads its tables again.
     extensions.injectHintResolutionRule(session -> new PastRelationsRule());
+    extensions.injectHintResolutionRule(session -> new StreamStartRule());
     // The last place before Spark pushes anything down.
     extensions.injectPreCBORule(session -> new MistranslationRule());
     extensions.injectPreCBORule(session -> new NotNullWritesRule());

@@ -17,6 +17,7 @@ import io.arrowraft.spark.cluster.ClusterHistory;
 import io.arrowraft.spark.cluster.ClusterStatistics;
 import io.arrowraft.spark.cluster.RowTransaction;
 import io.arrowraft.spark.cluster.StoredPairs;
+import io.arrowraft.spark.cluster.StreamBatch;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.HoldTimes;
 import io.arrowraft.spark.options.TikvReadOptions;
@@ -291,7 +292,7 @@ public final class FakeCluster implements TikvCluster {
 
   @Override
   public Optional<RowTransaction> writeOnce(
-      TableSchema table, long timestamp, int shares, String stream, long batch) {
+      TableSchema table, long timestamp, int shares, StreamBatch batch) {
     throw new UnsupportedOperationException("streams are tested over a real cluster");
   }
 

@@ -7,6 +7,7 @@ import io.arrowraft.client.table.schema.MetaCounter;
 import io.arrowraft.client.table.schema.MetaKeys;
 import io.arrowraft.client.table.schema.NamespaceRecord;
 import io.arrowraft.client.table.schema.SchemaRecords;
+import io.arrowraft.client.table.schema.StreamMarkers;
 import io.arrowraft.client.txn.Transaction;
 import io.arrowraft.client.txn.TransactionalReader;
 import io.arrowraft.keys.Bytes;
@@ -163,6 +164,7 @@ record RestoreTarget(ArrowraftClient client, RestorePlan plan) {
                     client.await(new DroppedNames(client.transactions()).pass(transaction, name));
                     client.await(
                         MetaCounter.skip(transaction, MetaKeys.rowIds(id), table.lastRowId()));
+                    StreamMarkers.write(transaction, id, table.streamMarkers());
                     transaction.put(
                         MetaKeys.table(name), SchemaRecords.encode(table.schemaAs(id, name)));
                   });

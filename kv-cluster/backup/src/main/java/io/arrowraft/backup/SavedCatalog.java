@@ -5,6 +5,7 @@ import io.arrowraft.client.table.schema.MetaCounter;
 import io.arrowraft.client.table.schema.MetaKeys;
 import io.arrowraft.client.table.schema.NamespaceRecord;
 import io.arrowraft.client.table.schema.SchemaRecords;
+import io.arrowraft.client.table.schema.StreamMarkers;
 import io.arrowraft.client.txn.Snapshot;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
@@ -45,7 +46,9 @@ record SavedCatalog(
       TableSchema schema = SchemaRecords.decode(name, definitions.get(name));
       tables.add(
           SavedTable.of(
-              schema, client.await(MetaCounter.last(snapshot, MetaKeys.rowIds(schema.tableId())))));
+              schema,
+              client.await(MetaCounter.last(snapshot, MetaKeys.rowIds(schema.tableId()))),
+              client.await(StreamMarkers.read(snapshot, schema.tableId()))));
     }
     Map<String, Map<String, String>> namespaces = new TreeMap<>();
     reader

@@ -1,5 +1,7 @@
 package io.arrowraft.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.Evolution;
 import io.arrowraft.table.SchemaState;
@@ -9,6 +11,8 @@ import io.arrowraft.table.TableSchemaCodec;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A table in a backup, as its readers saw it: columns and indexes that were on their way in or out
@@ -17,6 +21,7 @@ import java.util.List;
  *
  * @param lastRowId the last number that its counter had given out
  * @param definition as the cluster stores it, in Base64
+ * @param streams the table's stream markers in hex, by stream id; omitted if there are none
  */
 record SavedTable(
     String name,
@@ -25,8 +30,13 @@ record SavedTable(
     List<String> primaryKey,
     List<SavedIndex> indexes,
     long lastRowId,
-    String definition) {
+    String definition,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> streams) {
   private static final int FOLDER_LENGTH_MAX = 100;
+
+  SavedTable {
+    streams = streams == null ? Map.of() : new TreeMap<>(streams);
+  }
 
   /**
    * A column.
@@ -53,7 +63,10 @@ record SavedTable(
 
   record SavedIndex(long id, String name, boolean unique, List<Long> columns) {}
 
-  static SavedTable of(TableSchema found, long lastRowId) {
+  static SavedTable of(TableSchema found, long lastRowId, Map<String, Bytes> markers) {
+    Map<String, String> streams = new TreeMap<>();
+    markers.forEach(
+        (stream, marker) -> streams.put(stream, HexFormat.of().formatHex(marker.unsafeArray())));
     TableSchema schema = settled(found, found.tableId(), found.tableName());
     return new SavedTable(
         schema.tableName().toString(),
@@ -66,7 +79,14 @@ record SavedTable(
                     new SavedIndex(index.id(), index.name(), index.unique(), index.columnIds()))
             .toList(),
         lastRowId,
-        Base64.getEncoder().encodeToString(TableSchemaCodec.encode(schema)));
+        Base64.getEncoder().encodeToString(TableSchemaCodec.encode(schema)),
+        streams);
+  }
+
+  Map<String, Bytes> streamMarkers() {
+    Map<String, Bytes> markers = new TreeMap<>();
+    streams.forEach((stream, marker) -> markers.put(stream, Bytes.ofHex(marker)));
+    return markers;
   }
 
   TableSchema schema() {

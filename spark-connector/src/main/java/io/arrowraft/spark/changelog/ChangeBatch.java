@@ -18,7 +18,7 @@ import org.apache.spark.sql.connector.read.PartitionReaderFactory;
  */
 record ChangeBatch(ChangePlan plan, long after, long upTo, RunningQueries.Read read)
     implements Batch {
-  static ChangeBatch of(ChangePlan plan, ChangeInterval interval) {
+  static ChangeBatch of(ChangePlan plan, ChangeInterval interval, QueryTimestamp end) {
     TikvCluster cluster = plan.cluster();
     if (interval.after().isEmpty()) {
       throw TikvException.of(
@@ -26,7 +26,7 @@ record ChangeBatch(ChangePlan plan, long after, long upTo, RunningQueries.Read r
           "changes begin somewhere: give option 'startingVersion' or 'startingTimestamp'");
     }
     long after = interval.after().getAsLong();
-    long upTo = interval.upTo().orElseGet(cluster::timestamp);
+    long upTo = end.value();
     if (after > upTo) {
       throw TikvException.of(
           TikvException.Code.INVALID_TIMESTAMP,
@@ -49,7 +49,9 @@ record ChangeBatch(ChangePlan plan, long after, long upTo, RunningQueries.Read r
       throw refused;
     }
 
-    return plan.tasks(after, upTo, false, read);
+    TableHistory history = plan.history();
+    long origin = history.origin(plan.tableAt(history, upTo).tableId(), after, upTo);
+    return plan.tasks(history.follow(origin, after, upTo), read);
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.TableSchemaCodec;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.read.InputPartition;
@@ -35,71 +36,73 @@ import org.apache.spark.sql.types.StructType;
 record ChangePlan(
     TikvCluster cluster, TableSchema schema, StructType columns, ChangelogOptions options) {
 
-  /** Whether nothing has changed in an interval. */
-  boolean isQuiet(long after, long upTo) {
-    Optional<Long> table = idAt(upTo);
-    return table.equals(idAt(after))
-        && table
-            .filter(id -> cluster.history().hasChanges(TableKeys.tableRange(id), after, upTo))
-            .isEmpty();
-  }
-
-  private Optional<Long> idAt(long timestamp) {
-    return cluster.tableAt(schema.tableName(), timestamp).map(TableSchema::tableId);
+  TableHistory history() {
+    return new TableHistory(cluster, schema.tableName());
   }
 
   /**
-   * The tasks for an interval. Refuses one in which the table lost its rows at once, since no
-   * change tells of that, or at whose end it has other columns.
-   *
-   * @param wholeState all rows as of its end instead
-   * @param read what they read, for who keeps its versions; null if it is kept otherwise
-   * @throws RuntimeException a {@link TikvException} that says what to do
+   * The table that the query refers to at a timestamp: the one with its id, or else the one with
+   * its name, because a Dataset remains valid when its table is overwritten.
    */
-  InputPartition[] tasks(long after, long upTo, boolean wholeState, RunningQueries.Read read) {
-    TableSchema table = cluster.schemaAt(schema.tableName(), upTo);
-    Stream<Part> parts =
-        wholeState
-            ? parts(table, after, upTo, ChangeTask.Kind.STATE, read)
-            : changes(table, after, upTo, read);
-    requireSameColumns(table);
-    return parts.toArray(InputPartition[]::new);
+  TableSchema tableAt(TableHistory history, long timestamp) {
+    Optional<TableSchema> same = history.find(schema.tableId(), timestamp);
+    if (same.isPresent()) {
+      requireReadable(same.get());
+      return same.get();
+    }
+    TableSchema named = cluster.schemaAt(schema.tableName(), timestamp);
+    requireColumns(named, Column::equals);
+    return named;
   }
 
-  /** Rows that were imported under a new id count as inserted when the table got that id. */
-  private Stream<Part> changes(TableSchema table, long after, long upTo, RunningQueries.Read read) {
-    if (after != 0 && idAt(after).equals(Optional.of(table.tableId()))) {
-      return parts(table, after, upTo, ChangeTask.Kind.CHANGES, read);
+  /**
+   * Checks that {@link #schema} can decode the rows that were written up to another version of the
+   * same table. It can decode those of all earlier versions, because columns have permanent ids and
+   * types are only widened.
+   */
+  void requireReadable(TableSchema then) {
+    if (then.schemaVersion() > schema.schemaVersion()) {
+      requireColumns(
+          then,
+          (known, later) ->
+              known.declared().equals(later.declared()) && known.nullable() == later.nullable());
     }
-    long made = firstOf(table.tableId(), after, upTo);
-    Stream<Part> since =
-        Stream.concat(
-            parts(table, after, made, ChangeTask.Kind.FIRST_ROWS, read),
-            parts(table, made, upTo, ChangeTask.Kind.CHANGES, read));
-    Optional<TableSchema> before = cluster.tableAt(schema.tableName(), made - 1);
-    if (before.isEmpty() && (after == 0 || idAt(after).isEmpty())) {
-      return since;
-    }
-    TableSchema empty =
-        before
-            .filter(
-                former ->
-                    SchemaStep.isDefinedAlike(former, cluster.schemaAt(schema.tableName(), made)))
-            .filter(
-                former ->
-                    !cluster.history().hasRows(TableKeys.tableRange(former.tableId()), made - 1))
-            .orElseThrow(() -> replaced(made));
-    return Stream.concat(changes(empty, after, made - 1, read), since);
   }
 
-  private Stream<Part> parts(
-      TableSchema table, long after, long upTo, ChangeTask.Kind kind, RunningQueries.Read read) {
-    List<KeyRange> rows = List.of(TableKeys.tableRange(table.tableId()));
+  private void requireColumns(TableSchema then, BiPredicate<Column, Column> isCompatible) {
+    for (Column column : schema.columns()) {
+      if (then.columnById(column.id()).filter(other -> isCompatible.test(column, other)).isEmpty()
+          || !then.sourceOf(column).equals(schema.sourceOf(column))) {
+        throw TikvException.of(
+            TikvException.Code.INVALID_REQUEST,
+            "Column "
+                + column.name()
+                + " of table "
+                + schema.tableName()
+                + " was changed or dropped. Create the query again, beginning with changes(...): a"
+                + " stream resumes from its checkpoint with the table's new columns.");
+      }
+    }
+  }
+
+  /**
+   * The tasks that read a route.
+   *
+   * @param read protects their versions from garbage collection; null if the caller does that
+   */
+  InputPartition[] tasks(TableHistory.Route route, RunningQueries.Read read) {
+    return route.spans().stream().flatMap(span -> parts(span, read)).toArray(InputPartition[]::new);
+  }
+
+  private Stream<Part> parts(TableHistory.Span span, RunningQueries.Read read) {
+    List<KeyRange> rows = List.of(TableKeys.tableRange(span.tableId()));
     return RegionPlan.of(cluster.regions(rows), options.read().partitionBytes()).parts().stream()
         .map(
             part ->
                 new Part(
-                    ChangeTask.of(part.ranges(), after, upTo, kind), part.preferredHosts(), read));
+                    ChangeTask.of(part.ranges(), span.after(), span.upTo(), span.kind()),
+                    part.preferredHosts(),
+                    read));
   }
 
   PartitionReaderFactory readers() {
@@ -143,49 +146,6 @@ record ChangePlan(
           source.open(task),
           new ChangeRows(SchemaStep.emptied(TableSchemaCodec.decode(schema), tableId), columns));
     }
-  }
-
-  private RuntimeException replaced(long made) {
-    return TikvException.of(
-        TikvException.Code.INVALID_REQUEST,
-        "table "
-            + schema.tableName()
-            + " was emptied, replaced or made again at "
-            + Timestamps.describe(made)
-            + ", and no change says what became of its rows; read it as of that version, ask for the changes from version "
-            + (made + 1)
-            + " on, and begin a stream anew, with another checkpoint");
-  }
-
-  private void requireSameColumns(TableSchema then) {
-    for (Column column : schema.columns()) {
-      if (then.columnById(column.id()).filter(column::equals).isEmpty()
-          || !then.sourceOf(column).equals(schema.sourceOf(column))) {
-        throw TikvException.of(
-            TikvException.Code.INVALID_REQUEST,
-            "column "
-                + column.name()
-                + " of table "
-                + schema.tableName()
-                + " was changed or dropped; run the query again: a stream goes on from its"
-                + " checkpoint with the table's new columns");
-      }
-    }
-  }
-
-  /** The first timestamp at which the table of the name is this one. */
-  private long firstOf(long tableId, long after, long upTo) {
-    long without = after;
-    long with = upTo;
-    while (with - without > 1) {
-      long middle = without + (with - without) / 2;
-      if (idAt(middle).equals(Optional.of(tableId))) {
-        with = middle;
-      } else {
-        without = middle;
-      }
-    }
-    return with;
   }
 
   /** For changes that nobody can tell any more: garbage collection has passed their beginning. */

@@ -1,11 +1,21 @@
 package io.arrowraft.spark.changelog;
 
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.spark.changelog.TableHistory.Route;
+import io.arrowraft.spark.changelog.TableHistory.Span;
+import io.arrowraft.spark.changes.ChangeTask;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ChangelogOptions;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableSchema;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
 import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
 import org.apache.spark.sql.connector.read.streaming.MicroBatchStream;
@@ -14,87 +24,100 @@ import org.apache.spark.sql.connector.read.streaming.ReadLimit;
 import org.apache.spark.sql.connector.read.streaming.SupportsTriggerAvailableNow;
 
 /**
- * Stream of a table's changes. An offset is a timestamp: everything committed up to there has been
- * read.
+ * Micro-batch source of a table's changes. Offsets identify the cluster and the table by id, and
+ * rows are decoded by column id with the schema that the query was started with. A logged batch can
+ * therefore be replayed with any later schema and under any later name.
  *
- * <p>Many commits share a millisecond, and Spark takes what comes with the time of an earlier
- * micro-batch for late. So each ends with the last timestamp of a millisecond that is over: the
- * stores then commit nothing more up to there, which reading makes sure of.
- *
- * <p>The stream claims the versions from its offset on under the name of its checkpoint. The claim
- * outlives the program, so that a stream which has stopped can go on.
+ * <p>The stream holds a service safe point at its offset, named after its checkpoint. The safe
+ * point outlives the application, so that a stopped stream can resume.
  */
 final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNow {
-  /** Before everything: the first micro-batch takes the rows that there are. */
-  private static final long BEFORE_ROWS = 0;
+  /** The remedy when a checkpoint cannot be resumed. */
+  static final String START_OVER =
+      " Start the stream with a new checkpoint and option '"
+          + ChangelogOptions.START
+          + "' = 'rows'.";
 
-  /** So often the offset moves on although nothing has changed, and the claim with it. */
+  /** The offset and the service safe point advance at least this often, even without changes. */
   private static final long IDLE_MILLIS_MAX = 60_000;
-
-  /** So often is asked whether something has changed. */
-  private static final long QUESTION_MILLIS = 100;
 
   private final ChangePlan plan;
   private final ChangeInterval interval;
-  private final String claim;
+  private final String checkpoint;
+  private final String service;
+  private final String clusterId;
+  private final TableHistory history;
+
+  /** When this run began, and the table that the query referred to then. */
+  private final long openedAt;
+
+  private final TableSchema opened;
+
+  /** Whether the checkpoint is known to belong to {@link #opened}. */
+  private boolean verified;
 
   /** With {@code Trigger.AvailableNow}, where the stream ends. */
   private OptionalLong last = OptionalLong.empty();
 
-  /** Nothing has changed from the offset that was asked about last up to here. */
+  /** Nothing has changed between the most recent start offset and this timestamp. */
   private long quietUpTo;
 
   /**
-   * @param checkpoint where Spark keeps this source's state; names the stream
+   * @param checkpoint the folder in which Spark lets this source keep its state
    */
   ChangeStream(ChangePlan plan, ChangeInterval interval, String checkpoint) {
-    this.plan = plan;
-    this.interval = interval;
-    this.claim =
-        "spark-stream-" + UUID.nameUUIDFromBytes(checkpoint.getBytes(StandardCharsets.UTF_8));
     if (interval.upTo().isPresent()) {
       throw TikvException.of(
           TikvException.Code.INVALID_OPTION,
           "a stream of changes has no end: leave out 'endingVersion' and 'endingTimestamp'");
     }
+    this.plan = plan;
+    this.interval = interval;
+    this.checkpoint = checkpoint;
+    this.service =
+        "spark-stream-" + UUID.nameUUIDFromBytes(checkpoint.getBytes(StandardCharsets.UTF_8));
+    this.clusterId = plan.cluster().history().clusterId();
+    this.history = plan.history();
+    this.openedAt = plan.cluster().timestamp();
+    this.opened = plan.tableAt(history, openedAt);
   }
 
-  /** Offset in the text of a checkpoint: the number alone. */
-  private static final class VersionOffset extends Offset {
-    private final long timestamp;
-
-    VersionOffset(long timestamp) {
-      this.timestamp = timestamp;
+  /** Spark stops a query by an interrupt, and reports a failure unless it sees this exception. */
+  static <T> T stoppable(Supplier<T> work) {
+    try {
+      return work.get();
+    } catch (CancellationException interrupted) {
+      InterruptedIOException stopped = new InterruptedIOException(interrupted.getMessage());
+      stopped.initCause(interrupted);
+      throw new UncheckedIOException(stopped);
     }
-
-    @Override
-    public String json() {
-      return Long.toString(timestamp);
-    }
-  }
-
-  private static long of(Offset offset) {
-    return Long.parseLong(offset.json());
-  }
-
-  /** The end of the last millisecond that is over. */
-  private long now() {
-    return Timestamps.lastOf(Timestamps.physicalMillis(plan.cluster().timestamp()) - 1);
   }
 
   @Override
   public Offset initialOffset() {
-    if (interval.after().isEmpty() && plan.options().fromRows()) {
-      return new VersionOffset(BEFORE_ROWS);
-    }
-    long start = interval.after().orElseGet(this::now);
-    keep(start);
-    return new VersionOffset(start);
+    return stoppable(() -> InitialOffset.loadOrStore(checkpoint, this::chooseStart));
   }
 
-  /** Claims the versions from a timestamp on, in the place of those before. */
+  private ChangeOffset chooseStart() {
+    ChangelogOptions options = plan.options();
+    long start =
+        interval.after().orElse(options.fromRows() ? 0 : options.startedAt().orElse(openedAt));
+    if (start == 0) {
+      return ChangeOffset.BEFORE_ROWS;
+    }
+    keep(start);
+    return new ChangeOffset(start, clusterId, origin(start));
+  }
+
+  private long origin(long version) {
+    return version < openedAt
+        ? history.origin(opened.tableId(), version, openedAt)
+        : opened.tableId();
+  }
+
+  /** Moves the service safe point to a timestamp; fails if garbage collection has passed it. */
   private void keep(long timestamp) {
-    if (!plan.cluster().history().claim(claim, timestamp, plan.options().claim())) {
+    if (!plan.cluster().history().claim(service, timestamp, plan.options().claim())) {
       throw plan.gap(
           timestamp,
           "a stream that has stopped keeps them for "
@@ -108,9 +131,45 @@ final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNo
     }
   }
 
+  /** The table id of an offset. The first call checks that the checkpoint is for this table. */
+  private long tableOf(ChangeOffset offset) {
+    if (verified) {
+      return offset.namesTable() ? offset.tableId() : origin(offset.version());
+    }
+    if (offset.namesTable() && !offset.cluster().equals(clusterId)) {
+      throw TikvException.of(
+          TikvException.Code.INVALID_REQUEST,
+          "The checkpoint was written for cluster %s, but table %s is in cluster %s. A backup does not contain changes."
+                  .formatted(offset.cluster(), opened.tableName(), clusterId)
+              + START_OVER);
+    }
+    long version = offset.version();
+    keep(version);
+    long tableId = offset.namesTable() ? offset.tableId() : origin(version);
+    boolean isSameTable =
+        offset.namesTable()
+            ? tableId == opened.tableId()
+                || (version < openedAt
+                    && history.follow(tableId, version, openedAt).tableId() == opened.tableId())
+            : history.find(tableId, Math.min(version, openedAt)).isPresent();
+    if (!isSameTable) {
+      throw TikvException.of(
+          TikvException.Code.INVALID_REQUEST,
+          "Table %s (id %d) is not the table that this checkpoint follows, at offset %s. If that table was renamed, use its new name."
+                  .formatted(opened.tableName(), opened.tableId(), offset.json())
+              + START_OVER);
+    }
+    verified = true;
+    return tableId;
+  }
+
   @Override
   public void prepareForTriggerAvailableNow() {
-    last = OptionalLong.of(now());
+    last = OptionalLong.of(stoppable(this::triggerEnd));
+  }
+
+  private long triggerEnd() {
+    return BatchClock.of(plan.cluster()).end(this);
   }
 
   @Override
@@ -119,52 +178,72 @@ final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNo
   }
 
   @Override
-  public Offset latestOffset(Offset startOffset, ReadLimit limit) {
-    long start = of(startOffset);
-    long newest = last.orElseGet(this::now);
-    if (newest <= start) {
-      return startOffset;
-    }
-    if (start == BEFORE_ROWS) {
+  public Offset latestOffset(Offset start, ReadLimit limit) {
+    return stoppable(() -> next(deserializeOffset(start.json())));
+  }
+
+  /** Fails for an interval that cannot be read, so that Spark does not log it as a batch. */
+  private ChangeOffset next(ChangeOffset start) {
+    long newest = last.orElseGet(this::triggerEnd);
+    if (start.isBeforeRows()) {
       keep(newest);
-      return new VersionOffset(newest);
+      verified = true;
+      return new ChangeOffset(
+          newest, clusterId, history.follow(opened.tableId(), openedAt, newest).tableId());
     }
-    long most = start + Timestamps.of(plan.options().batchSpan().toMillis(), 0);
+    long tableId = tableOf(start);
+    long from = start.version();
+    if (newest <= from) {
+      return start;
+    }
+    long most = Timestamps.physicalMillis(from) + plan.options().batchSpan().toMillis();
+    long end = Math.min(newest, Timestamps.lastOf(most));
+    Route route = history.follow(tableId, from, end);
+    if (route.spans().isEmpty() && end > openedAt) {
+      throw TikvException.of(
+          TikvException.Code.INVALID_REQUEST,
+          "Table %s (id %d) was dropped or replaced before the stream's starting version %d."
+                  .formatted(opened.tableName(), tableId, from + 1)
+              + START_OVER);
+    }
     boolean isIdle =
         last.isEmpty()
-            && newest <= most
-            && millisBetween(start, newest) < IDLE_MILLIS_MAX
-            && isQuiet(start, newest);
-    return isIdle ? startOffset : new VersionOffset(Math.min(newest, endOfMillisecond(most)));
-  }
-
-  private static long endOfMillisecond(long timestamp) {
-    return Timestamps.lastOf(Timestamps.physicalMillis(timestamp));
-  }
-
-  private static long millisBetween(long earlier, long later) {
-    return Timestamps.physicalMillis(later) - Timestamps.physicalMillis(earlier);
-  }
-
-  private boolean isQuiet(long start, long newest) {
-    long from = Math.max(start, quietUpTo);
-    if (millisBetween(from, newest) < QUESTION_MILLIS) {
-      return true;
+            && end == newest
+            && Timestamps.physicalMillis(end) - Timestamps.physicalMillis(from) < IDLE_MILLIS_MAX
+            && isQuiet(route, Math.max(from, quietUpTo), end);
+    if (isIdle) {
+      quietUpTo = end;
+      return start;
     }
-    if (!plan.isQuiet(from, newest)) {
-      return false;
-    }
-    quietUpTo = newest;
-    return true;
+    return new ChangeOffset(end, clusterId, route.tableId());
+  }
+
+  private boolean isQuiet(Route route, long after, long upTo) {
+    return route.spans().size() == 1
+        && !plan.cluster().history().hasChanges(TableKeys.tableRange(route.tableId()), after, upTo);
   }
 
   @Override
-  public InputPartition[] planInputPartitions(Offset startOffset, Offset endOffset) {
-    long start = of(startOffset);
-    long end = of(endOffset);
-    keep(start == BEFORE_ROWS ? end : start);
+  public InputPartition[] planInputPartitions(Offset start, Offset end) {
+    return stoppable(() -> tasks(deserializeOffset(start.json()), deserializeOffset(end.json())));
+  }
 
-    return plan.tasks(start, end, start == BEFORE_ROWS, null);
+  private InputPartition[] tasks(ChangeOffset start, ChangeOffset end) {
+    long upTo = end.version();
+    if (upTo <= start.version()) {
+      return new InputPartition[0];
+    }
+    ChangeOffset oldest = start.isBeforeRows() ? end : start;
+    long tableId = tableOf(oldest);
+    keep(oldest.version());
+    Route route =
+        start.isBeforeRows()
+            ? new Route(List.of(new Span(tableId, 0, upTo, ChangeTask.Kind.STATE)), tableId)
+            : history.follow(tableId, start.version(), upTo);
+    if (upTo > openedAt) {
+      history.find(route.tableId(), upTo).ifPresent(plan::requireReadable);
+    }
+    return plan.tasks(route, null);
   }
 
   @Override
@@ -173,17 +252,21 @@ final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNo
   }
 
   @Override
-  public Offset deserializeOffset(String json) {
-    return new VersionOffset(Long.parseLong(json.trim()));
+  public ChangeOffset deserializeOffset(String json) {
+    return ChangeOffset.parse(json);
   }
 
-  /** Spark will not ask again for what lies before. */
+  /** Spark will not request changes up to this offset again. */
   @Override
   public void commit(Offset end) {
-    keep(of(end));
+    stoppable(
+        () -> {
+          keep(deserializeOffset(end.json()).version());
+          return null;
+        });
   }
 
-  /** The claim stays, for when the stream goes on. */
+  /** The service safe point remains, so that the stream can resume. */
   @Override
   public void stop() {}
 }

@@ -2,8 +2,10 @@ package io.arrowraft.spark.changelog;
 
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.changes.ChangeRows;
+import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.ChangelogOptions;
+import io.arrowraft.spark.scan.TimestampedScan;
 import io.arrowraft.table.TableSchema;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.Scan;
@@ -17,14 +19,23 @@ public final class ChangelogScanBuilder implements SupportsPushDownRequiredColum
   private final TableSchema schema;
   private final ChangeInterval interval;
   private final ChangelogOptions options;
+  private final QueryTimestamp end;
   private StructType columns;
 
+  /**
+   * @param end where a batch query ends: the end of the interval, or the timestamp of the query
+   */
   public ChangelogScanBuilder(
-      TikvCluster cluster, TableSchema schema, ChangeInterval interval, ChangelogOptions options) {
+      TikvCluster cluster,
+      TableSchema schema,
+      ChangeInterval interval,
+      ChangelogOptions options,
+      QueryTimestamp end) {
     this.cluster = cluster;
     this.schema = schema;
     this.interval = interval;
     this.options = options;
+    this.end = end;
     this.columns = ChangeRows.schema(schema);
   }
 
@@ -35,10 +46,11 @@ public final class ChangelogScanBuilder implements SupportsPushDownRequiredColum
 
   @Override
   public Scan build() {
-    return new ChangelogScan(new ChangePlan(cluster, schema, columns, options), interval);
+    return new ChangelogScan(new ChangePlan(cluster, schema, columns, options), interval, end);
   }
 
-  private record ChangelogScan(ChangePlan plan, ChangeInterval interval) implements Scan {
+  private record ChangelogScan(ChangePlan plan, ChangeInterval interval, QueryTimestamp timestamp)
+      implements TimestampedScan {
     @Override
     public StructType readSchema() {
       return plan.columns();
@@ -58,12 +70,12 @@ public final class ChangelogScanBuilder implements SupportsPushDownRequiredColum
 
     @Override
     public Batch toBatch() {
-      return ChangeBatch.of(plan, interval);
+      return ChangeBatch.of(plan, interval, timestamp);
     }
 
     @Override
     public MicroBatchStream toMicroBatchStream(String checkpointLocation) {
-      return new ChangeStream(plan, interval, checkpointLocation);
+      return ChangeStream.stoppable(() -> new ChangeStream(plan, interval, checkpointLocation));
     }
   }
 }

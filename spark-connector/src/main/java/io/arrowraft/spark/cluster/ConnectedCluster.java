@@ -144,8 +144,8 @@ public final class ConnectedCluster implements TikvCluster {
 
   @Override
   public Optional<RowTransaction> writeOnce(
-      TableSchema table, long timestamp, int shares, String stream, long batch) {
-    return StoredRows.beginOnce(location, table, timestamp, shares, stream, batch);
+      TableSchema table, long timestamp, int shares, StreamBatch batch) {
+    return StoredRows.beginOnce(location, table, timestamp, shares, batch);
   }
 
   @Override

@@ -15,6 +15,9 @@ public final class QueryTimestamp {
   /** By so much may clocks of Spark and of the cluster differ before a moment counts as future. */
   static final Duration AHEAD_MAX = Duration.ofSeconds(5);
 
+  /** The placement driver's clock advances in ticks, so polling it faster gains little. */
+  private static final long POLL_MILLIS = 10;
+
   private final TikvCluster cluster;
   private final boolean chosen;
   private OptionalLong value;
@@ -60,7 +63,7 @@ public final class QueryTimestamp {
                 + Timestamps.describe(now));
       }
       try {
-        TimeUnit.MILLISECONDS.sleep(millis + 1);
+        TimeUnit.MILLISECONDS.sleep(Math.max(millis + 1, POLL_MILLIS));
       } catch (InterruptedException cancelled) {
         Thread.currentThread().interrupt();
         throw new CancellationException("cancelled while waiting for timestamp " + timestamp);

@@ -4,6 +4,8 @@ import io.arrowraft.client.ArrowraftClient;
 import io.arrowraft.client.keyvalue.ChangePage;
 import io.arrowraft.client.keyvalue.ChangeRange;
 import io.arrowraft.client.keyvalue.CommittedChange;
+import io.arrowraft.client.table.schema.MetaKeys;
+import io.arrowraft.client.table.schema.SchemaRecords;
 import io.arrowraft.client.txn.Snapshot;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
@@ -13,16 +15,56 @@ import io.arrowraft.spark.changes.ChangeSource;
 import io.arrowraft.spark.changes.ChangeTask;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.options.ClusterLocation;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The past of a cluster, by the versions in its stores. */
 record StoredHistory(ClusterLocation location) implements ClusterHistory {
   private ArrowraftClient client() {
     return SharedClients.instance().to(location).client();
+  }
+
+  @Override
+  public String clusterId() {
+    return Long.toUnsignedString(
+        ClusterFailures.translated(() -> client().await(client().placement().clusterId())));
+  }
+
+  @Override
+  public List<CatalogChange> catalogChanges(long after, long upTo) {
+    return catalog(after, upTo, ChangeTask.Kind.CHANGES)
+        .sorted(Comparator.comparingLong(CatalogChange::commit))
+        .toList();
+  }
+
+  @Override
+  public Optional<TableSchema> tableWithId(long tableId, long timestamp) {
+    return catalog(0, timestamp, ChangeTask.Kind.STATE)
+        .flatMap(change -> change.after().stream())
+        .filter(table -> table.tableId() == tableId)
+        .findFirst();
+  }
+
+  private Stream<CatalogChange> catalog(long after, long upTo, ChangeTask.Kind kind) {
+    List<KeyRange> schemas = List.of(KeyRange.prefix(MetaKeys.tables().toByteArray()));
+    Pages pages = new Pages(client(), ChangeTask.of(schemas, after, upTo, kind));
+    return Stream.iterate(pages.next(), Optional::isPresent, page -> pages.next())
+        .flatMap(page -> page.orElseThrow().stream())
+        .map(
+            change -> {
+              TableName name = MetaKeys.tableOf(change.key());
+              return new CatalogChange(
+                  change.commit().value(),
+                  change.previous().map(bytes -> SchemaRecords.decode(name, bytes)),
+                  change.value().map(bytes -> SchemaRecords.decode(name, bytes)));
+            });
   }
 
   @Override

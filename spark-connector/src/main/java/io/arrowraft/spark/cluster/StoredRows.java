@@ -18,9 +18,9 @@ import io.arrowraft.spark.write.TaskWriter;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.TableSchemaCodec;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,22 +80,21 @@ final class StoredRows implements RowTransaction {
   }
 
   /**
-   * Begins a micro-batch unless it has committed. Its number is written first, in one more share,
+   * Begins a micro-batch unless it has committed. Its marker is written first, in one more share,
    * so that of two drivers which run the same stream one fails before its tasks begin.
    */
   static Optional<RowTransaction> beginOnce(
-      ClusterLocation location,
-      TableSchema table,
-      long timestamp,
-      int shares,
-      String stream,
-      long batch) {
+      ClusterLocation location, TableSchema table, long timestamp, int shares, StreamBatch batch) {
     ArrowraftClient client = SharedClients.instance().to(location).client();
-    Bytes key = MetaKeys.streamBatch(stream);
-    Optional<Bytes> last =
+    Bytes key = MetaKeys.streamMarker(table.tableId(), batch.stream());
+    Bytes legacyKey = MetaKeys.legacyStreamMarker(batch.stream());
+    Map<Bytes, Bytes> markers =
         ClusterFailures.translated(
-            () -> client.await(client.snapshotAt(new Timestamp(timestamp)).get(key)));
-    if (last.isPresent() && ByteBuffer.wrap(last.get().unsafeArray()).getLong() >= batch) {
+            () ->
+                client.await(
+                    client.snapshotAt(new Timestamp(timestamp)).batchGet(List.of(key, legacyKey))));
+    Bytes marker = markers.getOrDefault(key, markers.get(legacyKey));
+    if (batch.isCommitted(table.tableName(), Optional.ofNullable(marker))) {
       return Optional.empty();
     }
     StoredRows rows =
@@ -104,17 +103,23 @@ final class StoredRows implements RowTransaction {
             table,
             timestamp,
             shares + 1,
-            List.of(KeyRange.point(key.unsafeArray()), keysOf(table)));
+            List.of(
+                KeyRange.point(key.unsafeArray()),
+                KeyRange.point(legacyKey.unsafeArray()),
+                keysOf(table)));
     try {
       DistributedShare share = client.await(rows.transaction.share(shares, 0));
       Transaction part = share.part();
-      part.put(key, Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(batch).array()));
+      part.put(key, batch.marker());
+      if (markers.containsKey(legacyKey)) {
+        part.delete(legacyKey);
+      }
       client.await(share.prewrite(part));
       client.await(share.finish());
       return Optional.of(rows);
     } catch (RuntimeException failure) {
       rows.rollback();
-      throw ClusterFailures.ofStream(table, stream, failure);
+      throw ClusterFailures.ofStream(table, batch.stream(), failure);
     }
   }
 

@@ -81,12 +81,12 @@ public interface TikvCluster {
   RowTransaction write(TableSchema table, long timestamp, int shares);
 
   /**
-   * As {@link #write}, for a micro-batch, whose number commits with its rows.
+   * As {@link #write}, for a micro-batch, whose marker commits with its rows.
    *
-   * @return empty if the stream has committed this batch, or a later one
+   * @return empty if the table has this batch already
    */
   Optional<RowTransaction> writeOnce(
-      TableSchema table, long timestamp, int shares, String stream, long batch);
+      TableSchema table, long timestamp, int shares, StreamBatch batch);
 
   /** The regions that hold the ranges, in key order. */
   List<RegionShare> regions(List<KeyRange> ranges, ReplicaRouting routing);

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
@@ -15,13 +16,23 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  *     from then on
  * @param claim how long a stream that has stopped keeps the versions from which it can go on
  * @param batchSpan the time whose changes one micro-batch takes at most
+ * @param startedAt the timestamp at which the streaming query was started, if known
  * @param read all others
  */
 public record ChangelogOptions(
-    boolean fromRows, Duration claim, Duration batchSpan, TikvReadOptions read) {
+    boolean fromRows,
+    Duration claim,
+    Duration batchSpan,
+    OptionalLong startedAt,
+    TikvReadOptions read) {
   public static final String START = "changes.start";
   public static final String HOLD_SECONDS = "changes.hold.seconds";
   static final String BATCH_SECONDS = "changes.batch.seconds";
+
+  /** Set by the connector when a streaming query starts; not an option for users. */
+  public static final String STARTED_AT = "changes.started-at";
+
+  static final List<String> NAMES = List.of(START, HOLD_SECONDS, BATCH_SECONDS, STARTED_AT);
 
   /** What Spark reads itself, and hands over all the same. */
   private static final List<String> OF_SPARK =
@@ -49,12 +60,14 @@ public record ChangelogOptions(
         .keySet()
         .removeIf(
             name ->
-                OF_SPARK.stream().anyMatch(name::equalsIgnoreCase)
-                    || List.of(START, HOLD_SECONDS, BATCH_SECONDS).contains(lower(name)));
+                OF_SPARK.stream().anyMatch(name::equalsIgnoreCase) || NAMES.contains(lower(name)));
     return new ChangelogOptions(
         isFromRows(options),
         Duration.ofSeconds(seconds(options, HOLD_SECONDS, 86_400)),
         Duration.ofSeconds(seconds(options, BATCH_SECONDS, SECONDS_MAX)),
+        options.containsKey(STARTED_AT)
+            ? OptionalLong.of(TikvReadOptions.number(options, STARTED_AT, 0, 1, Long.MAX_VALUE))
+            : OptionalLong.empty(),
         TikvReadOptions.of(TikvReadOptions.merged(session, new CaseInsensitiveStringMap(others))));
   }
 

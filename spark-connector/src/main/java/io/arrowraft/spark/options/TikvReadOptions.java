@@ -107,6 +107,8 @@ public record TikvReadOptions(
   public static final String UPSERT = "upsert";
   public static final String IMPORT = "import";
   public static final String DISTRIBUTION = "distribution";
+  public static final String SEQUENCE_COLUMN = "stream.sequence-column";
+  public static final String ACCEPT_BATCH = "stream.accept-batch";
 
   /** Options of a stream that Spark reads itself, and hands to the sink as well. */
   private static final List<String> OF_SPARK = List.of("checkpointlocation", "queryname");
@@ -116,7 +118,7 @@ public record TikvReadOptions(
 
   private static final String SESSION_PREFIX = "spark.datasource." + FORMAT + ".";
 
-  private static final List<String> NAMES =
+  static final List<String> NAMES =
       List.of(
           PD_ADDRESSES,
           TABLE,
@@ -148,6 +150,8 @@ public record TikvReadOptions(
           UPSERT,
           IMPORT,
           DISTRIBUTION,
+          SEQUENCE_COLUMN,
+          ACCEPT_BATCH,
           PRIMARY_KEY,
           CA,
           CERT,
@@ -299,7 +303,7 @@ public record TikvReadOptions(
     };
   }
 
-  private static long number(
+  static long number(
       CaseInsensitiveStringMap options, String name, long otherwise, long least, long most) {
     String text = options.get(name);
     if (text == null) {

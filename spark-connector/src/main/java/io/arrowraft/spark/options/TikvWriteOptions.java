@@ -1,6 +1,7 @@
 package io.arrowraft.spark.options;
 
 import io.arrowraft.spark.error.TikvException;
+import java.util.Optional;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
@@ -10,9 +11,16 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param mayImport whether rows go by import where they are all that the table will have
  * @param distribution how rows are divided among tasks
  * @param hold how long a statement keeps the versions that it is checked against
+ * @param sequenceColumn the column of a stream that orders the versions of a key
+ * @param acceptedBatch the micro-batch to write although it does not follow the table's last one
  */
 public record TikvWriteOptions(
-    boolean upsert, boolean mayImport, Mode distribution, HoldTimes hold) {
+    boolean upsert,
+    boolean mayImport,
+    Mode distribution,
+    HoldTimes hold,
+    Optional<String> sequenceColumn,
+    Optional<String> acceptedBatch) {
   /** Way to divide rows among tasks. */
   public enum Mode {
     /** As suits the table and the statement. */
@@ -31,7 +39,9 @@ public record TikvWriteOptions(
         TikvReadOptions.flag(options, TikvReadOptions.UPSERT, false),
         TikvReadOptions.flag(options, TikvReadOptions.IMPORT, true),
         mode(options.getOrDefault(TikvReadOptions.DISTRIBUTION, "auto")),
-        TikvReadOptions.of(options).hold());
+        TikvReadOptions.of(options).hold(),
+        Optional.ofNullable(options.get(TikvReadOptions.SEQUENCE_COLUMN)).map(String::trim),
+        Optional.ofNullable(options.get(TikvReadOptions.ACCEPT_BATCH)).map(String::trim));
   }
 
   private static Mode mode(String text) {

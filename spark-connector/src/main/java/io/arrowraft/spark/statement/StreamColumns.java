@@ -7,6 +7,7 @@ import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.io.Serializable;
 import java.util.List;
+import java.util.Optional;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.BoundReference;
 import org.apache.spark.sql.catalyst.expressions.Cast;
@@ -29,10 +30,17 @@ import scala.Option;
 record StreamColumns(List<Expression> values) implements Serializable {
   private static final long serialVersionUID = 1L;
 
-  static StreamColumns of(TableSchema table, StructType stream) {
+  /**
+   * @param sequence the stream's ordering column, which the table need not have
+   */
+  static StreamColumns of(TableSchema table, StructType stream, Optional<String> sequence) {
     Expression[] values = new Expression[table.columns().size()];
     for (int i = 0; i < stream.size(); i++) {
       StructField field = stream.fields()[i];
+      if (field.name().equals(StreamUpserts.CHANGE_SEQUENCE)
+          || (sequence.equals(Optional.of(field.name())) && table.column(field.name()).isEmpty())) {
+        continue;
+      }
       Column column =
           table
               .column(field.name())

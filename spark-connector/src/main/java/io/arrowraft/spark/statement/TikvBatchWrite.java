@@ -80,6 +80,10 @@ final class TikvBatchWrite implements DeltaBatchWrite {
     transaction.rollback();
   }
 
+  WriteKind kind() {
+    return kind;
+  }
+
   WrittenRows written() {
     return written;
   }

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.statement;
 
 import io.arrowraft.spark.cluster.RowTransaction;
+import io.arrowraft.spark.cluster.StreamBatch;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.write.TikvDataWriter;
 import io.arrowraft.spark.write.TikvWriterFactory;
@@ -16,12 +17,14 @@ import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
 import org.apache.spark.sql.connector.write.streaming.StreamingDataWriterFactory;
 import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
+import org.apache.spark.sql.execution.streaming.runtime.StreamExecution;
 import org.apache.spark.sql.streaming.OutputMode;
+import org.apache.spark.sql.types.StructType;
 
 /**
- * The write of one micro-batch. Its number commits with its rows, under the id that the stream has
- * in its checkpoint; so one that Spark runs again after a crash is known, and writes nothing.
- * Belongs to the stream's thread.
+ * The write of one micro-batch. A marker of the batch commits with its rows, so that a replay after
+ * a crash is recognized and writes nothing; {@link StreamBatch} has the rules. Belongs to the
+ * stream's thread.
  */
 final class TikvStreamingWrite implements StreamingWrite {
   /** The property of a stream's thread with the number of its micro-batch. */
@@ -29,8 +32,11 @@ final class TikvStreamingWrite implements StreamingWrite {
 
   private final WriteTarget target;
   private final TikvBatchWrite batch;
-  private final String stream;
+  private final StreamExecution query;
   private final StreamColumns columns;
+
+  /** Null unless the rows replace those with the same key. */
+  private final StreamUpserts upserts;
 
   /** Whether a transaction has begun and not ended. */
   private boolean open;
@@ -38,15 +44,24 @@ final class TikvStreamingWrite implements StreamingWrite {
   TikvStreamingWrite(WriteTarget target, TikvBatchWrite batch, LogicalWriteInfo info) {
     this.target = target;
     this.batch = batch;
-    this.stream = info.queryId();
-    this.columns = StreamColumns.of(target.schema(), info.schema());
+    this.query = query(info.queryId()).orElseThrow(TikvStreamingWrite::needsMicroBatches);
+    StructType rows = info.schema();
+    this.columns =
+        StreamColumns.of(target.schema(), rows, StreamUpserts.sequenceColumn(target, rows));
+    this.upserts =
+        batch.kind() instanceof WriteKind.Upsert
+            ? StreamUpserts.of(target, rows, query.outputMode().equals(OutputMode.Update()))
+            : null;
   }
 
   /** That of the stream with this id; empty if there is none. Spark does not tell it to a sink. */
   static Optional<OutputMode> outputMode(String queryId) {
+    return query(queryId).map(StreamExecution::outputMode);
+  }
+
+  private static Optional<StreamExecution> query(String queryId) {
     return SparkSession.active().sharedState().activeStreamingQueries().values().stream()
         .filter(query -> query.id().toString().equals(queryId))
-        .map(query -> query.outputMode())
         .findAny();
   }
 
@@ -70,10 +85,22 @@ final class TikvStreamingWrite implements StreamingWrite {
                 target.schema(),
                 timestamp,
                 batch.planShares(info, timestamp),
-                stream,
-                Long.parseLong(number));
+                identify(Long.parseLong(number)));
     open = begun.isPresent();
-    return new Writers(begun.map(batch::writers).orElse(null), columns);
+    return new Writers(begun.map(batch::writers).orElse(null), columns, upserts);
+  }
+
+  private StreamBatch identify(long number) {
+    OffsetLog log =
+        new OffsetLog(
+            query.resolvedCheckpointRoot(), SparkSession.active().sessionState().newHadoopConf());
+    return new StreamBatch(
+        query.id().toString(),
+        number,
+        log.fingerprint(number),
+        number == 0 ? 0 : log.fingerprint(number - 1),
+        query.outputMode().equals(OutputMode.Complete()),
+        target.options().acceptedBatch());
   }
 
   @Override
@@ -105,27 +132,38 @@ final class TikvStreamingWrite implements StreamingWrite {
   /**
    * @param table null if the rows are there already; tasks still run, for the stream's state
    */
-  private record Writers(TikvWriterFactory table, StreamColumns columns)
+  private record Writers(TikvWriterFactory table, StreamColumns columns, StreamUpserts upserts)
       implements StreamingDataWriterFactory {
     private static final long serialVersionUID = 1L;
 
     @Override
     public DataWriter<InternalRow> createWriter(int partition, long taskId, long epochId) {
+      Optional<TikvDataWriter> writer =
+          Optional.ofNullable(table).map(writers -> writers.createWriter(partition, taskId));
       return new Writer(
-          Optional.ofNullable(table).map(writers -> writers.createWriter(partition, taskId)),
-          columns);
+          writer,
+          columns,
+          writer.filter(any -> upserts != null).map(out -> upserts.reducer(columns, out::insert)));
     }
   }
 
-  private record Writer(Optional<TikvDataWriter> table, StreamColumns columns)
+  private record Writer(
+      Optional<TikvDataWriter> table,
+      StreamColumns columns,
+      Optional<StreamUpserts.Reducer> reducer)
       implements DataWriter<InternalRow> {
     @Override
     public void write(InternalRow row) {
-      table.ifPresent(writer -> writer.insert(columns.tableRow(row)));
+      if (reducer.isPresent()) {
+        reducer.get().add(row);
+      } else {
+        table.ifPresent(writer -> writer.insert(columns.tableRow(row)));
+      }
     }
 
     @Override
     public WriterCommitMessage commit() {
+      reducer.ifPresent(StreamUpserts.Reducer::flush);
       return table.map(TikvDataWriter::commit).orElse(WrittenRows.NONE);
     }
 

@@ -7,6 +7,8 @@ import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.connector.distributions.Distribution;
 import org.apache.spark.sql.connector.distributions.Distributions;
@@ -25,9 +27,14 @@ import org.apache.spark.sql.types.StructType;
  * @param mode never {@code AUTO}
  * @param columns by which rows are divided and sorted; none to take them as they come
  * @param tasks 0 to leave their number to Spark
+ * @param sequence a further sort column for rows that are equal in {@code columns}
  */
-record WriteLayout(Mode mode, List<String> columns, int tasks) {
+record WriteLayout(Mode mode, List<String> columns, int tasks, Optional<String> sequence) {
   private static final WriteLayout AS_THEY_COME = new WriteLayout(Mode.NONE, List.of(), 0);
+
+  WriteLayout(Mode mode, List<String> columns, int tasks) {
+    this(mode, columns, tasks, Optional.empty());
+  }
 
   static WriteLayout ofBatch(WriteTarget target, WriteKind kind) {
     TableSchema table = target.schema();
@@ -55,7 +62,10 @@ record WriteLayout(Mode mode, List<String> columns, int tasks) {
         : new WriteLayout(mode, rowId(table), 0);
   }
 
-  /** Never by range: sampling would run a micro-batch twice, with its changes of state. */
+  /**
+   * Never by range: sampling would run a micro-batch twice, with its changes of state. Upserts are
+   * always hashed, so that all versions of a key meet in one task.
+   */
   static WriteLayout ofStream(WriteTarget target, WriteKind kind, StructType rows) {
     TableSchema table = target.schema();
     List<String> key =
@@ -65,10 +75,14 @@ record WriteLayout(Mode mode, List<String> columns, int tasks) {
             .toList();
     boolean upsert = kind instanceof WriteKind.Upsert;
     Mode mode = target.options().distribution();
-    return key.isEmpty() || mode == Mode.NONE || (mode == Mode.AUTO && !upsert)
-        ? undistributed(table, upsert, key)
-        : new WriteLayout(
-            Mode.HASH, key, SparkSession.active().sparkContext().defaultParallelism());
+    if (key.isEmpty() || (!upsert && (mode == Mode.NONE || mode == Mode.AUTO))) {
+      return AS_THEY_COME;
+    }
+    return new WriteLayout(
+        Mode.HASH,
+        key,
+        SparkSession.active().sparkContext().defaultParallelism(),
+        StreamUpserts.sequenceColumn(target, rows));
   }
 
   /** A row that another one replaces must not get index entries, so the two have to meet. */
@@ -105,7 +119,7 @@ record WriteLayout(Mode mode, List<String> columns, int tasks) {
   }
 
   SortOrder[] ordering() {
-    return columns.stream()
+    return Stream.concat(columns.stream(), sequence.stream())
         .map(name -> Expressions.sort(FieldReference.column(name), SortDirection.ASCENDING))
         .toArray(SortOrder[]::new);
   }

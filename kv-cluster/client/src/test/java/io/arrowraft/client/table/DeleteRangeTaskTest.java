@@ -18,6 +18,7 @@ import io.arrowraft.client.region.KeySpace;
 import io.arrowraft.client.table.change.DeleteRangeProgress;
 import io.arrowraft.client.table.change.DeleteRangeTasks;
 import io.arrowraft.client.table.schema.MetaKeys;
+import io.arrowraft.client.table.schema.StreamMarkers;
 import io.arrowraft.client.txn.Snapshot;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
@@ -27,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -112,6 +114,30 @@ class DeleteRangeTaskTest {
 
     fixture.assertEmpty(keysOf(id));
     assertThat(fixture.world.await(fixture.snapshot().get(key))).isEmpty();
+  }
+
+  private Map<String, Bytes> markersOf(long tableId) {
+    return fixture.world.await(StreamMarkers.read(fixture.snapshot(), tableId));
+  }
+
+  @Test
+  void streamMarkersSurviveTruncateAndAreDeletedWithDroppedTable() {
+    long first = spread(fixture).schema().tableId();
+    Map<String, Bytes> markers = Map.of("a", Bytes.ofUtf8("1"), "b/c", Bytes.ofUtf8("2"));
+    fixture.world.await(
+        fixture.client.retrying(
+            transaction -> {
+              StreamMarkers.write(transaction, first, markers);
+              return CompletableFuture.completedFuture(true);
+            }));
+    fixture.finish(fixture.tables.truncate(PEOPLE));
+    long second = fixture.reopened().schema().tableId();
+    assertThat(markersOf(first)).isEmpty();
+    assertThat(markersOf(second)).isEqualTo(markers);
+
+    fixture.world.await(fixture.tables.dropTable(PEOPLE));
+    fixture.assertEmpty(keysOf(second));
+    assertThat(markersOf(second)).isEmpty();
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.keyvalue.KeyValue;
 import io.arrowraft.client.table.schema.MetaKeys;
 import io.arrowraft.client.table.schema.SchemaRecords;
+import io.arrowraft.client.table.schema.StreamMarkers;
 import io.arrowraft.client.txn.Snapshot;
 import io.arrowraft.client.txn.Transaction;
 import io.arrowraft.client.txn.Transactions;
@@ -103,10 +104,12 @@ final class DeleteRangeRun {
     return transactions.retrying(
         transaction -> {
           transaction.delete(MetaKeys.reclaim(id));
-          TableKeys.tableIdOf(keys.start().unsafeArray()).stream()
-              .filter(table -> keys.equals(KeyRange.prefix(TableKeys.tablePrefix(table))))
-              .forEach(table -> transaction.delete(MetaKeys.statistics(table)));
-          return CompletableFuture.completedFuture(true);
+          long table = TableKeys.tableIdOf(keys.start().unsafeArray()).orElse(0);
+          if (!keys.equals(KeyRange.prefix(TableKeys.tablePrefix(table)))) {
+            return CompletableFuture.completedFuture(true);
+          }
+          transaction.delete(MetaKeys.statistics(table));
+          return StreamMarkers.remove(transaction, table).thenApply(removed -> true);
         });
   }
 

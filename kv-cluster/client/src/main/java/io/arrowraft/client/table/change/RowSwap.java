@@ -1,6 +1,7 @@
 package io.arrowraft.client.table.change;
 
 import io.arrowraft.client.table.schema.MetaCounter;
+import io.arrowraft.client.table.schema.StreamMarkers;
 import io.arrowraft.client.txn.Transaction;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.SchemaStep;
@@ -12,7 +13,26 @@ import java.util.concurrent.CompletableFuture;
 final class RowSwap {
   private RowSwap() {}
 
+  /** A table that keeps its schema keeps its stream markers, as it does when rows are deleted. */
   static CompletableFuture<JobStep> step(Transaction transaction, Job job, TableSchema before) {
+    boolean keepsSchema =
+        job.change() instanceof SchemaChange.Truncate
+            || (job.change() instanceof SchemaChange.Swap swap && swap.sameDefinition());
+    return swap(transaction, job, before)
+        .thenCompose(
+            step -> {
+              long id = step.schema().tableId();
+              if (!keepsSchema || id == before.tableId()) {
+                return CompletableFuture.completedFuture(step);
+              }
+              return StreamMarkers.remove(transaction, before.tableId())
+                  .thenAccept(markers -> StreamMarkers.write(transaction, id, markers))
+                  .thenApply(moved -> step);
+            });
+  }
+
+  private static CompletableFuture<JobStep> swap(
+      Transaction transaction, Job job, TableSchema before) {
     if (!(job.change() instanceof SchemaChange.Swap swap)) {
       return MetaCounter.takeTableId(transaction)
           .thenApply(

@@ -73,8 +73,21 @@ public final class MetaKeys {
     return Bytes.ofUtf8(ROOT + "statistics/" + tableId);
   }
 
-  /** The number of the last batch that a stream has written. */
-  public static Bytes streamBatch(String stream) {
+  /** The marker of the last batch that a stream has written to a table: {@link StreamMarkers}. */
+  public static Bytes streamMarker(long tableId, String stream) {
+    return Bytes.ofUtf8(ROOT + "stream-marker/" + tableId + "/" + stream);
+  }
+
+  static Bytes streamMarkers(long tableId) {
+    return streamMarker(tableId, "");
+  }
+
+  static String streamOf(Bytes markerKey) {
+    return text(markerKey).substring(ROOT.length()).split("/", 3)[2];
+  }
+
+  /** Where earlier releases stored a stream's marker, without reference to a table. */
+  public static Bytes legacyStreamMarker(String stream) {
     return Bytes.ofUtf8(ROOT + "stream/" + stream);
   }
 

@@ -1,0 +1,75 @@
+package io.arrowraft.spark.changelog;
+
+import io.arrowraft.spark.error.TikvException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.spark.sql.connector.read.streaming.Offset;
+
+/**
+ * Position of a change stream: all commits up to a version have been read, from the table with this
+ * id in this cluster. Its text is {@code {"version":7,"cluster":"81","table":5}}, or a plain
+ * version, which earlier releases wrote and which names no table.
+ */
+final class ChangeOffset extends Offset {
+  /** Precedes all commits: the first micro-batch reads the rows that exist at its end. */
+  static final ChangeOffset BEFORE_ROWS = new ChangeOffset(0, "", 0);
+
+  private static final Pattern TEXT =
+      Pattern.compile(
+          "(\\d{1,18})|\\{\"version\":(\\d{1,18}),\"cluster\":\"(\\d+)\",\"table\":(\\d{1,18})}");
+
+  private final long version;
+  private final String cluster;
+  private final long tableId;
+
+  /**
+   * @param tableId the table's id at the version, or its first id if it is created later
+   */
+  ChangeOffset(long version, String cluster, long tableId) {
+    this.version = version;
+    this.cluster = cluster;
+    this.tableId = tableId;
+  }
+
+  static ChangeOffset parse(String json) {
+    Matcher text = TEXT.matcher(json.trim());
+    if (!text.matches()) {
+      throw TikvException.of(
+          TikvException.Code.INVALID_REQUEST,
+          "The checkpoint has the offset '"
+              + json
+              + "', which is not an offset of a change stream. Use a new checkpoint.");
+    }
+    return text.group(1) != null
+        ? new ChangeOffset(Long.parseLong(text.group(1)), "", 0)
+        : new ChangeOffset(
+            Long.parseLong(text.group(2)), text.group(3), Long.parseLong(text.group(4)));
+  }
+
+  long version() {
+    return version;
+  }
+
+  String cluster() {
+    return cluster;
+  }
+
+  long tableId() {
+    return tableId;
+  }
+
+  boolean isBeforeRows() {
+    return version == 0;
+  }
+
+  boolean namesTable() {
+    return tableId != 0;
+  }
+
+  @Override
+  public String json() {
+    return namesTable()
+        ? "{\"version\":" + version + ",\"cluster\":\"" + cluster + "\",\"table\":" + tableId + "}"
+        : Long.toString(version);
+  }
+}

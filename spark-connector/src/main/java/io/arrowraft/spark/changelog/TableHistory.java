@@ -1,0 +1,156 @@
+package io.arrowraft.spark.changelog;
+
+import io.arrowraft.keys.Timestamps;
+import io.arrowraft.spark.changes.ChangeTask.Kind;
+import io.arrowraft.spark.cluster.ClusterHistory.CatalogChange;
+import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.table.SchemaStep;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Follows a table through time by its id, whatever its name is. The id changes when rows are
+ * imported into the empty table, which is followed, and when the table is truncated or replaced,
+ * which is an error because no row change records it. Not thread-safe.
+ */
+final class TableHistory {
+  /** An interval of timestamps in which the rows are stored under one table id. */
+  record Span(long tableId, long after, long upTo, Kind kind) {}
+
+  /**
+   * Where the changes of an interval are stored.
+   *
+   * @param spans empty if the table is created after the interval
+   * @param tableId the table's id at the end of the interval
+   */
+  record Route(List<Span> spans, long tableId) {}
+
+  private final TikvCluster cluster;
+
+  /** The name by which the user refers to the table. */
+  private final TableName name;
+
+  /** The name under which the table was last found; saves a scan of the catalog. */
+  private TableName hint;
+
+  TableHistory(TikvCluster cluster, TableName name) {
+    this.cluster = cluster;
+    this.name = name;
+    this.hint = name;
+  }
+
+  /** The schema of the table with this id at a timestamp; empty if there was no such table. */
+  Optional<TableSchema> find(long tableId, long timestamp) {
+    Optional<TableSchema> found =
+        tableAt(hint, timestamp).filter(table -> table.tableId() == tableId);
+    if (found.isEmpty() && timestamp > 0) {
+      found = cluster.history().tableWithId(tableId, timestamp);
+      found.ifPresent(table -> hint = table.tableName());
+    }
+    return found;
+  }
+
+  private Optional<TableSchema> tableAt(TableName wanted, long timestamp) {
+    return timestamp > 0 ? cluster.tableAt(wanted, timestamp) : Optional.empty();
+  }
+
+  /**
+   * The id at {@code after}, or the first id if the table is younger, of the table that has {@code
+   * tableId} at {@code upTo}. Fails if the name belonged to another table at {@code after}: the
+   * caller would apply these changes to the rows of that table.
+   */
+  long origin(long tableId, long after, long upTo) {
+    Optional<Long> named = tableAt(name, after).map(TableSchema::tableId);
+    if (named.equals(Optional.of(tableId))) {
+      return tableId;
+    }
+    List<CatalogChange> changes = cluster.history().catalogChanges(after, upTo);
+    long origin = tableId;
+    long namedAt = upTo;
+    for (int i = changes.size() - 1; i >= 0; i--) {
+      CatalogChange change = changes.get(i);
+      if (has(change.after(), origin) && !has(change.before(), origin)) {
+        origin = change.before().map(TableSchema::tableId).orElse(origin);
+        if (change.after().get().tableName().equals(name)) {
+          namedAt = change.commit();
+        }
+      }
+    }
+    if (named.isPresent() && named.get() != origin) {
+      throw replaced(namedAt);
+    }
+    return origin;
+  }
+
+  /**
+   * Locates the changes of the table that has {@code tableId} at {@code after} or is created with
+   * it later. Rows that are imported under a new id count as inserted when the table gets that id.
+   */
+  Route follow(long tableId, long after, long upTo) {
+    boolean exists = find(tableId, after).isPresent();
+    boolean keepsId = exists && find(tableId, upTo).isPresent();
+    List<Span> spans = new ArrayList<>();
+    long id = tableId;
+    long from = after;
+    for (CatalogChange change :
+        keepsId ? List.<CatalogChange>of() : cluster.history().catalogChanges(after, upTo)) {
+      long commit = change.commit();
+      if (has(change.before(), id) && !has(change.after(), id) && find(id, commit).isEmpty()) {
+        spans.add(new Span(id, from, commit - 1, Kind.CHANGES));
+        id = successor(change);
+        exists = false;
+      }
+      if (!exists && has(change.after(), id)) {
+        spans.add(new Span(id, from, commit, Kind.FIRST_ROWS));
+        from = commit;
+        exists = true;
+      }
+    }
+    if (exists) {
+      spans.add(new Span(id, from, upTo, Kind.CHANGES));
+    }
+    return new Route(spans, id);
+  }
+
+  private static boolean has(Optional<TableSchema> table, long tableId) {
+    return table.isPresent() && table.get().tableId() == tableId;
+  }
+
+  private long successor(CatalogChange change) {
+    TableSchema former = change.before().orElseThrow();
+    TableSchema next = change.after().orElseThrow(() -> dropped(former, change.commit()));
+    if (!SchemaStep.isDefinedAlike(former, next)
+        || cluster.history().hasRows(TableKeys.tableRange(former.tableId()), change.commit() - 1)) {
+      throw replaced(change.commit());
+    }
+    return next.tableId();
+  }
+
+  private static RuntimeException dropped(TableSchema table, long commit) {
+    return TikvException.of(
+        TikvException.Code.INVALID_REQUEST,
+        "Table "
+            + table.tableName()
+            + " was dropped at "
+            + Timestamps.describe(commit)
+            + ". A re-created or restored table of the same name is a different table."
+            + ChangeStream.START_OVER);
+  }
+
+  private RuntimeException replaced(long commit) {
+    return TikvException.of(
+        TikvException.Code.INVALID_REQUEST,
+        "table "
+            + name
+            + " was emptied, replaced or made again at "
+            + Timestamps.describe(commit)
+            + ", and no change says what became of its rows; read it as of that version, ask for the changes from version "
+            + (commit + 1)
+            + " on, and start a stream with a new checkpoint");
+  }
+}
