@@ -9,6 +9,7 @@ import io.arrowraft.spark.optimizer.JoinKeysRule;
 import io.arrowraft.spark.optimizer.NestedPruningRule;
 import io.arrowraft.spark.optimizer.PushDownRule;
 import io.arrowraft.spark.optimizer.RecursionRule;
+import io.arrowraft.spark.statement.TargetReadsRule;
 import java.util.stream.Stream;
 import org.apache.spark.sql.ExperimentalMethods;
 import org.apache.spark.sql.SparkSession;
@@ -40,6 +41,8 @@ final class FinalRules {
       }
       add(methods, new RecacheStrategy(FinalRules::isOurs));
       add(methods, new ExpiredCacheRule());
+      add(methods, new TargetReadsRule());
+      add(methods, new TableCreationRule());
       add(methods, new PushDownRule());
       add(methods, new HeaderAnswerRule());
       add(methods, new JoinKeysRule());

@@ -4,20 +4,22 @@ import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.spark.cluster.StagedRows;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.ddl.ColumnDefaults;
+import io.arrowraft.spark.ddl.InheritedKeys;
 import io.arrowraft.spark.ddl.NewTables;
 import io.arrowraft.spark.ddl.TableProperties;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.options.TikvWriteOptions;
 import io.arrowraft.spark.statement.ImportWrite;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.StagedTable;
+import org.apache.spark.sql.connector.catalog.SupportsV1OverwriteWithSaveAsTable;
 import org.apache.spark.sql.connector.catalog.SupportsWrite;
 import org.apache.spark.sql.connector.catalog.TableCapability;
 import org.apache.spark.sql.connector.catalog.TableCatalog;
@@ -26,7 +28,6 @@ import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.SupportsTruncate;
 import org.apache.spark.sql.connector.write.Write;
 import org.apache.spark.sql.connector.write.WriteBuilder;
-import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
@@ -65,17 +66,16 @@ final class StagedTikvTable implements StagedTable, SupportsWrite {
     this.info = info;
     this.mode = mode;
     this.properties = new TreeMap<>(info.properties());
-    // saveAsTable names the session's default format where the user has named none, and
     // save("shop.orders") hands the name over as a path as well.
-    properties.remove(TableCatalog.PROP_PROVIDER, SQLConf.get().defaultDataSourceName());
     if (properties.getOrDefault(TableCatalog.PROP_LOCATION, "").endsWith("/" + name)) {
       properties.remove(TableCatalog.PROP_LOCATION);
     }
-    this.columns = ColumnDefaults.columns(define());
+    this.columns = ColumnDefaults.columns(define(Optional.empty()));
   }
 
-  private TableSchema define() {
-    definition = NewTables.definition(name, info, properties);
+  private TableSchema define(Optional<TableSchema> keysFrom) {
+    TableDefinition own = NewTables.definition(name, info, properties);
+    definition = keysFrom.map(old -> InheritedKeys.addTo(own, properties, old)).orElse(own);
     return ClusterFailures.translated(() -> definition.toSchema(1));
   }
 
@@ -99,8 +99,9 @@ final class StagedTikvTable implements StagedTable, SupportsWrite {
     TikvWriteOptions options =
         TikvWriteOptions.of(TikvTable.options(catalogOptions, write.options()));
     // DataFrameWriter has no other way to name a key.
-    properties.computeIfAbsent(TikvReadOptions.PRIMARY_KEY, write.options()::get);
-    TableSchema schema = define();
+    TableProperties.ofOptions(write.options()).forEach(properties::putIfAbsent);
+    boolean keepsKeys = write.options().containsKey(SupportsV1OverwriteWithSaveAsTable.OPTION_NAME);
+    TableSchema schema = define(keepsKeys ? cluster.table(name) : Optional.empty());
     TableProperties.requireKey(schema, write.options());
     return new SupportsTruncate() {
       /** There are no rows yet. */
@@ -111,7 +112,7 @@ final class StagedTikvTable implements StagedTable, SupportsWrite {
 
       @Override
       public Write build() {
-        return ImportWrite.ofNewTable(schema, options, StagedTikvTable.this::stage);
+        return ImportWrite.ofNewTable(cluster, schema, options, StagedTikvTable.this::stage);
       }
     };
   }

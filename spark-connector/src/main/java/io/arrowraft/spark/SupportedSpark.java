@@ -13,6 +13,12 @@ final class SupportedSpark {
   private static final int MINOR = 1;
   private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+).*");
 
+  /** Whether Spark has the interface {@code SupportsSchemaEvolution}, which 4.2 added. */
+  static final boolean HAS_SCHEMA_EVOLUTION =
+      org.apache.spark.package$.class.getResource(
+              "sql/connector/catalog/SupportsSchemaEvolution.class")
+          != null;
+
   private SupportedSpark() {}
 
   /**

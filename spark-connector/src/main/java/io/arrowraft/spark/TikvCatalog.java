@@ -152,14 +152,14 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
     Optional<TableName> tableName = tableName(identifier);
     if (tableName.isPresent() && timeTravel.isPresent()) {
       long timestamp = QueryTimestamp.fixed(cluster, timeTravel.getAsLong()).value();
-      return new TikvTable(
+      return TikvTable.of(
           cluster, cluster.schemaAt(tableName.get(), timestamp), options, timeTravel);
     }
     Optional<TableSchema> schema = tableName.flatMap(this::current);
     if (schema.isEmpty()) {
       throw new NoSuchTableException(identifier);
     }
-    return new TikvTable(cluster, schema.get(), options, OptionalLong.empty());
+    return TikvTable.of(cluster, schema.get(), options, OptionalLong.empty());
   }
 
   /** As of now, or as of the timestamp at which the whole catalog is read. */

@@ -5,6 +5,7 @@ import io.arrowraft.spark.changelog.ChangelogScanBuilder;
 import io.arrowraft.spark.changes.ChangeRows;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.ddl.ReservedColumns;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ChangelogOptions;
 import io.arrowraft.spark.options.TikvReadOptions;
@@ -71,6 +72,7 @@ record TikvChangelog(
   }
 
   private static TableSchema requireNoClash(TableSchema schema) {
+    ReservedColumns.requireNone(schema);
     for (String name : ChangeRows.OWN_COLUMNS) {
       if (schema.column(name).isPresent()) {
         throw TikvException.of(

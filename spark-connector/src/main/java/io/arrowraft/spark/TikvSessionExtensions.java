@@ -22,6 +22,9 @@ public final class TikvSessionExtensions
     // Hints are resolved before a transaction loads its tables again.
     extensions.injectHintResolutionRule(session -> new PastRelationsRule());
     extensions.injectHintResolutionRule(session -> new StreamStartRule());
+    // After Spark has rewritten UPDATE, DELETE and MERGE, and before it validates the result.
+    extensions.injectPostHocResolutionRule(session -> new GroupFilterRule());
+    extensions.injectPostHocResolutionRule(session -> new MergeValuesRule());
     // The last place before Spark pushes anything down.
     extensions.injectPreCBORule(session -> new MistranslationRule());
     extensions.injectPreCBORule(session -> new NotNullWritesRule());

@@ -8,6 +8,8 @@ import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.ddl.ColumnDefaults;
 import io.arrowraft.spark.ddl.IndexedTable;
 import io.arrowraft.spark.ddl.KeyConstraint;
+import io.arrowraft.spark.ddl.ReservedColumns;
+import io.arrowraft.spark.ddl.StreamTables;
 import io.arrowraft.spark.ddl.TableProperties;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.TikvReadOptions;
@@ -28,6 +30,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.plans.logical.RowLevelWrite;
+import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
@@ -41,6 +45,7 @@ import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.RowLevelOperationBuilder;
 import org.apache.spark.sql.connector.write.RowLevelOperationInfo;
 import org.apache.spark.sql.connector.write.WriteBuilder;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
@@ -51,7 +56,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * A table of a cluster as Spark sees it, at one schema version. It tells Spark no {@link #id}: that
  * changes with an overwrite, after which Spark would refuse every Dataset of before.
  */
-final class TikvTable
+class TikvTable
     implements ClusterTable,
         SupportsWrite,
         SupportsRowLevelOperations,
@@ -80,15 +85,26 @@ final class TikvTable
   /**
    * @param timeTravel the timestamp that the query names in its text; empty for none
    */
-  TikvTable(
+  static TikvTable of(
       TikvCluster cluster,
       TableSchema schema,
       CaseInsensitiveStringMap catalogOptions,
       OptionalLong timeTravel) {
-    this(cluster, schema, catalogOptions, timeTravel, null);
+    return of(cluster, schema, catalogOptions, timeTravel, null);
   }
 
-  private TikvTable(
+  private static TikvTable of(
+      TikvCluster cluster,
+      TableSchema schema,
+      CaseInsensitiveStringMap catalogOptions,
+      OptionalLong timeTravel,
+      WriteStatement writing) {
+    return SupportedSpark.HAS_SCHEMA_EVOLUTION
+        ? EvolvingTikvTable.create(cluster, schema, catalogOptions, timeTravel, writing)
+        : new TikvTable(cluster, schema, catalogOptions, timeTravel, writing);
+  }
+
+  TikvTable(
       TikvCluster cluster,
       TableSchema schema,
       CaseInsensitiveStringMap catalogOptions,
@@ -103,8 +119,7 @@ final class TikvTable
 
   @Override
   public TikvTable with(CaseInsensitiveStringMap options) {
-    return new TikvTable(
-        cluster, schema, TikvReadOptions.merged(catalogOptions, options), timeTravel);
+    return of(cluster, schema, TikvReadOptions.merged(catalogOptions, options), timeTravel);
   }
 
   /**
@@ -112,12 +127,18 @@ final class TikvTable
    * that Spark takes it in the place of what it had.
    */
   TikvTable within(WriteStatement statement) {
-    return new TikvTable(cluster, schema, catalogOptions, timeTravel, statement);
+    return of(cluster, schema, catalogOptions, timeTravel, statement);
   }
 
   /** The statement for which Spark has loaded this table in a transaction, while that lasts. */
   Optional<WriteStatement> transaction() {
     return Optional.ofNullable(writing).filter(WriteStatement::isOpen);
+  }
+
+  /** Whether a command writes to one of the connector's tables. */
+  static boolean isTargetOf(V2WriteCommand write) {
+    Object target = write instanceof RowLevelWrite rows ? rows.originalTable() : write.table();
+    return target instanceof DataSourceV2Relation relation && relation.table() instanceof TikvTable;
   }
 
   boolean isOfThePast() {
@@ -126,12 +147,12 @@ final class TikvTable
 
   @Override
   public TikvTable read() {
-    return writing == null ? this : new TikvTable(cluster, schema, catalogOptions, timeTravel);
+    return writing == null ? this : of(cluster, schema, catalogOptions, timeTravel);
   }
 
   @Override
   public AnalyzableTable asOf(long timestamp) {
-    return new TikvTable(
+    return of(
         cluster,
         cluster.schemaAt(schema.tableName(), timestamp),
         catalogOptions,
@@ -230,12 +251,21 @@ final class TikvTable
 
   @Override
   public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
+    TikvTable table =
+        TikvWriteBuilder.isStream(info)
+            ? of(
+                cluster,
+                StreamTables.withKeys(cluster, schema, info.options()),
+                catalogOptions,
+                timeTravel)
+            : this;
     return new TikvWriteBuilder(
-        target(writing == null ? newStatement() : writing, info.options()), info);
+        table.target(writing == null ? newStatement() : writing, info.options()), info);
   }
 
   @Override
   public RowLevelOperationBuilder newRowLevelOperationBuilder(RowLevelOperationInfo info) {
+    ReservedColumns.requireNone(schema);
     WriteStatement statement = transaction().orElseGet(this::newStatement);
     return () ->
         new TikvRowLevelOperation(
@@ -267,8 +297,7 @@ final class TikvTable
         schema,
         TikvWriteOptions.of(options),
         statement,
-        timestamp ->
-            new TikvTable(cluster, schemaAt(timestamp), options, OptionalLong.of(timestamp)));
+        timestamp -> of(cluster, schemaAt(timestamp), options, OptionalLong.of(timestamp)));
   }
 
   /**

@@ -9,11 +9,14 @@ import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.keyvalue.KeyValue;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.region.KeySpace;
 import io.arrowraft.client.table.StageWriter;
 import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.client.table.TableHandle;
 import io.arrowraft.client.table.TableStage;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.proto.importsst.MultiIngestRequest;
 import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
 import io.arrowraft.rpc.grpc.GrpcRpcClient;
@@ -29,6 +32,7 @@ import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.runtime.threads.ThreadLoopFactory;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.KeyText;
+import io.arrowraft.table.SchemaState;
 import io.arrowraft.table.TableKeys;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -38,6 +42,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -226,6 +231,57 @@ class TableStageIT {
       connections.unreachable = "";
     }
     assertHasOnlyGoodRows(stage);
+  }
+
+  /** Creates a table with a hundred rows, and returns a sealed stage with other rows for it. */
+  private TableStage replacementOf(String name) {
+    TableStage first = stage(name);
+    create(first, client.await(write(client, first, 0, "good", TRANSACTIONS)));
+    TableStage second = client.await(client.tables().stageLike(first.schema()));
+    client.await(second.seal(client.await(write(client, second, 0, "other", TRANSACTIONS))));
+    return second;
+  }
+
+  /** The table has more regions than one page of changes covers, and the write is in the last. */
+  @Test
+  void replaceIfUnchangedChecksAllRegions() {
+    TableStage stage = replacementOf("checked");
+    TableHandle table = client.await(client.tables().open("staged.checked"));
+    List<Bytes> splits = LongStream.range(1, 36).mapToObj(id -> table.rowKey(id)).toList();
+    client.await(client.split(KeySpace.TRANSACTIONAL, splits));
+    long id = table.schema().tableId();
+    Timestamp beforeWrite = client.await(client.timestamp());
+    client.await(table.autoCommit().delete(99L));
+
+    assertThat(client.await(stage.replaceIfUnchanged(id, beforeWrite))).isFalse();
+    assertThat(client.await(stage.replaceIfUnchanged(id, client.await(client.timestamp()))))
+        .isTrue();
+    client.await(stage.release());
+  }
+
+  /** A writer that began earlier may commit for one schema lease after the table was closed. */
+  @Test
+  void replaceIfUnchangedDoesNotLoseAWriteThatCommitsAfterTheTableWasClosed() {
+    TableStage stage = replacementOf("late");
+    TableHandle table = other.await(other.tables().open("staged.late"));
+    Timestamp readAt = client.await(client.timestamp());
+    connections.reached = new CompletableFuture<>();
+    connections.goOn = new CompletableFuture<>();
+    CompletableFuture<?> insert = table.autoCommit().insert(table.row(500L, "late", ""));
+    client.await(connections.reached);
+
+    CompletableFuture<Boolean> swap = stage.replaceIfUnchanged(table.schema().tableId(), readAt);
+    SchemaState state;
+    do {
+      state = client.await(client.tables().open("staged.late")).schema().state();
+    } while (state == SchemaState.PUBLIC && !swap.isDone());
+    connections.goOn.complete(null);
+    other.await(insert);
+    client.await(swap);
+
+    // On a slow machine the insert misses its lease and is retried after the swap.
+    assertThat(client.await(table.get(client.await(client.snapshot()), 500L))).isPresent();
+    client.await(stage.release());
   }
 
   @Test

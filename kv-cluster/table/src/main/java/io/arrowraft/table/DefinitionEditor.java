@@ -143,7 +143,7 @@ final class DefinitionEditor {
   }
 
   /** Whether the bytes of all values are those of the same values as before. */
-  private static boolean isWider(DataType from, DataType to) {
+  static boolean isWider(DataType from, DataType to) {
     if (from instanceof DataType.Unsigned || to instanceof DataType.Unsigned) {
       return false;
     }

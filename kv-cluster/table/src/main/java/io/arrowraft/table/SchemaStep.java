@@ -258,6 +258,11 @@ public final class SchemaStep {
         definition.properties());
   }
 
+  /** Whether {@link DefinitionEdit.WidenColumn} can change one type into the other. */
+  public static boolean isWider(DataType from, DataType to) {
+    return !from.equals(to) && DefinitionEditor.isWider(from, to);
+  }
+
   /** Whether two tables differ in nothing but name, id, version and state. */
   public static boolean isDefinedAlike(TableSchema one, TableSchema other) {
     return emptied(one, one.tableId()).equals(replaced(one, other, one.tableId()));

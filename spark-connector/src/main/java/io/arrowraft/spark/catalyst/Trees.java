@@ -21,6 +21,7 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.Metadata;
 import scala.Option;
 import scala.PartialFunction;
+import scala.Product;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -101,6 +102,14 @@ public final class Trees {
   /** A relation with another scan. */
   public static LogicalPlan withScan(LogicalPlan relation, TikvScan scan) {
     return copy(relation, Map.of("scan", old -> scan));
+  }
+
+  /** The value of a node's field; empty if the node has no such field in this version of Spark. */
+  public static Optional<Object> field(Product node, String name) {
+    return IntStream.range(0, node.productArity())
+        .filter(i -> node.productElementName(i).equals(name))
+        .mapToObj(node::productElement)
+        .findFirst();
   }
 
   /** A node with changes to those of the named fields that this Spark gives it. */

@@ -211,6 +211,16 @@ public final class ConnectedCluster implements TikvCluster {
     return location.pdAddresses();
   }
 
+  @Override
+  public boolean isSameAs(TikvCluster other) {
+    return TikvCluster.super.isSameAs(other)
+        || (other instanceof ConnectedCluster connected && id() == connected.id());
+  }
+
+  private long id() {
+    return ask(client -> client.placement().clusterId());
+  }
+
   /** Reads from the stores. Travels to executors, so it holds plain values only. */
   private record Stores(
       ClusterLocation location, int prefetchBatches, long timeoutSeconds, ReplicaRouting routing)

@@ -27,6 +27,7 @@ public final class StagedRows implements AutoCloseable {
   private final ClusterLocation location;
   private final ArrowraftClient client;
   private final TableStage stage;
+  private Optional<TableRead> source = Optional.empty();
 
   StagedRows(ClusterLocation location, TableStage stage) {
     this.location = location;
@@ -53,16 +54,35 @@ public final class StagedRows implements AutoCloseable {
     return succeeds(stage.create(), ErrorCode.TABLE_EXISTS);
   }
 
+  /** Makes {@link #replace} fail with a conflict if the table is modified after this read. */
+  public void derivedFrom(TableRead read) {
+    source = Optional.of(read);
+  }
+
   /** Puts them in the place of the table; false if there is none. */
   public boolean replace() {
-    return succeeds(stage.replace(), ErrorCode.UNKNOWN_TABLE);
+    if (source.isEmpty()) {
+      return succeeds(stage.replace(), ErrorCode.UNKNOWN_TABLE);
+    }
+    TableRead read = source.get();
+    if (!falseOn(
+        stage.replaceIfUnchanged(read.tableId(), new Timestamp(read.timestamp())),
+        ErrorCode.UNKNOWN_TABLE)) {
+      throw read.conflict();
+    }
+    return true;
+  }
+
+  /** Replaces the table only if it has no rows; returns whether it did. */
+  public boolean replaceIfEmpty() {
+    return falseOn(stage.replaceIfEmpty(), ErrorCode.UNKNOWN_TABLE);
   }
 
   /** Adds them to a table that was empty: by a transaction, if others have added some meanwhile. */
   public void append(TikvCluster cluster) {
     boolean empty = cluster.table(schema().tableName()).filter(cluster::takesImport).isPresent();
     // A table that was dropped in the meantime is reported below.
-    if (empty && falseOn(stage.replaceIfEmpty(), ErrorCode.UNKNOWN_TABLE)) {
+    if (empty && replaceIfEmpty()) {
       return;
     }
     long now = cluster.timestamp();

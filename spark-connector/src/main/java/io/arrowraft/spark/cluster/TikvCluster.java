@@ -134,4 +134,9 @@ public interface TikvCluster {
 
   /** Tells clusters apart. */
   String address();
+
+  /** Whether both lead to the same cluster, possibly through different addresses. */
+  default boolean isSameAs(TikvCluster other) {
+    return address().equals(other.address());
+  }
 }

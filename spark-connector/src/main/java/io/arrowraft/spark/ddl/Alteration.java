@@ -85,6 +85,7 @@ public final class Alteration {
 
   private void take(String name, TableChange.ColumnChange change) {
     if (change instanceof TableChange.AddColumn add) {
+      ReservedColumns.requireAllowed(table.tableName(), name);
       added.add(
           new Column(
                   1,
@@ -99,6 +100,7 @@ public final class Alteration {
         dropped.add(name);
       }
     } else if (change instanceof TableChange.RenameColumn rename) {
+      ReservedColumns.requireAllowed(table.tableName(), rename.newName());
       edits.add(new DefinitionEdit.RenameColumn(name, rename.newName()));
     } else if (change instanceof TableChange.UpdateColumnType type) {
       edits.add(new DefinitionEdit.WidenColumn(name, NewTables.type(name, type.newDataType())));

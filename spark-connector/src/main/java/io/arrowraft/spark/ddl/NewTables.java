@@ -57,6 +57,7 @@ public final class NewTables {
     }
     List<ColumnDefinition> columns = new ArrayList<>();
     for (Column column : info.columns()) {
+      ReservedColumns.requireAllowed(name, column.name());
       boolean isKey = key.stream().anyMatch(column.name()::equalsIgnoreCase);
       boolean standsIn = (isKey && !autoId.equals(AutoId.NONE)) || ColumnDefaults.standsIn(column);
       columns.add(

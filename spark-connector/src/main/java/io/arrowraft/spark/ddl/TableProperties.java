@@ -8,7 +8,9 @@ import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableSchema;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
@@ -27,9 +29,9 @@ public final class TableProperties {
   /** Of the constraint, where a statement has chosen one. */
   static final String KEY_NAME = PRIMARY_KEY + ".name";
 
-  static final String IDENTITY = "identity";
-  static final String INDEX = "index.";
-  static final String UNIQUE = "unique.";
+  static final String IDENTITY = TikvReadOptions.IDENTITY;
+  static final String INDEX = TikvReadOptions.INDEX_PREFIX;
+  static final String UNIQUE = TikvReadOptions.UNIQUE_PREFIX;
 
   /** For who finds the rows of a table by their keys, with a client of TiKV. */
   private static final String TABLE_ID = "table-id";
@@ -55,21 +57,57 @@ public final class TableProperties {
     return properties;
   }
 
-  /** Refuses the option of a write that names another primary key than its table has. */
-  public static void requireKey(TableSchema table, CaseInsensitiveStringMap options) {
-    String named = options.get(PRIMARY_KEY);
-    if (named != null && !isList(named, keyOf(table))) {
-      throw invalid(
-          "table "
-              + table.tableName()
-              + " has the primary key "
-              + keyOf(table)
-              + ", not '"
-              + named
-              + "'; leave out option '"
-              + PRIMARY_KEY
-              + "', or replace the table");
+  /** The options of a write that define keys and indexes, as table properties. */
+  public static Map<String, String> ofOptions(CaseInsensitiveStringMap options) {
+    Map<String, String> properties = new TreeMap<>();
+    for (String given : options.asCaseSensitiveMap().keySet()) {
+      String lower = given.toLowerCase(Locale.ROOT);
+      if (TikvReadOptions.definesTable(lower)) {
+        // The name of an index keeps its case.
+        int dot = given.indexOf('.');
+        properties.put(
+            dot < 0 ? lower : lower.substring(0, dot) + given.substring(dot), options.get(given));
+      }
     }
+    return properties;
+  }
+
+  /** Whether a table has the key and the indexes that the options of a write name. */
+  public static boolean hasKeys(TableSchema table, CaseInsensitiveStringMap options) {
+    return mismatch(table, options).isEmpty();
+  }
+
+  /** Rejects the options of a write that name a key or an index which its table does not have. */
+  public static void requireKey(TableSchema table, CaseInsensitiveStringMap options) {
+    Optional<String> option = mismatch(table, options);
+    if (option.isEmpty()) {
+      return;
+    }
+    String actual =
+        option.get().equals(PRIMARY_KEY)
+            ? "the primary key " + keyOf(table)
+            : option.get() + " = '" + keys(table).getOrDefault(option.get(), "") + "'";
+    throw invalid(
+        "table %s has %s, not '%s'; leave out option '%s', or replace the table"
+            .formatted(table.tableName(), actual, options.get(option.get()), option.get()));
+  }
+
+  private static Optional<String> mismatch(TableSchema table, CaseInsensitiveStringMap options) {
+    return ofOptions(options).keySet().stream()
+        .filter(option -> !isList(options.get(option), names(keys(table).getOrDefault(option, ""))))
+        .findFirst();
+  }
+
+  /** The properties of a table, with its unique indexes, by case-insensitive name. */
+  private static Map<String, String> keys(TableSchema table) {
+    Map<String, String> keys = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    keys.putAll(of(table));
+    for (IndexSchema index : table.indexes()) {
+      if (index.state().reads() && index.unique()) {
+        keys.put(UNIQUE + index.name(), String.join(",", columnsOf(table, index)));
+      }
+    }
+    return keys;
   }
 
   static List<String> keyOf(TableSchema table) {

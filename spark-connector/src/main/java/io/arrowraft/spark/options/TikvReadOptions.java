@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.apache.spark.sql.connector.catalog.SupportsV1OverwriteWithSaveAsTable;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
@@ -80,6 +81,15 @@ public record TikvReadOptions(
   /** Of a write that makes its table: the columns of the primary key, with commas. */
   public static final String PRIMARY_KEY = "primary-key";
 
+  /** For a write that creates its table: how the primary key is generated. */
+  public static final String IDENTITY = "identity";
+
+  /** For a write that creates its table: {@code index.<name>} lists the columns of an index. */
+  public static final String INDEX_PREFIX = "index.";
+
+  /** As {@link #INDEX_PREFIX}, for a unique index. */
+  public static final String UNIQUE_PREFIX = "unique.";
+
   public static final String CATALOG = "catalog";
   public static final String TIMESTAMP = "timestamp";
   public static final String VERSION_AS_OF = "versionAsOf";
@@ -110,8 +120,9 @@ public record TikvReadOptions(
   public static final String SEQUENCE_COLUMN = "stream.sequence-column";
   public static final String ACCEPT_BATCH = "stream.accept-batch";
 
-  /** Options of a stream that Spark reads itself, and hands to the sink as well. */
-  private static final List<String> OF_SPARK = List.of("checkpointlocation", "queryname");
+  /** Options that Spark reads or sets itself, and also passes to a write. */
+  private static final List<String> OF_SPARK =
+      List.of("checkpointlocation", "queryname", SupportsV1OverwriteWithSaveAsTable.OPTION_NAME);
 
   /** The name of this source in {@code format(...)} and in the keys of settings. */
   public static final String FORMAT = "tikv";
@@ -276,10 +287,21 @@ public record TikvReadOptions(
     return table.isEmpty() ? path : table;
   }
 
+  /**
+   * Whether an option, in lower case, defines the key or an index of a table that a write creates.
+   */
+  public static boolean definesTable(String option) {
+    return option.equals(PRIMARY_KEY)
+        || option.equals(IDENTITY)
+        || option.startsWith(INDEX_PREFIX)
+        || option.startsWith(UNIQUE_PREFIX);
+  }
+
   private static void refuseUnknown(CaseInsensitiveStringMap options) {
     // Sorted, so that the same mistake gives the same message.
     for (String given : options.keySet().stream().sorted().toList()) {
       if (!OF_SPARK.contains(given)
+          && !definesTable(given)
           && NAMES.stream().noneMatch(name -> name.equalsIgnoreCase(given))) {
         throw TikvException.of(
             TikvException.Code.INVALID_OPTION,

@@ -29,7 +29,7 @@ public record HiddenColumn(String name, int position, ColumnSource source, Strin
                         id.name(), first, new ColumnSource.Handle(), "the hidden key of the row")));
     all.add(
         new HiddenColumn(
-            freeName(table, "_commit_ts"),
+            commitTimestamp(table),
             first + 1,
             ColumnSource.Metadata.COMMIT_TS,
             "the timestamp at which the row was last written"));
@@ -40,6 +40,11 @@ public record HiddenColumn(String name, int position, ColumnSource source, Strin
             ColumnSource.Metadata.REGION_ID,
             "the region from which the row was read"));
     return all;
+  }
+
+  /** The name of the column with the commit timestamp of a row. */
+  public static String commitTimestamp(TableSchema table) {
+    return freeName(table, "_commit_ts");
   }
 
   public static Optional<HiddenColumn> at(TableSchema table, int position) {

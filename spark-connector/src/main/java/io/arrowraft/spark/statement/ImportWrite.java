@@ -1,6 +1,8 @@
 package io.arrowraft.spark.statement;
 
 import io.arrowraft.spark.cluster.StagedRows;
+import io.arrowraft.spark.cluster.TableRead;
+import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.TikvWriteOptions;
 import io.arrowraft.spark.pushdown.SparkTypes;
@@ -38,7 +40,8 @@ import org.apache.spark.sql.connector.write.WriterCommitMessage;
  * are only appended. Nobody knows beforehand how many there are, so tasks hand few rows to the
  * driver, and if all do, it writes them in a transaction.
  */
-public final class ImportWrite implements RequiresDistributionAndOrdering, BatchWrite {
+public final class ImportWrite
+    implements RequiresDistributionAndOrdering, BatchWrite, TargetReads.Holder {
   /** Of all tasks together. */
   private static final long HELD_BYTES_MAX = 8L << 20;
 
@@ -47,6 +50,7 @@ public final class ImportWrite implements RequiresDistributionAndOrdering, Batch
   private final Supplier<StagedRows> stage;
   private final Consumer<StagedRows> publish;
   private final Optional<TikvBatchWrite> forFewRows;
+  private final TargetReads targetReads;
 
   /** Null before the tasks are made. */
   private StagedRows staged;
@@ -55,6 +59,7 @@ public final class ImportWrite implements RequiresDistributionAndOrdering, Batch
   private long bytes;
 
   private ImportWrite(
+      TikvCluster cluster,
       TableSchema table,
       TikvWriteOptions options,
       Supplier<StagedRows> stage,
@@ -65,12 +70,16 @@ public final class ImportWrite implements RequiresDistributionAndOrdering, Batch
     this.stage = stage;
     this.publish = publish;
     this.forFewRows = forFewRows;
+    this.targetReads = new TargetReads(cluster, table.tableName(), options.hold());
   }
 
   /** Of a table that is yet to be; the caller gives the sealed rows their name, and closes them. */
   public static Write ofNewTable(
-      TableSchema table, TikvWriteOptions options, Supplier<StagedRows> stage) {
-    return new ImportWrite(table, options, stage, rows -> {}, Optional.empty());
+      TikvCluster cluster,
+      TableSchema table,
+      TikvWriteOptions options,
+      Supplier<StagedRows> stage) {
+    return new ImportWrite(cluster, table, options, stage, rows -> {}, Optional.empty());
   }
 
   static Write overwrite(WriteTarget target) {
@@ -97,6 +106,7 @@ public final class ImportWrite implements RequiresDistributionAndOrdering, Batch
   private static Write of(
       WriteTarget target, Optional<TikvBatchWrite> forFewRows, Consumer<StagedRows> publish) {
     return new ImportWrite(
+        target.cluster(),
         target.schema(),
         target.options(),
         () -> {
@@ -108,13 +118,21 @@ public final class ImportWrite implements RequiresDistributionAndOrdering, Batch
   }
 
   @Override
+  public TargetReads targetReads() {
+    return targetReads;
+  }
+
+  @Override
   public BatchWrite toBatch() {
     return this;
   }
 
   @Override
   public DataWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
+    // An append replaces no rows, so it cannot lose a concurrent write.
+    Optional<TableRead> source = forFewRows.isPresent() ? Optional.empty() : targetReads.pin();
     staged = stage.get();
+    source.ifPresent(staged::derivedFrom);
     return writers(HELD_BYTES_MAX / Math.max(1, info.numPartitions()));
   }
 

@@ -1,13 +1,15 @@
 package io.arrowraft.spark.statement;
 
+import io.arrowraft.spark.cluster.TableRead;
+import io.arrowraft.spark.pushdown.HiddenColumn;
 import io.arrowraft.spark.pushdown.RowIdColumn;
 import io.arrowraft.spark.write.TikvDataWriter;
 import io.arrowraft.spark.write.TikvWriterFactory;
 import io.arrowraft.spark.write.WrittenRows;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Column;
@@ -26,20 +28,44 @@ import scala.Option;
  *
  * @param rowIds one partition for each share
  * @param firstShare those before it write the new rows
+ * @param source empty unless the statement reads the table that it overwrites
  */
-record ReplacedRows(JavaRDD<InternalRow> rowIds, int firstShare, boolean dynamic) {
+record ReplacedRows(
+    WriteTarget target,
+    Column condition,
+    JavaRDD<InternalRow> rowIds,
+    int firstShare,
+    Optional<TableRead> source) {
   static ReplacedRows of(
-      WriteTarget target, WriteKind.Overwrite overwrite, long timestamp, int firstShare) {
+      WriteTarget target,
+      WriteKind.Overwrite overwrite,
+      long timestamp,
+      int firstShare,
+      Optional<TableRead> source) {
+    if (source.isPresent() && source.get().tableId() != target.schema().tableId()) {
+      throw source.get().conflict();
+    }
     Column[] rowId =
         Arrays.stream(RowIdColumn.rowId(target.schema()).fieldNames())
-            .map(name -> functions.col(QuotingUtils.quoteIdentifier(name)))
+            .map(ReplacedRows::column)
             .toArray(Column[]::new);
+    Dataset<Row> found = matching(target, overwrite.condition(), timestamp).select(rowId);
+    return new ReplacedRows(
+        target,
+        overwrite.condition(),
+        found.queryExecution().toRdd().toJavaRDD(),
+        firstShare,
+        source);
+  }
+
+  private static Column column(String name) {
+    return functions.col(QuotingUtils.quoteIdentifier(name));
+  }
+
+  private static Dataset<Row> matching(WriteTarget target, Column condition, long timestamp) {
     DataSourceV2Relation table =
         DataSourceV2Relation.create(target.asOf().apply(timestamp), Option.empty(), Option.empty());
-    Dataset<Row> found =
-        Dataset.ofRows(SparkSession.active(), table).filter(overwrite.condition()).select(rowId);
-    return new ReplacedRows(
-        found.queryExecution().toRdd().toJavaRDD(), firstShare, overwrite.dynamic());
+    return Dataset.ofRows(SparkSession.active(), table).filter(condition);
   }
 
   int shares() {
@@ -47,17 +73,34 @@ record ReplacedRows(JavaRDD<InternalRow> rowIds, int firstShare, boolean dynamic
   }
 
   /** Writes and finishes the shares. */
-  WrittenRows delete(TikvWriterFactory writers, boolean hasNewRows) {
-    boolean stay = dynamic && !hasNewRows;
+  WrittenRows delete(TikvWriterFactory writers) {
     int first = firstShare;
     return rowIds
-        .mapPartitions(
-            ids ->
-                List.of(deleteInTask(writers, first, stay ? Collections.emptyIterator() : ids))
-                    .iterator())
+        .mapPartitions(ids -> List.of(deleteInTask(writers, first, ids)).iterator())
         .collect()
         .stream()
         .reduce(WrittenRows.NONE, WrittenRows::plus);
+  }
+
+  /**
+   * Fails if the statement has read its target and the rows that match the filter have changed
+   * since. Call it after {@link #delete}: from then on those rows are locked, and a new row that
+   * commits later stays in the table, as if it were inserted after the overwrite.
+   */
+  void requireUnchanged() {
+    if (source.isEmpty()) {
+      return;
+    }
+    long readAt = source.get().timestamp();
+    Column isNewer = column(HiddenColumn.commitTimestamp(target.schema())).gt(readAt);
+    Row now =
+        matching(target, condition, target.cluster().timestamp())
+            .select(functions.count("*"), functions.count_if(isNewer))
+            .first();
+    // Without newer rows, the current rows are a subset of the rows that were read.
+    if (now.getLong(1) > 0 || now.getLong(0) != matching(target, condition, readAt).count()) {
+      throw source.get().conflict();
+    }
   }
 
   private static WrittenRows deleteInTask(

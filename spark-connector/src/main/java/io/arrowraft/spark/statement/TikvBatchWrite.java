@@ -16,6 +16,7 @@ import org.apache.spark.sql.connector.write.WriterCommitMessage;
 final class TikvBatchWrite implements DeltaBatchWrite {
   private final WriteTarget target;
   private final WriteKind kind;
+  private final TargetReads targetReads;
 
   /** Null before the tasks are made. */
   private RowTransaction transaction;
@@ -26,6 +27,11 @@ final class TikvBatchWrite implements DeltaBatchWrite {
   TikvBatchWrite(WriteTarget target, WriteKind kind) {
     this.target = target;
     this.kind = kind;
+    this.targetReads = TargetReads.of(target);
+  }
+
+  TargetReads targetReads() {
+    return targetReads;
   }
 
   @Override
@@ -38,7 +44,8 @@ final class TikvBatchWrite implements DeltaBatchWrite {
   int planShares(PhysicalWriteInfo info, long timestamp) {
     int tasks = Math.max(1, info.numPartitions());
     if (kind instanceof WriteKind.Overwrite overwrite) {
-      replaced = Optional.of(ReplacedRows.of(target, overwrite, timestamp, tasks));
+      replaced =
+          Optional.of(ReplacedRows.of(target, overwrite, timestamp, tasks, targetReads.pin()));
     }
     return tasks + replaced.map(ReplacedRows::shares).orElse(0);
   }
@@ -70,7 +77,8 @@ final class TikvBatchWrite implements DeltaBatchWrite {
     if (replaced.isPresent()) {
       TikvWriterFactory deleters =
           TikvWriterFactory.of(transaction.changes(), target.schema(), false);
-      written = written.plus(replaced.get().delete(deleters, written.stored() > 0));
+      written = written.plus(replaced.get().delete(deleters));
+      replaced.get().requireUnchanged();
     }
     target.statement().written(transaction);
   }

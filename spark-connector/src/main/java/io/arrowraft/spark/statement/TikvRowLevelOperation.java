@@ -44,6 +44,11 @@ public final class TikvRowLevelOperation implements SupportsDelta {
     this.target = target;
   }
 
+  /** The same operation of the same statement, as an object that is not equal to this one. */
+  public TikvRowLevelOperation copy() {
+    return new TikvRowLevelOperation(command, table, statement, target);
+  }
+
   /** At which the statement reads all of its tables. */
   public QueryTimestamp timestamp() {
     return statement.timestamp();

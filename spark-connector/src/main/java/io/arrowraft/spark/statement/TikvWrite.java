@@ -13,7 +13,7 @@ import org.apache.spark.sql.connector.write.RequiresDistributionAndOrdering;
 import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
 
 /** The write of one statement or micro-batch, as planned. Belongs to the thread that runs it. */
-final class TikvWrite implements DeltaWrite, RequiresDistributionAndOrdering {
+final class TikvWrite implements DeltaWrite, RequiresDistributionAndOrdering, TargetReads.Holder {
   private final WriteTarget target;
   private final WriteLayout layout;
   private final Optional<LogicalWriteInfo> stream;
@@ -33,6 +33,11 @@ final class TikvWrite implements DeltaWrite, RequiresDistributionAndOrdering {
   @Override
   public String description() {
     return target.description();
+  }
+
+  @Override
+  public TargetReads targetReads() {
+    return batch.targetReads();
   }
 
   @Override

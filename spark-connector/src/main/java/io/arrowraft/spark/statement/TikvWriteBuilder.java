@@ -37,25 +37,29 @@ public final class TikvWriteBuilder
             : new WriteKind.Append();
   }
 
+  /** Whether a write is that of a micro-batch. */
+  public static boolean isStream(LogicalWriteInfo info) {
+    return TikvStreamingWrite.outputMode(info.queryId()).isPresent();
+  }
+
   /** The whole table: {@code INSERT OVERWRITE}, and each micro-batch in complete mode. */
   @Override
   public WriteBuilder truncate() {
     whole = true;
-    kind = new WriteKind.Overwrite(functions.lit(true), false);
+    kind = new WriteKind.Overwrite(functions.lit(true));
     return this;
   }
 
   @Override
   public WriteBuilder overwrite(Predicate[] predicates) {
-    kind = new WriteKind.Overwrite(OverwriteFilter.of(predicates), false);
+    kind = new WriteKind.Overwrite(OverwriteFilter.of(predicates));
     return this;
   }
 
-  /** A table is one partition to Spark, so it is replaced if the statement has a row for it. */
+  /** Replaces all rows, even by none, as Spark does for an unpartitioned Parquet table. */
   @Override
   public WriteBuilder overwriteDynamicPartitions() {
-    kind = new WriteKind.Overwrite(functions.lit(true), true);
-    return this;
+    return truncate();
   }
 
   @Override

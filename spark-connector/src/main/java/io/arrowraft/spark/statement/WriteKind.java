@@ -11,10 +11,6 @@ sealed interface WriteKind {
   /** Spark names those that change: {@code UPDATE}, {@code DELETE}, {@code MERGE}. */
   record Delta() implements WriteKind {}
 
-  /**
-   * Those that meet a condition go.
-   *
-   * @param dynamic whether they stay if the statement has no rows
-   */
-  record Overwrite(org.apache.spark.sql.Column condition, boolean dynamic) implements WriteKind {}
+  /** The rows that match a condition are deleted. */
+  record Overwrite(org.apache.spark.sql.Column condition) implements WriteKind {}
 }

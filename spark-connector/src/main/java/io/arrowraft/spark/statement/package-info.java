@@ -7,6 +7,8 @@
  *   <li>The rows that it updates, deletes or overwrites are read at the timestamp at which that
  *       transaction begins, so no update is lost.
  *   <li>An overwrite deletes the rows for which its whole filter is true, and no others.
+ *   <li>An overwrite that reads its own table fails if the rows that it replaces were written after
+ *       that read ({@code TargetReads}).
  *   <li>An import ({@code ImportWrite}) is as atomic: its rows get the name of the table in one
  *       transaction.
  *   <li>A micro-batch commits with its number, and once.

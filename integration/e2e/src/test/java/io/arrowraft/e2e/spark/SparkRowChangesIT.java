@@ -273,11 +273,11 @@ class SparkRowChangesIT extends SparkOverGuests {
 
   @Test
   @Tag("nightly")
-  void aDynamicOverwriteReplacesTheTableIfItHasRows() throws Exception {
-    sql("SELECT * FROM $t WHERE id > 9").writeTo("c." + name).overwritePartitions();
-    assertGuests(AT_FIRST);
+  void aDynamicOverwriteReplacesTheWholeTable() throws Exception {
     sql("SELECT * FROM $t WHERE id = 2").writeTo("c." + name).overwritePartitions();
     assertGuests("2 20 Oslo");
+    sql("SELECT * FROM $t WHERE id > 9").writeTo("c." + name).overwritePartitions();
+    assertGuests();
   }
 
   /** Pushed by Spark, and by the connector's own rule. */

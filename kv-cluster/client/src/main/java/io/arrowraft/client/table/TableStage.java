@@ -153,7 +153,7 @@ public final class TableStage {
    *     truncated, replaced or re-created since
    */
   public CompletableFuture<Void> replace() {
-    return swap(false)
+    return swap(false, modelId(), Optional.empty())
         .thenAccept(
             refusal -> {
               if (refusal.isPresent()) {
@@ -164,7 +164,27 @@ public final class TableStage {
 
   /** As {@link #replace}, if that table has no rows and is defined as it was; whether it did. */
   public CompletableFuture<Boolean> replaceIfEmpty() {
-    return swap(true).thenApply(Optional::isEmpty);
+    return swap(true, modelId(), Optional.empty()).thenApply(Optional::isEmpty);
+  }
+
+  /**
+   * As {@link #replace}, for rows that were derived from the table itself: replaces it only if it
+   * still has the id {@code tableId} and none of its rows was written after {@code readAt}. The
+   * table accepts no writes while its versions are checked.
+   *
+   * @param readAt a timestamp of the past, which the caller protects from garbage collection
+   * @return whether the table was replaced
+   */
+  public CompletableFuture<Boolean> replaceIfUnchanged(long tableId, Timestamp readAt) {
+    return transactions
+        .timestamp()
+        .thenCompose(
+            now -> {
+              require(
+                  !readAt.isAfter(now), "cannot have been read at the future timestamp " + readAt);
+              return swap(false, tableId, Optional.of(readAt));
+            })
+        .thenApply(Optional::isEmpty);
   }
 
   /**
@@ -183,16 +203,21 @@ public final class TableStage {
             .thenApply(id -> id == table.tableId());
   }
 
+  /** The id of the table whose schema this stage has copied; 0 if it has copied none. */
+  private long modelId() {
+    return counter == schema.tableId() ? 0 : counter;
+  }
+
   /** Why it was not made, if it was not. */
-  private CompletableFuture<Optional<String>> swap(boolean onlyIfEmpty) {
+  private CompletableFuture<Optional<String>> swap(
+      boolean onlyIfEmpty, long replacedTableId, Optional<Timestamp> unchangedSince) {
     requireSealed();
-    boolean madeLikeIt = counter != schema.tableId();
     return tables
         .changes()
         .submit(
             schema.tableName(),
             new SchemaChange.Swap(
-                schema, reclaim, madeLikeIt, onlyIfEmpty, madeLikeIt ? counter : 0))
+                schema, reclaim, modelId() != 0, onlyIfEmpty, replacedTableId, unchangedSince))
         .thenCompose(
             job -> job.done().exceptionallyCompose(failure -> undecided(job, Async.cause(failure))))
         .thenApply(done -> Optional.<String>empty())

@@ -3,6 +3,7 @@ package io.arrowraft.client.table.change;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DefinitionEdit;
 import io.arrowraft.table.SchemaException;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The bytes of a job's record: a version byte, then the fields in order. */
 final class JobCodec {
@@ -44,6 +46,7 @@ final class JobCodec {
   private static final int SWAP_BY_NAME = 12;
 
   private static final int SWAP = 13;
+  private static final int SWAP_IF_UNCHANGED = 14;
 
   private JobCodec() {}
 
@@ -107,12 +110,15 @@ final class JobCodec {
       out.writeByte(REPLACE);
       writeBytes(out, TableSchemaCodec.encode(replace.definition()));
     } else if (change instanceof SchemaChange.Swap swap) {
-      out.writeByte(SWAP);
+      out.writeByte(swap.unchangedSince().isPresent() ? SWAP_IF_UNCHANGED : SWAP);
       writeBytes(out, TableSchemaCodec.encode(swap.staged()));
       out.writeLong(swap.reclaim());
       out.writeBoolean(swap.sameDefinition());
       out.writeBoolean(swap.onlyIfEmpty());
       out.writeLong(swap.replacedTableId());
+      if (swap.unchangedSince().isPresent()) {
+        out.writeLong(swap.unchangedSince().get().value());
+      }
     } else {
       out.writeByte(TRUNCATE);
     }
@@ -175,13 +181,16 @@ final class JobCodec {
               List.of(new DefinitionEdit.RenameColumn(in.readUTF(), in.readUTF())));
       case EDIT -> new SchemaChange.Edit(readList(in, () -> DefinitionEditCodec.read(in)));
       case RENAME_TABLE -> new SchemaChange.RenameTable(new TableName(in.readUTF(), in.readUTF()));
-      case SWAP, SWAP_BY_NAME ->
+      case SWAP, SWAP_BY_NAME, SWAP_IF_UNCHANGED ->
           new SchemaChange.Swap(
               TableSchemaCodec.decode(readBytes(in)),
               in.readLong(),
               in.readBoolean(),
               in.readBoolean(),
-              kind == SWAP ? in.readLong() : 0);
+              kind == SWAP_BY_NAME ? 0 : in.readLong(),
+              kind == SWAP_IF_UNCHANGED
+                  ? Optional.of(new Timestamp(in.readLong()))
+                  : Optional.empty());
       case TRUNCATE -> new SchemaChange.Truncate();
       case REPLACE -> new SchemaChange.Replace(TableSchemaCodec.decode(readBytes(in)));
       default -> throw new IOException("unknown kind of change " + kind);

@@ -204,12 +204,31 @@ final class JobRunner {
     if (job.state() == SchemaState.BACKFILL && !job.fill().complete()) {
       return fill(job, now);
     }
+    if (UnchangedCheck.pending(job).isPresent()) {
+      return checkUnchanged(job, now);
+    }
     return passFence(job, now)
         .thenCompose(
             passed ->
                 JobStep.isAboutRows(job.change())
                     ? onTable(job, RowSwap::step)
                     : step(job, JobStep::next));
+  }
+
+  private CompletableFuture<Void> checkUnchanged(Job job, Timestamp now) {
+    // A position is stored only after the fence was passed.
+    CompletableFuture<Void> fenced =
+        job.fill().next().isEmpty() ? passFence(job, now) : CompletableFuture.completedFuture(null);
+    return fenced
+        .thenCompose(passed -> UnchangedCheck.nextPage(transactions, job))
+        .thenCompose(
+            result ->
+                result.violation().isPresent()
+                    ? step(
+                        job,
+                        (current, schema) ->
+                            JobStep.reopened(current, schema, result.violation().get()))
+                    : change(job, (transaction, current) -> current.filled(result.progress())));
   }
 
   /** Of the last step: nobody goes by what was before it. */

@@ -1,10 +1,12 @@
 package io.arrowraft.client.table.change;
 
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DefinitionEdit;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Schema change that is asked for. */
@@ -112,13 +114,15 @@ public sealed interface SchemaChange {
    * @param sameDefinition whether the table must be defined as the stage is
    * @param onlyIfEmpty whether the table must have no rows
    * @param replacedTableId the id that the table must still have; 0 for any
+   * @param unchangedSince the timestamp after which no row of the table may have been written
    */
   record Swap(
       TableSchema staged,
       long reclaim,
       boolean sameDefinition,
       boolean onlyIfEmpty,
-      long replacedTableId)
+      long replacedTableId,
+      Optional<Timestamp> unchangedSince)
       implements SchemaChange {
     @Override
     public String describe() {

@@ -1,0 +1,152 @@
+package io.arrowraft.e2e.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import io.arrowraft.client.region.KeySpace;
+import io.arrowraft.client.table.IndexRange;
+import io.arrowraft.client.table.RowPage;
+import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.client.txn.Snapshot;
+import io.arrowraft.e2e.spark.RandomStatements.Statement;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.table.IndexSchema;
+import io.arrowraft.table.TableKeys;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.spark.SparkThrowable;
+import org.apache.spark.sql.classic.SparkSession;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+
+/**
+ * Runs generated statements on the cluster and on {@link ModelTable}, and compares rows, index
+ * entries and errors after each. A seed determines the table, the settings and the statements.
+ * System properties: {@code statements.seed} (the first), {@code statements.seeds} and {@code
+ * statements.count} (for each seed).
+ */
+class SparkStatementModelIT extends SparkCases {
+  private static final List<List<Integer>> KEYS = List.of(List.of(), List.of(0), List.of(2, 0));
+
+  /** So many consecutive seeds cover every kind of table. They run concurrently. */
+  private static final int KINDS = 2 * KEYS.size();
+
+  private static final int PAGE = 10_000;
+
+  @TestFactory
+  Stream<DynamicTest> statementsMatchTheModel() {
+    return seeds(1, KINDS, 8);
+  }
+
+  @TestFactory
+  @Tag("nightly")
+  Stream<DynamicTest> manyStatementsMatchTheModel() {
+    return seeds(1_000, 10 * KINDS, 60);
+  }
+
+  private Stream<DynamicTest> seeds(long defaultFirst, int defaultSeeds, int defaultCount) {
+    long first = Long.getLong("statements.seed", defaultFirst);
+    long end = first + Integer.getInteger("statements.seeds", defaultSeeds);
+    int count = Integer.getInteger("statements.count", defaultCount);
+    return Stream.iterate(first, from -> from < end, from -> from + KINDS)
+        .flatMap(
+            from ->
+                sideBySide(
+                    LongStream.range(from, Math.min(end, from + KINDS))
+                        .mapToObj(seed -> dynamicTest("seed " + seed, () -> run(seed, count)))
+                        .toArray(DynamicTest[]::new)));
+  }
+
+  private void run(long seed, int count) {
+    RandomGenerator random = new SplittableRandom(seed);
+    ModelTable model =
+        new ModelTable(KEYS.get(Math.floorMod(seed, KEYS.size())), seed % 2 == 0, List.of());
+    String table = name + "_" + Long.toUnsignedString(seed);
+    SparkSession session = ((SparkSession) spark()).cloneSession();
+    session.sql(model.createStatement("c." + table));
+    for (int step = 0; step < count; step++) {
+      splitTable(table, model, random.nextInt(RandomTerms.VALUES));
+      Map<String, String> settings = settings(random);
+      settings.forEach(session.conf()::set);
+      Statement statement = RandomStatements.next(random, model);
+      String sql = statement.sql().replace("$t", (random.nextBoolean() ? "c." : "x.") + table);
+      String context =
+          "-Dstatements.seed=%d -Dstatements.seeds=1 -Dstatements.count=%d%n%s%non %s%nwith %s%n"
+              .formatted(seed, step + 1, sql, model, settings);
+
+      Throwable failure = catchThrowable(() -> session.sql(sql));
+
+      if (failure == null) {
+        assertThat(statement.outcome().errors()).as(context).isEmpty();
+      } else if (!(failure instanceof SparkThrowable error)
+          || !statement.outcome().errors().contains(String.valueOf(error.getCondition()))) {
+        throw new AssertionError(
+            context + "expected errors: " + statement.outcome().errors(), failure);
+      }
+      model = statement.outcome().table();
+      assertStored(table, model, context);
+    }
+  }
+
+  private static Map<String, String> settings(RandomGenerator random) {
+    RandomTerms choose = new RandomTerms(random);
+    Map<String, String> settings = new TreeMap<>();
+    settings.put("spark.sql.adaptive.enabled", String.valueOf(random.nextBoolean()));
+    settings.put("spark.sql.ansi.enabled", String.valueOf(random.nextInt(4) > 0));
+    settings.put("spark.sql.autoBroadcastJoinThreshold", choose.oneOf(List.of("-1", "10MB")));
+    settings.put(
+        "spark.sql.sources.partitionOverwriteMode", choose.oneOf(List.of("static", "dynamic")));
+    settings.put(
+        "spark.datasource.tikv.pushdown.join-keys.rows.min", choose.oneOf(List.of("0", "10000")));
+    settings.put(
+        "spark.datasource.tikv.distribution",
+        choose.oneOf(List.of("auto", "auto", "range", "hash", "none")));
+    return settings;
+  }
+
+  /** Occasionally adds a region, so that a statement has several tasks. */
+  private void splitTable(String table, ModelTable model, int at) {
+    if (at % 4 == 1) {
+      TableHandle handle = client.await(client.tables().open(table));
+      Object[] key =
+          model.key().isEmpty()
+              ? new Object[] {(long) at}
+              : model.key().stream().map(column -> at).toArray();
+      client.await(client.split(KeySpace.TRANSACTIONAL, List.of(handle.rowKey(key))));
+    }
+  }
+
+  private void assertStored(String table, ModelTable model, String context) {
+    TableHandle handle = client.await(client.tables().open(table));
+    Snapshot now = client.await(client.snapshot());
+    assertThat(values(client.await(handle.scan(now, PAGE))))
+        .as(context)
+        .containsExactlyInAnyOrderElementsOf(model.rows());
+    for (IndexSchema index : handle.schema().indexes()) {
+      assertThat(values(client.await(handle.index(index.name()).scan(now, IndexRange.all(), PAGE))))
+          .as("%sindex %s", context, index.name())
+          .containsExactlyInAnyOrderElementsOf(model.rows());
+    }
+    KeyRange keys = KeyRange.prefix(TableKeys.tablePrefix(handle.schema().tableId()));
+    assertThat(client.await(now.scan(keys.start(), keys.end(), PAGE)).pairs())
+        .as("%srows and index entries", context)
+        .hasSize(model.rows().size() * (model.unique() ? 3 : 1));
+  }
+
+  private static List<List<Integer>> values(RowPage page) {
+    return page.rows().stream()
+        .map(
+            stored ->
+                ModelTable.COLUMNS.stream()
+                    .map(column -> (Integer) stored.row().get(column))
+                    .toList())
+        .toList();
+  }
+}

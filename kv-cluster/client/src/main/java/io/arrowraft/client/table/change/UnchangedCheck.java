@@ -1,0 +1,68 @@
+package io.arrowraft.client.table.change;
+
+import io.arrowraft.client.error.ArrowraftException;
+import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.keyvalue.ChangePage;
+import io.arrowraft.client.keyvalue.ChangeRange;
+import io.arrowraft.client.txn.Transactions;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.runtime.Async;
+import io.arrowraft.table.TableKeys;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Verifies {@link SchemaChange.Swap#unchangedSince}. It runs while the table is closed to writers
+ * and after the schema fence, so no write can commit between the check and the swap.
+ *
+ * <p>Each round checks one page and stores its position in {@link Job#fill}. The check of a large
+ * table therefore makes progress even if the job changes its owner.
+ */
+final class UnchangedCheck {
+  private UnchangedCheck() {}
+
+  /**
+   * Result of one round.
+   *
+   * @param violation why the swap must not be made; empty if no write was found so far
+   */
+  record Result(Job.Fill progress, Optional<String> violation) {
+    static Result violated(String reason) {
+      return new Result(Job.Fill.NONE, Optional.of(reason));
+    }
+  }
+
+  /** The timestamp to check from; empty if the job needs no check or has passed it. */
+  static Optional<Timestamp> pending(Job job) {
+    return job.change() instanceof SchemaChange.Swap swap && !job.fill().complete()
+        ? swap.unchangedSince()
+        : Optional.empty();
+  }
+
+  static CompletableFuture<Result> nextPage(Transactions transactions, Job job) {
+    Timestamp since = pending(job).orElseThrow();
+    KeyRange rows = TableKeys.tableRange(job.tableId());
+    Bytes start = job.fill().next().isEmpty() ? rows.start() : job.fill().next();
+    return transactions
+        .timestamp()
+        .thenCompose(
+            now -> transactions.changes(ChangeRange.of(start, rows.end(), since, now).newestOnes()))
+        .thenApply(UnchangedCheck::result)
+        .exceptionallyCompose(
+            failure ->
+                Async.cause(failure) instanceof ArrowraftException known
+                        && known.code() == ErrorCode.TIMESTAMP_TOO_OLD
+                    ? CompletableFuture.completedFuture(Result.violated(known.getMessage()))
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private static Result result(ChangePage page) {
+    if (!page.changes().isEmpty()) {
+      return Result.violated("it was written to after it was read");
+    }
+    Bytes next = page.rest().map(ChangeRange::start).orElse(Bytes.EMPTY);
+    return new Result(new Job.Fill(next, 0, 0, page.rest().isEmpty(), 0), Optional.empty());
+  }
+}
