@@ -59,11 +59,13 @@ final class PdCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Configuration settings = serving.settings(PdSettings.CATALOG, options, FLAGS);
-    PdConfig.from(settings).requireReachable();
+    PdConfig config = PdConfig.from(settings);
+    config.requireReachable();
     if (serving.printedJvmOptions(PdSettings.jvmSizes(settings))) {
       return 0;
     }
     if (options.isCheck()) {
+      ServingOptions.checkSecurity(config.security(), config.host());
       options.printCheck("the placement driver", settings, PdSettings.CATALOG.settings());
       return 0;
     }

@@ -13,6 +13,7 @@ import io.arrowraft.config.Machine;
 import io.arrowraft.config.Quantities;
 import io.arrowraft.config.SettingSource;
 import io.arrowraft.embedded.ClusterConfig;
+import io.arrowraft.runtime.SharedDefaults;
 import io.arrowraft.server.settings.RaftSettings;
 import io.arrowraft.server.settings.ServerSettings;
 import io.arrowraft.server.settings.StorageSettings;
@@ -73,7 +74,7 @@ final class UpCommand implements Callable<Integer> {
 
   @Option(
       names = "--pd-port",
-      defaultValue = "2379",
+      defaultValue = "" + SharedDefaults.PD_PORT,
       paramLabel = "PORT",
       description = {
         "Port of the first placement driver; the others follow (default: ${DEFAULT-VALUE}).",

@@ -27,7 +27,11 @@ import picocli.CommandLine;
 class ReadmeTest {
   private static final Path HOUSE = Path.of("../..");
   private static final List<String> PAGES =
-      List.of("README.md", "integration/dist/tarball/README.md", "integration/docs/backup.md");
+      List.of(
+          "README.md",
+          "integration/dist/tarball/README.md",
+          "integration/docs/backup.md",
+          "integration/docs/configuration.md");
 
   private static final Pattern SHELL = Pattern.compile("(?ms)^```sh\\n(.*?)^```");
   private static final Pattern ADDRESS = Pattern.compile("127\\.0\\.0\\.1:(\\d+)");

@@ -37,6 +37,12 @@ class DistIT {
 
     assertThat(run(home, alone(home, command, "--version"))).startsWith("arrowraft ");
     assertThat(moved.resolve("LICENSE")).exists();
+    for (String kind : List.of("store", "pd", "up")) {
+      assertThat(moved.resolve("conf/" + kind + ".toml"))
+          .content()
+          .contains("# level = ")
+          .isEqualToIgnoringWhitespace(run(home, alone(home, command, "config", "template", kind)));
+    }
     assertThat(moved.resolve("README.md")).content().doesNotContain("@version@");
     assertThat(moved.resolve("dashboards/arrowraft-dashboard.json")).exists();
     assertThat(only(moved.resolve("spark"), "arrowraft-spark-connector-*-shaded.jar")).exists();

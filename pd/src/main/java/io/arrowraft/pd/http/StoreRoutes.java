@@ -12,7 +12,6 @@ import io.arrowraft.pd.service.StoreLife;
 import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.Settings;
 import io.arrowraft.pd.state.PdCommand;
-import io.arrowraft.pd.state.PdResult;
 import io.arrowraft.pd.store.StoreStatus;
 import io.arrowraft.proto.metapb.StoreLabel;
 import io.arrowraft.proto.metapb.StoreState;
@@ -27,7 +26,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
@@ -236,17 +234,16 @@ final class StoreRoutes {
                     type.equals("remove-peer") ? now.addPerMinute() : rate,
                     type.equals("add-peer") ? now.removePerMinute() : rate));
           }
-          CompletableFuture<PdResult> set = leader.log().propose(settings.changeLimits(limits));
-          return ids.isEmpty() && type.isEmpty()
-              ? set.thenCompose(
-                  done ->
-                      leader
-                          .log()
-                          .propose(
-                              settings.change(
-                                  SettingChange.of(
-                                      ClusterSettings.STORE_LIMIT, Double.toString(rate)))))
-              : set;
+          if (!ids.isEmpty() || !type.isEmpty()) {
+            return leader.log().propose(settings.changeLimits(limits));
+          }
+          // Validated first, so that an invalid rate changes nothing.
+          PdCommand.ChangeSettings byDefault =
+              settings.change(SettingChange.of(ClusterSettings.STORE_LIMIT, Double.toString(rate)));
+          return leader
+              .log()
+              .propose(settings.changeLimits(limits))
+              .thenCompose(done -> leader.log().propose(byDefault));
         },
         "The store limit is updated.");
   }

@@ -12,6 +12,7 @@ import io.arrowraft.config.SettingSource;
 import io.arrowraft.config.TlsSettings;
 import io.arrowraft.pd.tso.TimestampWindow;
 import io.arrowraft.raft.RaftGroupConfig;
+import io.arrowraft.runtime.SharedDefaults;
 import java.time.Duration;
 import java.util.List;
 
@@ -36,10 +37,10 @@ public final class PdSettings {
           .description("Data directory of this member. It is created if it does not exist.");
 
   public static final Setting<String> HOST =
-      Setting.string("host", "127.0.0.1").description("Address to listen on.");
+      Setting.string("host", SharedDefaults.HOST).description("Address to listen on.");
 
   public static final Setting<Integer> PORT =
-      Setting.integer("port", 2379)
+      Setting.integer("port", SharedDefaults.PD_PORT)
           .range(0, 65_535)
           .description("Port for gRPC and HTTP, used by clients, stores and other members.");
 

@@ -1,7 +1,6 @@
 package io.arrowraft.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,29 +11,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Commands on settings and placement rules. */
+/** Commands on placement rules. */
 final class ConfigActions {
   private ConfigActions() {}
-
-  @Command(
-      name = "set",
-      mixinStandardHelpOptions = true,
-      description = "Change a setting, for good and at once.")
-  static final class Set implements Callable<Integer> {
-    @Parameters(paramLabel = "SETTING", description = "Such as leader-schedule-limit.")
-    private String setting;
-
-    @Parameters(index = "1", paramLabel = "VALUE", description = "Such as 8, 30m or true.")
-    private String value;
-
-    @Mixin private PdQuestions pd;
-
-    @Override
-    public Integer call() {
-      return pd.change(
-          "POST", "/config", JsonNodeFactory.instance.objectNode().put(setting, value).toString());
-    }
-  }
 
   @Command(
       name = "placement-rules",

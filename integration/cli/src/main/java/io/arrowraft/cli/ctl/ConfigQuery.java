@@ -4,36 +4,51 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** The settings of the placement driver. */
+/** Shows the effective settings of the placement driver or of a store. */
 @Command(
     name = "config",
     mixinStandardHelpOptions = true,
-    description = "Show the settings of the placement driver, or change them.",
-    subcommands = {ConfigActions.Set.class, ConfigActions.PlacementRules.class})
+    description = "Show or change the settings of the placement driver or of stores.",
+    subcommands = {
+      SettingActions.Set.class,
+      SettingActions.Reset.class,
+      ConfigActions.PlacementRules.class
+    })
 final class ConfigQuery implements Callable<Integer> {
+  @Option(
+      names = "--store",
+      paramLabel = "ID",
+      description = "Show the settings of this store instead of the placement driver's.")
+  private Long store;
+
+  @Option(names = "--changed", description = "Omit the settings that have their default.")
+  private boolean changed;
+
   @Mixin private PdQuestions pd;
 
   @Override
   public Integer call() {
-    return pd.print("/config", "no settings", ConfigQuery::table);
+    // JSON has the format of TiKV's and PD's /config; the table also shows the sources.
+    return pd.print(get(pd.wantsJson() ? "/config" : "/config/settings"), this::table);
   }
 
-  private static Table table(JsonNode config) {
-    Table table = new Table("SETTING", "VALUE");
-    add(table, "", config);
+  private JsonNode get(String path) {
+    return store == null ? pd.ask(path) : StoreEndpoint.of(pd, store).get(path);
+  }
+
+  private Table table(JsonNode settings) {
+    Table table = new Table("SETTING", "VALUE", "SOURCE", "ONLINE");
+    for (JsonNode setting : settings) {
+      if (!changed || !setting.path("source").asText().equals("default")) {
+        table.row(
+            setting.path("key"),
+            setting.path("value"),
+            setting.path("source"),
+            setting.path("online").asBoolean() ? "yes" : "no");
+      }
+    }
     return table;
-  }
-
-  private static void add(Table table, String prefix, JsonNode node) {
-    node.properties()
-        .forEach(
-            entry -> {
-              if (entry.getValue().isObject()) {
-                add(table, prefix + entry.getKey() + ".", entry.getValue());
-              } else {
-                table.row(prefix + entry.getKey(), entry.getValue());
-              }
-            });
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.arrowraft.cli.placement.PlacementEndpoints;
+import io.arrowraft.cli.security.ClientTlsOptions;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import java.io.PrintWriter;
@@ -106,5 +107,13 @@ final class PdQuestions {
   /** A name or key as a part of a path or of a query. */
   static String encoded(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);
+  }
+
+  boolean wantsJson() {
+    return json;
+  }
+
+  ClientTlsOptions tls() {
+    return pd.tls();
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.cli.security.ClientTlsOptions;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.runtime.SharedDefaults;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;
@@ -37,7 +38,7 @@ public final class PlacementEndpoints {
       names = "--pd",
       split = "\\s*,\\s*",
       splitSynopsisLabel = ",",
-      defaultValue = "127.0.0.1:2379",
+      defaultValue = SharedDefaults.PD_ADDRESS,
       paramLabel = "HOST:PORT",
       description = "Addresses of the placement driver's members (default: ${DEFAULT-VALUE}).")
   private List<String> addresses;

@@ -38,7 +38,7 @@ public final class PlacementHttp {
 
   /** Asks. */
   public static Answer get(ClientTlsOptions tls, String address, String path) throws IOException {
-    return answer(open(tls, address, "GET", path));
+    return send(open(tls, address, path), "GET", null);
   }
 
   /**
@@ -49,7 +49,23 @@ public final class PlacementHttp {
   public static Answer change(
       ClientTlsOptions tls, String address, String method, String path, String body)
       throws IOException {
-    HttpURLConnection connection = open(tls, address, method, path);
+    return send(open(tls, address, path), method, body);
+  }
+
+  /**
+   * Sends one request to any server of the cluster.
+   *
+   * @param body null for none
+   */
+  public static Answer send(HttpURLConnection connection, String method, String body)
+      throws IOException {
+    connection.setRequestMethod(method);
+    connection.setConnectTimeout((int) CONNECT_BOUND.toMillis());
+    connection.setReadTimeout((int) ANSWER_BOUND.toMillis());
+    connection.setUseCaches(false);
+    if (method.equals("GET")) {
+      return answer(connection);
+    }
     byte[] bytes = body == null ? new byte[0] : body.getBytes(StandardCharsets.UTF_8);
     connection.setDoOutput(true);
     // What streams is not sent again by the JDK.
@@ -60,20 +76,14 @@ public final class PlacementHttp {
     return answer(connection);
   }
 
-  private static HttpURLConnection open(
-      ClientTlsOptions tls, String address, String method, String path) throws IOException {
-    HttpURLConnection connection;
+  private static HttpURLConnection open(ClientTlsOptions tls, String address, String path)
+      throws IOException {
     try {
-      connection = tls.http(address, PATH + path);
+      return tls.http(address, PATH + path);
     } catch (IllegalArgumentException invalid) {
       throw new IllegalArgumentException(
           "--pd must be host:port, such as 127.0.0.1:2379, not '" + address + "'", invalid);
     }
-    connection.setRequestMethod(method);
-    connection.setConnectTimeout((int) CONNECT_BOUND.toMillis());
-    connection.setReadTimeout((int) ANSWER_BOUND.toMillis());
-    connection.setUseCaches(false);
-    return connection;
   }
 
   private static HttpURLConnection connect(HttpURLConnection connection) throws IOException {

@@ -1,5 +1,7 @@
 package io.arrowraft.cli.process;
 
+import io.arrowraft.runtime.SharedDefaults;
+
 /**
  * The first port of each kind of process in a local cluster; further processes have those that
  * follow.
@@ -10,7 +12,8 @@ package io.arrowraft.cli.process;
  */
 public record LocalPorts(int pd, int store, int status) {
   /** The ports that operators of such clusters know. */
-  private static final LocalPorts USUAL = new LocalPorts(2379, 20160, 20180);
+  private static final LocalPorts USUAL =
+      new LocalPorts(SharedDefaults.PD_PORT, SharedDefaults.STORE_PORT, SharedDefaults.STATUS_PORT);
 
   /** Above room for five placement drivers, and for sixteen stores. */
   private static final int STORE_DISTANCE = 10;

@@ -8,6 +8,9 @@ import io.arrowraft.config.Machine;
 import io.arrowraft.config.Setting;
 import io.arrowraft.config.SettingCatalog;
 import io.arrowraft.config.SettingSource;
+import io.arrowraft.runtime.security.SecurityOptions;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,6 +92,19 @@ public final class ServingOptions {
       spec.commandLine().getOut().flush();
     }
     return printJvmOptions;
+  }
+
+  /**
+   * For {@code --config-check}: reports the security errors that would otherwise stop the start.
+   */
+  public static void checkSecurity(SecurityOptions security, String host) {
+    security.requireSafe(new InetSocketAddress(host, 0));
+    for (String file : List.of(security.caPath(), security.certPath(), security.keyPath())) {
+      if (!file.isEmpty() && !Files.isReadable(Path.of(file))) {
+        throw new IllegalArgumentException(
+            "Cannot read the TLS file %s. Check its path and permissions.".formatted(file));
+      }
+    }
   }
 
   /** Returns the data directory, which has no default. */

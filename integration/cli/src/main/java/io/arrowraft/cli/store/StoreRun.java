@@ -70,11 +70,17 @@ final class StoreRun implements Callable<Integer> {
     String directory = settings.get(StorageSettings.DATA_DIR);
     Configuration effective =
         directory.isEmpty() ? settings : new OnlineConfigFile(Path.of(directory)).addTo(settings);
-    StoreConfig.from(effective).listen().requireReachable();
+    StoreConfig.Listen listen = StoreConfig.from(effective).listen();
+    listen.requireReachable();
     if (serving.printedJvmOptions(StoreSettings.jvmSizes(effective))) {
       return 0;
     }
     if (options.isCheck()) {
+      ServingOptions.checkSecurity(listen.security(), listen.host());
+      if (!listen.statusAddress().isEmpty()) {
+        ServingOptions.checkSecurity(
+            listen.security(), ServerSettings.host(listen.statusAddress()));
+      }
       options.printCheck("the store", effective, StoreSettings.CATALOG.settings());
       return 0;
     }

@@ -85,6 +85,11 @@ class DependencyRulesIT {
   }
 
   @Test
+  void configDependsOnlyOnTheRuntime() {
+    check("config", List.of("runtime"), GRPC, ROCKS, ARROW, SPARK, PROTOBUF);
+  }
+
+  @Test
   void rpcBridgesTheRuntimeToGrpc() {
     check("rpc", List.of("runtime", "proto", "keys"), ROCKS, ARROW, SPARK);
   }
@@ -178,6 +183,7 @@ class DependencyRulesIT {
     check(
         "server",
         List.of(
+            "config",
             "raft",
             "raft-core",
             "storage",
@@ -197,7 +203,7 @@ class DependencyRulesIT {
   void placementDriverKnowsNeitherStoresNorCoprocessor() {
     check(
         "pd",
-        List.of("raft", "raft-core", "storage", "proto", "rpc", "runtime", "keys"),
+        List.of("config", "raft", "raft-core", "storage", "proto", "rpc", "runtime", "keys"),
         ARROW,
         SPARK);
   }
@@ -224,6 +230,7 @@ class DependencyRulesIT {
     check(
         "embedded",
         List.of(
+            "config",
             "server",
             "pd",
             "storage",
@@ -333,6 +340,7 @@ class DependencyRulesIT {
     modules.put("keys", "io.arrowraft.keys");
     modules.put("table", "io.arrowraft.table");
     modules.put("runtime", "io.arrowraft.runtime");
+    modules.put("config", "io.arrowraft.config");
     modules.put("rpc", "io.arrowraft.rpc");
     modules.put("raft-core", "io.arrowraft.raft.core");
     modules.put("raft", "io.arrowraft.raft");

@@ -171,6 +171,7 @@ final class FaultCluster implements AutoCloseable {
                 "--advertise-host=" + reachedAt,
                 "--status-address=" + status,
                 "--pd=" + pdAddress(),
+                "--set=memory-usage-limit=1GiB",
                 "--data=" + directory));
     words.addAll(options.storeWords());
     words.addAll(List.of(ownWords));

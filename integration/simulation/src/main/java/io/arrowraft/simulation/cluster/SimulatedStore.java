@@ -1,6 +1,7 @@
 package io.arrowraft.simulation.cluster;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.config.Configuration;
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.pd.client.PdClientConfig;
 import io.arrowraft.pd.client.PdException;
@@ -19,6 +20,7 @@ import io.arrowraft.server.gc.GcConfig;
 import io.arrowraft.server.peer.RegionConfig;
 import io.arrowraft.server.peer.StoreRegions;
 import io.arrowraft.server.peer.Supervision;
+import io.arrowraft.server.settings.RaftSettings;
 import io.arrowraft.server.settings.StoreSettings;
 import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.server.status.OnlineConfig;
@@ -150,8 +152,11 @@ final class SimulatedStore implements SimulatedMachine {
   }
 
   private HttpHandler newStatus(Environment environment, StoreNode node) {
+    Configuration settings =
+        StoreSettings.fixed().with(RaftSettings.SPLIT_SIZE, tuning.splitBytes());
+    OnlineConfig online = new OnlineConfig(settings, node, values -> {}, level -> {});
     return new StoreStatusHttp(
-        StoreSettings.fixed(),
+        settings,
         StoreNode.PROTOCOL_VERSION,
         () ->
             serving && node == store
@@ -162,9 +167,7 @@ final class SimulatedStore implements SimulatedMachine {
                         node.address(),
                         node.regions().regions(),
                         node.replicas().unavailable(),
-                        Optional.of(
-                            new OnlineConfig(
-                                StoreSettings.fixed(), node, values -> {}, level -> {}))))
+                        Optional.of(online)))
                 : Optional.empty(),
         environment.meters(),
         () -> "",

@@ -1,6 +1,6 @@
 package io.arrowraft.client.bulk;
 
-import io.arrowraft.pd.client.RegionInfo;
+import io.arrowraft.runtime.SharedDefaults;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -61,7 +61,7 @@ public record ImportOptions(
         16 << 20,
         2,
         512 << 10,
-        RegionInfo.DEFAULT_SPLIT_BYTES,
+        SharedDefaults.REGION_SPLIT_BYTES,
         256 << 20,
         Optional.empty(),
         Duration.ofMinutes(2),

@@ -11,6 +11,7 @@ import io.arrowraft.client.region.RegionCalls;
 import io.arrowraft.client.region.RegionTask;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.SharedDefaults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ public final class RunWriter {
   private static final int TRANSACTION_BYTES = 256 << 10;
 
   /** Less than what a store splits by itself, which would void files that are on their way. */
-  private static final long REGION_BYTES = 48L << 20;
+  private static final long REGION_BYTES = SharedDefaults.REGION_SPLIT_BYTES / 2;
 
   /** A run of less does not begin a region. */
   private static final long SPLIT_BYTES_MIN = 1 << 20;

@@ -2,6 +2,7 @@ package io.arrowraft.client.options;
 
 import io.arrowraft.proto.limits.ItemsLimit;
 import io.arrowraft.rpc.limits.Limit;
+import io.arrowraft.runtime.SharedDefaults;
 import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
@@ -64,7 +65,7 @@ public record Limits(
   /** 8 KiB keys, 6 MiB values, 16 KiB batches, 256 MiB transactions. */
   public static Limits defaults() {
     return new Limits(
-        8 << 10,
+        SharedDefaults.KEY_BYTES_MAX,
         6 << 20,
         16 << 10,
         1024,

@@ -14,8 +14,6 @@ import java.util.Optional;
  * @param leader the peer that leads; empty while the placement driver has not heard from one
  */
 public record RegionInfo(Region meta, Optional<Peer> leader) {
-  /** The default target size of a region, for stores and for clients that split regions. */
-  public static final long DEFAULT_SPLIT_BYTES = 96L << 20;
 
   /** The region of an answer's parts; an absent leader is an empty message on the wire. */
   static RegionInfo of(Region meta, Peer leader) {

@@ -1,6 +1,7 @@
 package io.arrowraft.server.ingest;
 
 import io.arrowraft.config.Configuration;
+import io.arrowraft.runtime.SharedDefaults;
 import io.arrowraft.server.raw.ApiVersion;
 import io.arrowraft.server.settings.StorageSettings;
 import io.arrowraft.server.settings.StoreSettings;
@@ -67,7 +68,7 @@ public record IngestConfig(
         64,
         settings.get(StorageSettings.IMPORT_STAGED_BYTES),
         512L << 20,
-        8 << 10,
+        SharedDefaults.KEY_BYTES_MAX,
         settings.get(StorageSettings.IMPORT_FILE_TTL),
         Duration.ofMinutes(10),
         ApiVersion.of(settings.get(StorageSettings.API_VERSION)));

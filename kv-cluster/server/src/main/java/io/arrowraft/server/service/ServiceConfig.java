@@ -1,6 +1,7 @@
 package io.arrowraft.server.service;
 
 import io.arrowraft.config.Configuration;
+import io.arrowraft.runtime.SharedDefaults;
 import io.arrowraft.server.columnar.ColumnarConfig;
 import io.arrowraft.server.coprocessor.CoprocessorConfig;
 import io.arrowraft.server.lockwait.LockWaitLimits;
@@ -112,7 +113,7 @@ public record ServiceConfig(
 
   public static ServiceConfig from(Configuration settings) {
     return new ServiceConfig(
-        8 << 10,
+        SharedDefaults.KEY_BYTES_MAX,
         60L << 20,
         settings.get(ServerSettings.REQUEST_TIMEOUT),
         settings.get(ThreadSettings.READ_THREADS),

@@ -52,6 +52,7 @@ public final class StoreServices implements AutoCloseable {
   private final BatchStreams batchStreams = new BatchStreams();
   private final MemoryLocks memoryLocks;
   private final MaxTsLimit maxTsLimit;
+  private final SlowLog slow;
   private final RecentChanges recentChanges;
   private final TimestampResolver resolver;
 
@@ -140,7 +141,7 @@ public final class StoreServices implements AutoCloseable {
             new StoreRequests(regions, flow.slowness(), time),
             new HistoryRequests(gate, answers, reads, time),
             new RangeRequests(gate, answers, regions, safePoint, schedulerLoop, elsewhere::apply));
-    SlowLog slow = new SlowLog(config.slowRequest(), time, environment.meters());
+    this.slow = new SlowLog(config.slowRequest(), time, environment.meters());
     MemoryGuard memory = new MemoryGuard(flow.memory());
     this.services =
         List.of(
@@ -225,6 +226,10 @@ public final class StoreServices implements AutoCloseable {
   /** Decides which timestamps of requests are believed. */
   public MaxTsLimit maxTsLimit() {
     return maxTsLimit;
+  }
+
+  public SlowLog slowLog() {
+    return slow;
   }
 
   /** What readers and writers of this store tell each other. */

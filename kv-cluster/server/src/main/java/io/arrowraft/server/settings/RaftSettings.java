@@ -2,9 +2,9 @@ package io.arrowraft.server.settings;
 
 import io.arrowraft.config.Relation;
 import io.arrowraft.config.Setting;
-import io.arrowraft.pd.client.RegionInfo;
 import io.arrowraft.raft.RaftGroupConfig;
 import io.arrowraft.raft.grpc.RpcTransportOptions;
+import io.arrowraft.runtime.SharedDefaults;
 import java.time.Duration;
 import java.util.List;
 
@@ -116,7 +116,7 @@ public final class RaftSettings {
           .description("Snapshots that the store may receive concurrently.");
 
   public static final Setting<Long> SPLIT_SIZE =
-      Setting.size("coprocessor.region-split-size", RegionInfo.DEFAULT_SPLIT_BYTES)
+      Setting.size("coprocessor.region-split-size", SharedDefaults.REGION_SPLIT_BYTES)
           .range("1KiB", "1TiB")
           .online()
           .description("Target size of a region. A region is split at 1.5 times this size.");

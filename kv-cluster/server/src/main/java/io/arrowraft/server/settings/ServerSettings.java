@@ -2,6 +2,7 @@ package io.arrowraft.server.settings;
 
 import io.arrowraft.config.Setting;
 import io.arrowraft.config.TlsSettings;
+import io.arrowraft.runtime.SharedDefaults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,7 @@ import java.util.Map;
 /** Addresses, logging and request handling of a store. */
 public final class ServerSettings {
   public static final Setting<String> ADDRESS =
-      Setting.string("server.addr", "127.0.0.1:20160")
+      Setting.string("server.addr", SharedDefaults.HOST + ":" + SharedDefaults.STORE_PORT)
           .matching("host:port, such as 127.0.0.1:20160", ServerSettings::isAddress)
           .description("Address on which the store serves clients and other stores.");
 
@@ -20,7 +21,7 @@ public final class ServerSettings {
                   + " of server.addr is used.");
 
   public static final Setting<String> STATUS_ADDRESS =
-      Setting.string("server.status-addr", "127.0.0.1:20180")
+      Setting.string("server.status-addr", SharedDefaults.HOST + ":" + SharedDefaults.STATUS_PORT)
           .matching(
               "host:port, such as 127.0.0.1:20180, or an empty string",
               address -> address.isEmpty() || isAddress(address))
@@ -33,7 +34,7 @@ public final class ServerSettings {
           .description("Location of the store for replica placement, such as zone=a,host=h1.");
 
   public static final Setting<List<String>> PD_ENDPOINTS =
-      Setting.list("pd.endpoints", "127.0.0.1:2379")
+      Setting.list("pd.endpoints", SharedDefaults.PD_ADDRESS)
           .matching(
               "one or more host:port addresses, such as 127.0.0.1:2379",
               all -> !all.isEmpty() && all.stream().allMatch(ServerSettings::isAddress))
@@ -50,6 +51,7 @@ public final class ServerSettings {
   public static final Setting<Duration> SLOW_LOG_THRESHOLD =
       Setting.duration("slow-log-threshold", "1s")
           .range("1ms", "24h")
+          .online()
           .description("Requests that take longer are logged, with the time spent in each phase.");
 
   public static final Setting<Duration> REQUEST_TIMEOUT =

@@ -30,7 +30,7 @@ public final class SlowLog {
   /** In an overload every request is slow, and writing that down must not make them slower. */
   private static final int LINES_PER_SECOND = 10;
 
-  private final Duration threshold;
+  private volatile Duration threshold;
   private final TimeSource time;
   private final Counter slow;
   private final LineBudget lines;
@@ -46,6 +46,11 @@ public final class SlowLog {
         Counter.builder("arrowraft_server_slow_requests_total")
             .description("Requests that took longer than the threshold of the slow log")
             .register(meters);
+  }
+
+  /** Changes the threshold of a running store. */
+  public void reconfigure(Duration changed) {
+    threshold = changed;
   }
 
   /** Where the times of a call are noted; of one that is not watched, nowhere. */

@@ -59,6 +59,7 @@ public final class OnlineConfig {
 
     node.services().flow().reconfigure(flow);
     node.services().maxTsLimit().reconfigure(next.get(ServerSettings.MAX_TS_DRIFT));
+    node.services().slowLog().reconfigure(next.get(ServerSettings.SLOW_LOG_THRESHOLD));
     node.replicas().snapshots().reconfigure(snapshots);
     node.replicas()
         .reconfigure(

@@ -8,8 +8,8 @@
  *       known yet is answered with 503.
  *   <li>Answers are made on a pool of their own, which refuses with 503 when it is full: nobody who
  *       asks can slow down requests for data.
- *   <li>A change of settings is checked as a whole before any of it takes effect, and lasts until
- *       the store restarts.
+ *   <li>A change of settings is checked as a whole before any of it takes effect, and it is
+ *       persisted before it is acknowledged.
  *   <li>No metric has a region or a key as a label.
  * </ol>
  *

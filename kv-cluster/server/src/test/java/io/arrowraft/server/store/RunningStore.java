@@ -10,7 +10,10 @@ import io.arrowraft.rpc.grpc.GrpcRpcServers;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.Environment;
+import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.FaultHandler;
+import io.arrowraft.runtime.LoopFactory;
+import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.runtime.rpc.ClusterIdentity;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.threads.SystemRandom;
@@ -30,8 +33,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** What a process would be: a store on real threads and real gRPC, with engines in memory. */
@@ -41,6 +46,9 @@ final class RunningStore {
   final StoreNode node;
   final MeterRegistry meters = new SimpleMeterRegistry();
   private final ThreadLoopFactory loops;
+
+  /** Threads by the name of their pool; numbered loops count as one pool. */
+  final Map<String, Integer> threads = new ConcurrentHashMap<>();
 
   /** What its disk tells. */
   static final DiskSpace.Room ROOM = new DiskSpace.Room(1L << 30, 12_345);
@@ -60,15 +68,25 @@ final class RunningStore {
       MemoryEngine log,
       int port,
       FaultHandler faults) {
+    this(prefix, pd, data, log, StoreConfig.defaults("127.0.0.1", port), faults);
+  }
+
+  RunningStore(
+      String prefix,
+      TestPd pd,
+      MemoryEngine data,
+      MemoryEngine log,
+      StoreConfig config,
+      FaultHandler faults) {
     this.data = data;
     this.log = log;
     loops = new ThreadLoopFactory(prefix, faults);
     client = new GrpcRpcClient(prefix, GrpcTransportOptions.defaults());
     Environment environment =
-        new Environment(SystemTime.INSTANCE, new SystemRandom(), loops, faults, meters);
+        new Environment(SystemTime.INSTANCE, new SystemRandom(), countingThreads(), faults, meters);
     node =
         new StoreNode(
-            StoreConfig.defaults("127.0.0.1", port)
+            config
                 .withRaft(RaftGroupConfig.withTicks(Duration.ofMillis(30), 10, 2))
                 .withDisk(DiskOptions.defaults().withLowSpace(0, 0))
                 .withGc(
@@ -87,6 +105,22 @@ final class RunningStore {
             },
             pd.client(),
             Optional.of(() -> ROOM));
+  }
+
+  private LoopFactory countingThreads() {
+    return new LoopFactory() {
+      @Override
+      public EventLoop newLoop(String name) {
+        threads.merge(name.replaceFirst("-\\d+$", ""), 1, Integer::sum);
+        return loops.newLoop(name);
+      }
+
+      @Override
+      public WorkerPool newPool(String name, int count, int queueMax) {
+        threads.put(name, count);
+        return loops.newPool(name, count, queueMax);
+      }
+    };
   }
 
   void stop() {

@@ -63,6 +63,10 @@ final class RocksMeters {
     counter("bloom_useful", "Reads that a Bloom filter spared", TickerType.BLOOM_FILTER_USEFUL);
     counter("read_bytes", "Bytes of values read by key", TickerType.BYTES_READ);
     gauge("block_cache_bytes", "The cache that all instances share", self -> self.cached());
+    gauge(
+        "block_cache_capacity_bytes",
+        "Capacity of the cache that all instances share",
+        self -> self.whole("rocksdb.block-cache-capacity"));
     property("table_readers_bytes", "Memory for tables", "rocksdb.estimate-table-readers-mem");
   }
 

@@ -1,0 +1,60 @@
+package io.arrowraft.cli.ctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.arrowraft.cli.placement.PlacementHttp;
+import io.arrowraft.cli.security.ClientTlsOptions;
+import java.io.IOException;
+import java.util.List;
+
+/** The HTTP endpoint of one store, at the status address that it has registered. */
+record StoreEndpoint(String id, String address, ClientTlsOptions tls) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  static StoreEndpoint of(PdQuestions pd, long id) {
+    return of(pd, pd.ask("/store/" + id));
+  }
+
+  /** Returns the endpoints of all stores that have not been removed. */
+  static List<StoreEndpoint> all(PdQuestions pd) {
+    return pd.ask("/stores")
+        .path("stores")
+        .valueStream()
+        .filter(store -> !store.at("/store/state_name").asText().equals("Tombstone"))
+        .map(store -> of(pd, store))
+        .toList();
+  }
+
+  private static StoreEndpoint of(PdQuestions pd, JsonNode store) {
+    return new StoreEndpoint(
+        store.at("/store/id").asText(), store.at("/store/status_address").asText(), pd.tls());
+  }
+
+  JsonNode get(String path) {
+    return send("GET", path, null);
+  }
+
+  /**
+   * Sends one request.
+   *
+   * @throws IllegalStateException naming the store and the reason
+   */
+  JsonNode send(String method, String path, String body) {
+    if (address.isEmpty()) {
+      throw new IllegalStateException(
+          "Store %s has no status address. Restart it with server.status-addr set.".formatted(id));
+    }
+    try {
+      PlacementHttp.Answer response = PlacementHttp.send(tls.http(address, path), method, body);
+      if (!response.isOk()) {
+        throw new IllegalStateException("Store %s: %s".formatted(id, response.words()));
+      }
+      return JSON.readTree(response.body());
+    } catch (IOException failure) {
+      throw new IllegalStateException(
+          "The request to store %s at %s failed: %s. Repeat it when the store is up."
+              .formatted(id, address, tls.explain(failure)),
+          failure);
+    }
+  }
+}

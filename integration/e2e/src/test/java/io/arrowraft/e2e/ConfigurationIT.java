@@ -1,0 +1,86 @@
+package io.arrowraft.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Settings reach real processes and their JVMs, and online changes survive a kill. */
+class ConfigurationIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+  @TempDir private Path directory;
+
+  @Test
+  void upPassesItsFileToAddedAndRestartedProcesses() throws Exception {
+    Path data = directory.resolve("data");
+    Path file = directory.resolve("cluster.toml");
+    Files.writeString(file, "jvm.heap-size = '600MiB'\nschedule.merge-schedule-limit = 3");
+    int[] ports = LocalCluster.freePorts(3);
+    try (LocalCluster cluster =
+        LocalCluster.start(data, 1, ports[0], ports[1], "--config=" + file)) {
+      String pd = "--pd=" + cluster.pdAddress();
+      Files.writeString(file, "an edit that is not finished");
+      String added =
+          run("store", "add", "--data=" + data).replaceFirst("(?s)store (\\d+) .*", "--store=$1");
+      run("ctl", "config", "set", "slow-log-threshold", "3s", "--store=all", pd);
+      run("ctl", "config", "set", "gc-life-time", "2h", pd);
+
+      for (String process : List.of("pd", "store-2")) {
+        long pid = cluster.pid(process);
+        cluster.kill(process);
+        cluster.awaitRestart(process, pid, TIMEOUT);
+      }
+
+      // The source would be "JVM" if the heap had another size.
+      assertThat(run("ctl", "config", added, pd))
+          .containsPattern("jvm.heap-size +600MiB +file")
+          .containsPattern("jvm.direct-memory-size +300MiB +default")
+          .containsPattern("slow-log-threshold +3s +online");
+      assertThat(run("ctl", "config", pd))
+          .containsPattern("schedule.merge-schedule-limit +3 +file")
+          .containsPattern("gc.gc-life-time +2h +online");
+    }
+  }
+
+  @Test
+  void launcherSizesTheJvmOfAServer() throws Exception {
+    int port = LocalCluster.freePorts(1)[0];
+    Path file = directory.resolve("pd.toml");
+    Files.writeString(
+        file,
+        "port = %d\ndata-dir = 'data'\npd-server.server-memory-limit = '600MiB'".formatted(port));
+    List<String> command = List.of(LocalCluster.launcher().toString(), "pd", "--config=" + file);
+    try (LocalCluster member = LocalCluster.launch(directory, port, command)) {
+      member.await(TIMEOUT, () -> member.output().contains("ready") || !member.isAlive());
+
+      assertThat(run("ctl", "config", "--pd=" + member.pdAddress()))
+          .containsPattern("pd-server.heap-size +400MiB +default")
+          .containsPattern("pd-server.direct-memory-size +100MiB +default");
+    }
+  }
+
+  private String run(String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(List.of(LocalCluster.launcher().toString()));
+    command.addAll(List.of(arguments));
+    Path output = directory.resolve("output");
+    Process process =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as("%s", command).isTrue();
+      assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+      return Files.readString(output);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}

@@ -1,0 +1,18 @@
+package io.arrowraft.runtime;
+
+/** Defaults on which servers, clients and tools must agree. */
+public final class SharedDefaults {
+  public static final String HOST = "127.0.0.1";
+  public static final int PD_PORT = 2379;
+  public static final int STORE_PORT = 20160;
+  public static final int STATUS_PORT = 20180;
+  public static final String PD_ADDRESS = HOST + ":" + PD_PORT;
+
+  /** The target size of a region, for stores and for clients that split regions in advance. */
+  public static final long REGION_SPLIT_BYTES = 96L << 20;
+
+  /** The longest key, before it is encoded. */
+  public static final int KEY_BYTES_MAX = 8 << 10;
+
+  private SharedDefaults() {}
+}
