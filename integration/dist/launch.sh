@@ -80,11 +80,25 @@ choose_archive() {
   fi
 }
 
+checksum_file() {
+  printf '%s/cksum-%s' "${archive%/*}" "${archive##*/}"
+}
+
+# Removes the archive if it is truncated or corrupt: the JVM maps it without verifying it, and would crash.
+archive_is_intact() {
+  [ "$(cksum <"$archive")" = "$(cat "$(checksum_file)" 2>/dev/null)" ] && return
+  printf 'arrowraft: ignoring the class archive %s, whose checksum does not match; starts are slower until it is rebuilt\n' \
+    "$archive" >&2
+  rm -f "$archive" 2>/dev/null
+  return 1
+}
+
 # Lets the JVM learn what the processes of a cluster load, so that each starts with a fraction of the processor time.
 train() {
   # shellcheck disable=SC2086 # the options are words
   if "$java" $jvm $compiler "$make_archive=$archive.$$" -XX:+UseSerialGC -Dlog4j2.level=ERROR \
     -cp "$class_path" io.arrowraft.cli.Arrowraft train --rounds=$rounds >"$archive.log" 2>&1; then
+    cksum <"$archive.$$" >"$(checksum_file)"
     mv -f "$archive.$$" "$archive"
     rm -f "$archive.log"
   else
@@ -119,7 +133,7 @@ size_server() {
 # Starts the program with the words given; `archive` is used if it is newer than the file $1.
 launch() {
   archived=''
-  [ "$archive" -nt "$1" ] && archived="$use_archive=$archive"
+  [ "$archive" -nt "$1" ] && archive_is_intact && archived="$use_archive=$archive"
   shift
   # The second compiler is of no use to who ends before it does.
   quick='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'

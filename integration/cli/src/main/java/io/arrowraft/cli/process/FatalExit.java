@@ -46,7 +46,7 @@ public record FatalExit(int code, String text) {
           case DISK_FULL -> DISK_FULL;
           case CORRUPTION -> DATA_DAMAGED;
           case DATA_LOST -> DATA_LOST;
-          case CLOSED, IN_USE, FOREIGN_DIRECTORY, BUSY -> PROGRAM_FAULT;
+          case CLOSED, IN_USE, FOREIGN_DIRECTORY, BUSY, STAGING -> PROGRAM_FAULT;
         };
     String remedy = engine.kind().remedy();
     return new FatalExit(

@@ -253,6 +253,7 @@ public final class ImportServices {
     if (cause instanceof EngineException refused) {
       return switch (refused.kind()) {
         case CLOSED, BUSY -> new RpcException(RpcStatus.UNAVAILABLE, "the store is shutting down");
+        case STAGING -> new RpcException(RpcStatus.UNAVAILABLE, refused.getMessage());
         case DISK_FULL -> new RpcException(RpcStatus.RESOURCE_EXHAUSTED, refused.getMessage());
         case CORRUPTION, DATA_LOST, IO, IN_USE, FOREIGN_DIRECTORY -> fatal(refused);
       };

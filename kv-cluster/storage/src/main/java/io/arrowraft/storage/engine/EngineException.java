@@ -18,6 +18,10 @@ public sealed class EngineException extends RuntimeException implements NodeFail
     DATA_LOST,
     /** The disk refused a read, write or sync: stop the node. */
     IO,
+    /**
+     * A file could not be staged for ingestion. The engine is intact; the upload can be retried.
+     */
+    STAGING,
     /** No room is left on the device: stop writing. */
     DISK_FULL,
     /** Another process, or another part of this one, has the directory open. */
@@ -43,7 +47,7 @@ public sealed class EngineException extends RuntimeException implements NodeFail
                 + " run `arrowraft store drain ID`. For a PD member, run `arrowraft ctl member"
                 + " delete NAME`, remove its directory and start it with --join (or restart"
                 + " `up`)";
-        case IN_USE, FOREIGN_DIRECTORY, BUSY, CLOSED -> "";
+        case IN_USE, FOREIGN_DIRECTORY, BUSY, CLOSED, STAGING -> "";
       };
     }
   }
@@ -63,9 +67,9 @@ public sealed class EngineException extends RuntimeException implements NodeFail
     return kind;
   }
 
-  /** Unless the engine was only asked too late. */
+  /** True unless the engine was already closed, or only a staged file is affected. */
   @Override
   public boolean endsNode() {
-    return kind != Kind.CLOSED;
+    return kind != Kind.CLOSED && kind != Kind.STAGING;
   }
 }

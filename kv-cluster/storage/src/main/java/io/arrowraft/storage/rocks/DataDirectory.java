@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -68,6 +69,7 @@ public final class DataDirectory implements AutoCloseable {
   private final Path root;
   private final FileChannel lockChannel;
   private final FileLock lock;
+  private final List<RocksEngine> engines = new ArrayList<>();
   private Owner owner;
 
   private DataDirectory(Path root, FileChannel lockChannel, FileLock lock) {
@@ -151,10 +153,14 @@ public final class DataDirectory implements AutoCloseable {
               "no high-water mark (expected once after an upgrade); a truncated WAL is not detected at this start");
     }
     try {
-      HighWaterMark highWater = HighWaterMark.verify(mark, resolve(name), owner != null);
+      // A node writes nothing until all its engines exist, so data in one implies the others.
+      boolean mustExist =
+          owner != null || (!Files.exists(mark) && engines.stream().anyMatch(RocksEngine::hasData));
+      HighWaterMark highWater = HighWaterMark.verify(mark, resolve(name), mustExist);
       RocksEngine engine = RocksEngine.open(resolve(name), families, options, memory, highWater);
       try {
         engine.startMarking();
+        engines.add(engine);
         return engine;
       } catch (IOException | RuntimeException e) {
         engine.close();

@@ -2,6 +2,7 @@ package io.arrowraft.storage.rocks;
 
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.EngineException;
+import java.io.EOFException;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -41,8 +42,14 @@ final class HighWaterMark {
   private long manifestBytes;
   private int manifestChecksum;
 
-  /** The running checksum of the first {@link #manifestBytes} bytes of the manifest. */
-  private final CRC32C manifestDigest = new CRC32C();
+  /**
+   * The running checksum of the first {@link #manifestBytes} bytes of the manifest; null before the
+   * start.
+   */
+  private CRC32C manifestDigest;
+
+  /** Serializes reads of the manifest, which must not delay writers. Taken before this object. */
+  private final Object manifestLock = new Object();
 
   /** Null unless recording. Not a channel, which the interrupt of any writer would close. */
   private RandomAccessFile output;
@@ -107,8 +114,9 @@ final class HighWaterMark {
                   directory, manifestFile.getFileName(), manifestFile(manifest).getFileName()));
     }
     if (current == manifest) {
-      byte[] synced = content(manifestFile, Math.toIntExact(manifestBytes));
-      if (synced.length != manifestBytes || checksum(synced, 0) != manifestChecksum) {
+      CRC32C digest = new CRC32C();
+      if (Files.size(manifestFile) < manifestBytes
+          || digest(manifestFile, 0, manifestBytes, digest) != manifestChecksum) {
         throw lost(
             "%s is truncated, corrupt or an older copy: it lacks the %d bytes that were synced"
                 .formatted(manifestFile, manifestBytes));
@@ -136,12 +144,15 @@ final class HighWaterMark {
   }
 
   /** Starts recording for the instance, which has just been opened. */
-  synchronized void start() throws IOException {
-    identity = checksum(content(identityFile()), 0);
-    manifest = 0;
-    followManifest();
-    DurableFile.write(file, encode());
-    output = new RandomAccessFile(file.toFile(), "rw");
+  void start() throws IOException {
+    synchronized (manifestLock) {
+      followManifest(true);
+      synchronized (this) {
+        identity = checksum(content(identityFile()), 0);
+        DurableFile.write(file, encode());
+        output = new RandomAccessFile(file.toFile(), "rw");
+      }
+    }
   }
 
   /** Records that all writes up to a sequence number have been synced. Does not sync. */
@@ -157,10 +168,11 @@ final class HighWaterMark {
   }
 
   /** Records what a flush or an ingestion has appended to the manifest. */
-  synchronized void advanceManifest() throws IOException {
-    if (output != null) {
-      followManifest();
-      write();
+  void advanceManifest() throws IOException {
+    synchronized (manifestLock) {
+      if (manifestDigest != null) {
+        followManifest(false);
+      }
     }
   }
 
@@ -176,24 +188,45 @@ final class HighWaterMark {
     }
   }
 
-  private void followManifest() throws IOException {
+  private void followManifest(boolean first) throws IOException {
     long current = currentManifest();
-    if (current != manifest) {
-      manifestDigest.reset();
-      manifestChecksum = 0;
-      manifestBytes = 0;
-      manifest = current;
-    }
-    try (FileInputStream in = new FileInputStream(manifestFile(current).toFile())) {
-      // Another thread of RocksDB may have appended a record that it has not synced yet.
-      long size = Files.size(manifestFile(current));
+    Path path = manifestFile(current);
+    // Another thread of RocksDB may have appended a record that it has not synced yet.
+    long size = Files.size(path);
+    try (FileInputStream in = new FileInputStream(path.toFile())) {
       in.getFD().sync();
-      in.skipNBytes(manifestBytes);
-      byte[] appended = in.readNBytes(Math.toIntExact(Math.max(0, size - manifestBytes)));
-      manifestDigest.update(appended);
-      manifestBytes += appended.length;
-      manifestChecksum = (int) manifestDigest.getValue();
     }
+    boolean continues = !first && current == manifest;
+    CRC32C digest = continues ? manifestDigest : new CRC32C();
+    // If reading fails, the running checksum is unusable and the last good values are kept.
+    manifestDigest = null;
+    int checksum = digest(path, continues ? manifestBytes : 0, size, digest);
+    manifestDigest = digest;
+    synchronized (this) {
+      manifest = current;
+      manifestBytes = size;
+      manifestChecksum = checksum;
+      if (output != null) {
+        write();
+      }
+    }
+  }
+
+  /** Adds the bytes of a file between two offsets to a checksum, and returns its value. */
+  private static int digest(Path path, long from, long to, CRC32C digest) throws IOException {
+    try (FileInputStream in = new FileInputStream(path.toFile())) {
+      in.skipNBytes(from);
+      byte[] buffer = new byte[8192];
+      for (long left = to - from; left != 0; ) {
+        int read = left < 0 ? -1 : in.read(buffer, 0, (int) Math.min(left, buffer.length));
+        if (read < 0) {
+          throw new EOFException(path + " has been truncated");
+        }
+        digest.update(buffer, 0, read);
+        left -= read;
+      }
+    }
+    return (int) digest.getValue();
   }
 
   private void write() throws IOException {
@@ -227,12 +260,8 @@ final class HighWaterMark {
 
   /** Returns the start of a file that is a few dozen bytes long unless it is corrupt. */
   private static byte[] content(Path small) throws IOException {
-    return content(small, 256);
-  }
-
-  private static byte[] content(Path path, int bytesMax) throws IOException {
-    try (FileInputStream in = new FileInputStream(path.toFile())) {
-      return in.readNBytes(bytesMax);
+    try (FileInputStream in = new FileInputStream(small.toFile())) {
+      return in.readNBytes(256);
     }
   }
 

@@ -372,6 +372,17 @@ public final class RocksEngine implements Engine {
     writer.anchor();
   }
 
+  boolean hasData() {
+    for (ColumnFamily family : families) {
+      try (EngineIterator records = iterator(family, IterateOptions.all())) {
+        if (records.seekToFirst()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   boolean has(ColumnFamily family) {
     return families.contains(family);
   }
@@ -439,6 +450,9 @@ public final class RocksEngine implements Engine {
   }
 
   private void release() {
+    if (highWater != null && writer.failure() == null) {
+      RocksOpening.flushIfWalIsMissing(directory, db, families.stream().map(this::handle).toList());
+    }
     for (ColumnFamilyHandle handle : handles) {
       if (handle != null) {
         handle.close();

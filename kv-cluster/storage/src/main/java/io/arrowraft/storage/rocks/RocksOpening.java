@@ -11,6 +11,7 @@ import org.rocksdb.AbstractEventListener;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushJobInfo;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -66,6 +67,36 @@ final class RocksOpening {
       throw e;
     }
     return db;
+  }
+
+  /**
+   * Called before an instance closes. If its WAL was deleted while it was open, the write buffers
+   * hold the only copy of recent writes, and flushing them lets the next start succeed.
+   */
+  static void flushIfWalIsMissing(Path directory, RocksDB db, List<ColumnFamilyHandle> handles) {
+    try (FlushOptions wait = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+      if (Files.isDirectory(directory) && isWalMissing(directory, db)) {
+        LOG.atWarn()
+            .addKeyValue("directory", directory)
+            .log("the write-ahead log has been deleted; flushing the write buffers");
+        db.flush(wait, handles);
+      }
+    } catch (IOException | RocksDBException failure) {
+      LOG.atError()
+          .addKeyValue("directory", directory)
+          .setCause(failure)
+          .log("cannot flush the write buffers; the next start will report any loss");
+    }
+  }
+
+  private static boolean isWalMissing(Path directory, RocksDB db) throws IOException {
+    try {
+      // Fails if a closed WAL file that the manifest tracks is missing.
+      db.getSortedWalFiles();
+    } catch (RocksDBException missing) {
+      return true;
+    }
+    return WalAudit.logs(directory).isEmpty();
   }
 
   private static boolean hasChunkFamily(Path directory) throws RocksDBException {

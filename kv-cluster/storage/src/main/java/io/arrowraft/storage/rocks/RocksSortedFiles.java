@@ -1,6 +1,7 @@
 package io.arrowraft.storage.rocks;
 
 import io.arrowraft.storage.engine.CorruptDataException;
+import io.arrowraft.storage.engine.EngineException;
 import io.arrowraft.storage.engine.SortedFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -58,7 +59,7 @@ final class RocksSortedFiles implements SortedFiles {
       return new TableWriter(name);
     } catch (IOException e) {
       gate.leave();
-      throw RocksErrors.translate("creating " + path(name.name(), UNFINISHED), e);
+      throw ofStaging(RocksErrors.translate("creating " + path(name.name(), UNFINISHED), e));
     } catch (RuntimeException e) {
       gate.leave();
       throw e;
@@ -147,6 +148,8 @@ final class RocksSortedFiles implements SortedFiles {
     }
     try (Stream<Path> files = Files.list(directory)) {
       return files.toList();
+    } catch (NoSuchFileException deleted) {
+      return List.of();
     } catch (IOException e) {
       throw RocksErrors.translate("listing " + directory, e);
     }
@@ -154,6 +157,14 @@ final class RocksSortedFiles implements SortedFiles {
 
   private Path path(String name, String suffix) {
     return directory.resolve(name + suffix);
+  }
+
+  /** A file that is still being written is temporary, so its loss must not stop the node. */
+  private static EngineException ofStaging(EngineException failure) {
+    return failure.kind() == EngineException.Kind.DISK_FULL
+        ? failure
+        : new EngineException(
+            EngineException.Kind.STAGING, failure.getMessage(), failure.getCause());
   }
 
   private final class TableWriter implements Writer {
@@ -174,7 +185,7 @@ final class RocksSortedFiles implements SortedFiles {
         table.open(part.toString());
       } catch (RocksDBException e) {
         release();
-        throw RocksErrors.translate("creating " + part, e);
+        throw ofStaging(RocksErrors.translate("creating " + part, e));
       }
     }
 
@@ -187,7 +198,7 @@ final class RocksSortedFiles implements SortedFiles {
         table.put(key, value);
         last = key;
       } catch (RocksDBException e) {
-        throw RocksErrors.translate("writing to " + part, e);
+        throw ofStaging(RocksErrors.translate("writing to " + part, e));
       }
     }
 
@@ -196,7 +207,7 @@ final class RocksSortedFiles implements SortedFiles {
       try {
         return table.fileSize();
       } catch (RocksDBException e) {
-        throw RocksErrors.translate("looking at " + part, e);
+        throw ofStaging(RocksErrors.translate("looking at " + part, e));
       }
     }
 
@@ -211,9 +222,9 @@ final class RocksSortedFiles implements SortedFiles {
         Files.move(part, path(name.name(), FINISHED), StandardCopyOption.ATOMIC_MOVE);
         sync(directory);
       } catch (RocksDBException e) {
-        throw RocksErrors.translate("finishing " + part, e);
+        throw ofStaging(RocksErrors.translate("finishing " + part, e));
       } catch (IOException e) {
-        throw RocksErrors.translate("finishing " + part, e);
+        throw ofStaging(RocksErrors.translate("finishing " + part, e));
       }
       close();
     }

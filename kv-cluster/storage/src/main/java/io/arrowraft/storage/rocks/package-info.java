@@ -13,6 +13,8 @@
  *   <li>What was deleted costs nothing to who reads or writes beside it: a search for one key ends
  *       with that key ({@link io.arrowraft.storage.rocks.MovableBound}), and to delete a range is
  *       the same work whatever is or was in it ({@link io.arrowraft.storage.rocks.RangeDeletions}).
+ *   <li>A synced write is recorded in the {@link io.arrowraft.storage.rocks.HighWaterMark} after
+ *       its sync and before it returns. An instance that does not reach its mark is not opened.
  * </ol>
  *
  * <p>Threading: everything but iterators may be used from any thread. RocksDB brings background

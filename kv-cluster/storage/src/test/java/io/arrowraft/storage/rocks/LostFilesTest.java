@@ -106,14 +106,63 @@ class LostFilesTest {
   }
 
   @Test
-  void rejectsWalDeletedWhileRunning() throws IOException {
+  void walDeletedWhileRunningIsRejectedAfterAKillAndHarmlessAfterACleanStop() throws IOException {
     Path root = temporary.resolve("node");
+    Path killed = temporary.resolve("killed");
     try (Node node = new Node(root)) {
       node.write(3);
       Files.delete(newestWal(root));
       node.write(3);
+      KilledFiles.copy(node.engine, root, killed);
     }
-    assertLost(root, "the write-ahead log (the files NNNNNN.log) is missing");
+    assertLost(killed, "the write-ahead log (the files NNNNNN.log) is missing");
+    assertComplete(root);
+  }
+
+  @Test
+  void aCleanStopSavesTheWritesOfADeletedWalFileThatHasSinceBeenClosed() throws Exception {
+    Path root = temporary.resolve("node");
+    try (Node node = new Node(root)) {
+      node.write(4);
+      Files.delete(newestWal(root));
+      node.flush(DEFAULT);
+      node.write(2);
+    }
+    assertComplete(root);
+  }
+
+  @Test
+  void rejectsADirectoryIntoWhichOnlyTheDataEngineWasCopied() throws IOException {
+    Path root = Files.createDirectory(temporary.resolve("node"));
+    List<ColumnFamily> families = ColumnFamily.logFamilies();
+    RocksOptions options = RocksOptions.logDefaults();
+    try (RocksEngine data = RocksEngine.open(root.resolve("data"), families, options, memory)) {
+      data.write(new WriteBatch().put(RAFT, key(0), key(0)), true);
+    }
+    for (int attempt = 0; attempt < 2; attempt++) {
+      try (DataDirectory directory = DataDirectory.open(root);
+          RocksEngine data = directory.openEngine("data", families, options, memory)) {
+        assertThat(data.get(RAFT, key(0))).isNotNull();
+        assertThatThrownBy(() -> directory.openEngine(ENGINE, families, options, memory))
+            .hasMessageContaining(root.resolve(ENGINE) + " is missing");
+      }
+    }
+  }
+
+  @Test
+  void deletingAFileWhileItIsStagedDoesNotStopTheNode() throws IOException {
+    Path root = temporary.resolve("node");
+    try (Node node = new Node(root)) {
+      try (SortedFiles.Writer file =
+          node.engine.sortedFiles().create(new SortedFiles.Name("file", DEFAULT))) {
+        file.put(key(0), key(0));
+        deleteTree(root.resolve(ENGINE).resolve("staged"));
+        assertThatThrownBy(file::finish)
+            .isInstanceOfSatisfying(EngineException.class, e -> assertThat(e.endsNode()).isFalse());
+      }
+      node.ingest();
+    }
+    assertComplete(root);
   }
 
   @Test

@@ -1,0 +1,45 @@
+package io.arrowraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the launcher's shell functions with {@code echo} in the place of the JVM. */
+class LaunchScriptTest {
+  @TempDir private Path cache;
+
+  @Test
+  void usesTheClassArchiveOnlyWhileItIsIntact() throws IOException {
+    String trained = "printf classes >\"$archive.$$\"; train; ";
+    assertThat(launch(trained, "ctl")).contains("-XX:SharedArchiveFile=");
+
+    assertThat(launch(trained + "printf class >\"$archive\"; ", "ctl"))
+        .contains("checksum does not match", "io.arrowraft.cli.Arrowraft ctl")
+        .doesNotContain("-XX:SharedArchiveFile=");
+  }
+
+  @Test
+  void backupAndRestoreExitWhenMemoryRunsOut() throws IOException {
+    assertThat(launch("", "restore")).contains("-XX:+ExitOnOutOfMemoryError");
+    assertThat(launch("", "backup")).contains("-XX:+ExitOnOutOfMemoryError");
+  }
+
+  private String launch(String before, String command) throws IOException {
+    Path stamp = Files.writeString(cache.resolve("stamp"), "");
+    assertThat(stamp.toFile().setLastModified(0)).isTrue();
+    String script =
+        "set -eu; . ../dist/launch.sh; java=echo version=17 java_build=test class_path=none;"
+            + " choose_archive \"$0\"; "
+            + before
+            + "launch \"$0/stamp\" "
+            + command;
+    Process shell =
+        new ProcessBuilder("sh", "-c", script, cache.toString()).redirectErrorStream(true).start();
+    return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  }
+}
