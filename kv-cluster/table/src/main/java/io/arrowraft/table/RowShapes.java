@@ -22,6 +22,11 @@ public final class RowShapes {
     this.columnIds = columnIds.clone();
   }
 
+  /** About the heap bytes of a full cache, for a reader that wants so many columns. */
+  public static long heapBytes(int columns) {
+    return CACHE_SIZE * (128L + (long) Integer.BYTES * columns);
+  }
+
   /** The shape of the row in bytes {@code start} to {@code end} of a little-endian buffer. */
   public RowShape of(ByteBuffer buffer, int start, int end) {
     if (last != null && last.matches(buffer, start, end)) {

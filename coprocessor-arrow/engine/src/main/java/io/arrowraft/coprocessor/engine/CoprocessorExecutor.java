@@ -1,5 +1,7 @@
 package io.arrowraft.coprocessor.engine;
 
+import io.arrowraft.coprocessor.engine.cancellation.ExecutionCancelled;
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
@@ -12,7 +14,6 @@ import io.arrowraft.coprocessor.engine.source.FillResult;
 import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
 import io.arrowraft.coprocessor.engine.source.RowSource;
 import io.arrowraft.coprocessor.engine.vector.EvaluationException;
-import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.plan.ExecutionSummary;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.keys.Bytes;
@@ -39,11 +40,12 @@ public final class CoprocessorExecutor implements AutoCloseable {
   private final OutputOperator output;
   private final BufferAllocator allocator;
   private final BatchEncoder encoder;
-  private final KeyValueBatch raw = new KeyValueBatch();
+  private final KeyValueBatch raw;
+  private final WorkMeter meter;
   private final MemoryBudget budget;
 
-  // A source cannot resume within a window: what was handed on there is announced at its end.
-  private boolean handedOnInWindow;
+  // A source cannot resume within a fill, so a partial result is announced at the end of the fill.
+  private boolean handedOnMidFill;
 
   private boolean hasRoom;
   private boolean lastFill;
@@ -58,7 +60,14 @@ public final class CoprocessorExecutor implements AutoCloseable {
   private long bytesReturned;
 
   private CoprocessorExecutor(
-      RowSource source, Pipeline pipeline, BufferAllocator allocator, MemoryBudget budget) {
+      RowSource source,
+      Pipeline pipeline,
+      BufferAllocator allocator,
+      MemoryBudget budget,
+      WorkMeter meter,
+      KeyValueBatch raw) {
+    this.meter = meter;
+    this.raw = raw;
     this.source = source;
     this.scan = pipeline.scan();
     this.operators = pipeline.operators();
@@ -73,6 +82,7 @@ public final class CoprocessorExecutor implements AutoCloseable {
    * @param parent of the allocator that results are built in; a child of it is closed with the
    *     executor
    * @param memory asked for all that the execution takes, but for what the source lends
+   * @throws ExecutionCancelled if the source reports a cancellation while the plan is compiled
    */
   public static CoprocessorExecutor open(
       PlanRequest request,
@@ -81,11 +91,14 @@ public final class CoprocessorExecutor implements AutoCloseable {
       ExecutionLimits limits,
       MemoryAccount memory) {
     long limit = Math.min(request.memoryLimitBytes(), limits.memoryBytesMax());
-    MemoryBudget budget = new MemoryBudget(limit, memory, Pipeline.canHandOn(request.plan()));
+    MemoryBudget budget =
+        new MemoryBudget(limit, limits.totalBytesMax(), memory, Pipeline.canHandOn(request.plan()));
     try {
-      Pipeline pipeline = Pipeline.of(request, limits, budget);
+      WorkMeter meter = new WorkMeter(source::isCancelled);
+      Pipeline pipeline = Pipeline.of(request, limits, budget, meter);
+      KeyValueBatch raw = new KeyValueBatch(budget);
       BufferAllocator child = parent.newChildAllocator("coprocessor", 0, Long.MAX_VALUE);
-      return new CoprocessorExecutor(source, pipeline, child, budget);
+      return new CoprocessorExecutor(source, pipeline, child, budget, meter, raw);
     } catch (RuntimeException refused) {
       budget.close();
       throw refused;
@@ -112,11 +125,21 @@ public final class CoprocessorExecutor implements AutoCloseable {
    * source has been asked for rows {@code fillsMax} times.
    */
   public Optional<EncodedBatch> next(long fillsMax) {
+    try {
+      return advance(fillsMax);
+    } catch (ExecutionCancelled cancelled) {
+      outcome = new Outcome.Cancelled();
+      return Optional.empty();
+    }
+  }
+
+  private Optional<EncodedBatch> advance(long fillsMax) {
     long fills = 0;
     if (outcome instanceof Outcome.HandedOn) {
       outcome = new Outcome.Running();
     }
     while (outcome instanceof Outcome.Running) {
+      meter.check();
       if (output.isFull()) {
         return flush();
       }
@@ -146,8 +169,8 @@ public final class CoprocessorExecutor implements AutoCloseable {
       handingOn = false;
       draining = 0;
       hasRoom = false;
-      handedOnInWindow = scan.isInWindow();
-      return handedOnInWindow ? new Outcome.Running() : new Outcome.HandedOn();
+      handedOnMidFill = scan.hasPendingRows();
+      return handedOnMidFill ? new Outcome.Running() : new Outcome.HandedOn();
     }
     return continuation.<Outcome>map(Outcome.Paused::new).orElseGet(Outcome.Finished::new);
   }
@@ -165,7 +188,7 @@ public final class CoprocessorExecutor implements AutoCloseable {
 
   /** Whether the steps can take a batch; they are asked again only when they have taken one. */
   private boolean makeRoom() {
-    if (handedOnInWindow && !scan.isInWindow()) {
+    if (handedOnMidFill && !scan.hasPendingRows()) {
       return false;
     }
     hasRoom = hasRoom || operators.get(0).makeRoom();
@@ -174,12 +197,12 @@ public final class CoprocessorExecutor implements AutoCloseable {
 
   /** Moves on by at most one batch of rows. */
   private void fill() {
-    if (scan.isInWindow()) {
+    if (scan.hasPendingRows()) {
       hasRoom = !scan.pushBlock();
     } else {
       askSource();
     }
-    sourceEnded = lastFill && !scan.isInWindow();
+    sourceEnded = lastFill && !scan.hasPendingRows();
     if (operators.get(0).satisfied()) {
       sourceEnded = true;
       continuation = Optional.empty();
@@ -188,7 +211,7 @@ public final class CoprocessorExecutor implements AutoCloseable {
 
   private void askSource() {
     raw.clear();
-    FillResult result = source.fill(raw, RowBatch.ROWS_MAX);
+    FillResult result = source.fill(raw, scan.rowsMax());
     if (result instanceof FillResult.Cancelled) {
       outcome = new Outcome.Cancelled();
       return;

@@ -1,11 +1,13 @@
 package io.arrowraft.coprocessor.engine;
 
 import io.arrowraft.coprocessor.engine.aggregate.AggregateOperator;
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.condition.ScanCondition;
-import io.arrowraft.coprocessor.engine.expression.Evaluator;
 import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
 import io.arrowraft.coprocessor.engine.expression.Expressions;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.memory.RowFootprint;
 import io.arrowraft.coprocessor.engine.operator.FilterOperator;
 import io.arrowraft.coprocessor.engine.operator.LimitOperator;
 import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
@@ -13,7 +15,6 @@ import io.arrowraft.coprocessor.engine.operator.ProjectOperator;
 import io.arrowraft.coprocessor.engine.operator.TopNOperator;
 import io.arrowraft.coprocessor.engine.output.OutputOperator;
 import io.arrowraft.coprocessor.engine.scan.ScanOperator;
-import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
@@ -54,7 +55,8 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
     return step instanceof PlanStep.PartialAggregation || step instanceof PlanStep.TopN;
   }
 
-  static Pipeline of(PlanRequest request, ExecutionLimits limits, MemoryBudget budget) {
+  static Pipeline of(
+      PlanRequest request, ExecutionLimits limits, MemoryBudget budget, WorkMeter meter) {
     PlanValidator.validate(request);
     Plan plan = request.plan();
     List<List<DataType>> inputs = new ArrayList<>();
@@ -63,9 +65,8 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
       inputs.add(columns);
       columns = step.columns(columns);
     }
-    budget.need(vectorBytes(columns) + inputs.stream().mapToLong(Pipeline::vectorBytes).sum());
 
-    ExpressionCompiler compiler = new ExpressionCompiler(request.ansi());
+    ExpressionCompiler compiler = new ExpressionCompiler(request.ansi(), budget, meter);
     List<Expression> conditions = new ArrayList<>();
     int above = 0;
     while (above < plan.steps().size()
@@ -73,7 +74,8 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
       conditions.addAll(selection.conditions());
       above++;
     }
-    boolean[] needed = neededBy(plan.scan(), plan.steps().subList(above, plan.steps().size()));
+    boolean[] needed =
+        neededBy(plan.scan(), plan.steps().subList(above, plan.steps().size()), budget);
 
     OutputOperator output =
         new OutputOperator(columns, request.batchRowsMax(), limits.batchBytesMax(), budget);
@@ -81,7 +83,12 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
     operators.addFirst(output);
     for (int i = plan.steps().size() - 1; i >= above; i--) {
       operators.addFirst(
-          operator(plan.steps().get(i), inputs.get(i), operators.getFirst(), compiler, budget));
+          operator(
+              plan.steps().subList(i, plan.steps().size()),
+              inputs.get(i),
+              operators.getFirst(),
+              compiler,
+              budget));
     }
     ScanOperator scan =
         new ScanOperator(
@@ -89,41 +96,39 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
             ScanCondition.of(conditions, compiler),
             needed,
             operators.getFirst(),
+            RowFootprint.of(plan.scan(), plan.steps()),
             budget);
     return new Pipeline(scan, List.copyOf(operators), output);
   }
 
-  /** What rows pass between steps in: a vector for each column, of the longest kind. */
-  private static long vectorBytes(List<DataType> columns) {
-    return columns.size() * 2L * Long.BYTES * RowBatch.ROWS_MAX;
-  }
-
+  /** The operator of the first of the remaining steps. */
   private static PhysicalOperator operator(
-      PlanStep step,
+      List<PlanStep> remaining,
       List<DataType> input,
       PhysicalOperator next,
       ExpressionCompiler compiler,
       MemoryBudget budget) {
+    PlanStep step = remaining.get(0);
+    List<PlanStep> later = remaining.subList(1, remaining.size());
     if (step instanceof PlanStep.Selection selection) {
-      return new FilterOperator(compiler.compileAll(selection.conditions()), input, next);
+      return new FilterOperator(compiler.compileAll(selection.conditions()), input, budget, next);
     }
     if (step instanceof PlanStep.Projection projection) {
       return new ProjectOperator(projection.expressions(), compiler, next);
     }
     if (step instanceof PlanStep.PartialAggregation aggregation) {
-      return new AggregateOperator(aggregation, compiler, budget, next);
+      return new AggregateOperator(
+          aggregation, compiler, budget, RowFootprint.of(step.columns(input), later), next);
     }
     if (step instanceof PlanStep.TopN topN) {
-      List<Evaluator> keys =
-          topN.keys().stream().map(key -> compiler.compile(key.expression())).toList();
-      return new TopNOperator(topN.keys(), keys, topN.count(), input, budget, next);
+      return new TopNOperator(topN, input, compiler, budget, RowFootprint.of(input, later), next);
     }
     return new LimitOperator(((PlanStep.Limit) step).count(), next);
   }
 
   /** Which columns of the scan the steps above its selections read. */
-  private static boolean[] neededBy(TableScan scan, List<PlanStep> steps) {
-    boolean[] needed = new boolean[scan.columns().size()];
+  private static boolean[] neededBy(TableScan scan, List<PlanStep> steps, HeapAllocator memory) {
+    boolean[] needed = memory.resize(new boolean[0], scan.columns().size());
     for (PlanStep step : steps) {
       if (step instanceof PlanStep.Projection projection) {
         projection.expressions().forEach(each -> mark(each, needed));

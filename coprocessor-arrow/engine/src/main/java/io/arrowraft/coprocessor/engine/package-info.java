@@ -12,10 +12,11 @@
  *   <li>A vector's value at a NULL position is zero or empty, so that kernels run over all rows.
  *   <li>An error of evaluation is kept with its row and raised only by a step that uses the value:
  *       a branch not taken and a row already filtered out raise nothing, as in Spark.
- *   <li>Memory that grows with the data (groups, top-n rows, results) is asked for before it is
- *       taken, but for what the rows of one batch bring. Where there is none, groups and rows are
- *       handed on as they are; only plans that need all of them at once are refused ({@link
- *       io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded}).
+ *   <li>Every buffer is allocated through the execution's budget, which reserves it first and has a
+ *       hard limit. Batches shrink when rows are large, and groups and top rows are emitted in
+ *       parts when memory is short. A plan that still exceeds a limit fails with {@link
+ *       io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded}.
+ *   <li>The work between two checks for cancellation is limited, whatever the plan and the data.
  * </ol>
  *
  * <p>Threading: an executor and everything below it belong to one thread at a time.

@@ -71,6 +71,10 @@ public final class Oracle {
       case IN -> {
         return in(arguments, row);
       }
+      case SAMPLE, IN_KEY_SET -> {
+        return OracleFunctions.onOneRow(
+            call, arguments.stream().map(each -> evaluate(each, row)).toArray());
+      }
       default -> {
         Object a = evaluate(arguments.get(0), row);
         if (a == null) {
@@ -255,7 +259,7 @@ public final class Oracle {
     };
   }
 
-  static BigDecimal exact(Object value) {
+  public static BigDecimal exact(Object value) {
     return value instanceof BigDecimal decimal ? decimal : BigDecimal.valueOf((Long) value);
   }
 

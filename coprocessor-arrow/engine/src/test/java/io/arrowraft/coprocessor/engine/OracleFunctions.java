@@ -1,18 +1,33 @@
 package io.arrowraft.coprocessor.engine;
 
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
+import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.EvaluationException;
+import io.arrowraft.coprocessor.engine.vector.LongVector;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.temporal.IsoFields;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The naive reading of the functions that are computed row by row, on the oracle's values. */
 final class OracleFunctions {
@@ -82,10 +97,21 @@ final class OracleFunctions {
       case BIT_LENGTH -> 8L * ((String) first).getBytes(StandardCharsets.UTF_8).length;
       case CONCAT -> String.join("", List.of(values).toArray(String[]::new));
       case SUBSTRING ->
-          substring((String) first, (Long) values[1], values.length == 3 ? (Long) values[2] : 1000);
+          substring(
+              (String) first,
+              (Long) values[1],
+              values.length == 3 ? (Long) values[2] : Integer.MAX_VALUE);
       case DATE_ADD -> (long) (int) ((Long) first + (Long) values[1]);
       case DATE_DIFF -> (long) (int) ((Long) first - (Long) values[1]);
-      default -> dateField(call, LocalDate.ofEpochDay((Long) first));
+      case YEAR, QUARTER, MONTH, DAY, DAY_OF_YEAR, DAY_OF_WEEK, WEEK, YEAR_OF_WEEK ->
+          dateField(call, LocalDate.ofEpochDay((Long) first));
+      case UPPER -> ((String) first).toUpperCase(Locale.ROOT);
+      case LOWER -> ((String) first).toLowerCase(Locale.ROOT);
+      case TRIM, LTRIM, RTRIM ->
+          trim(call.function(), (String) first, values.length == 2 ? (String) values[1] : " ");
+      case TRANSLATE -> translate((String) first, (String) values[1], (String) values[2]);
+      case LIKE -> like((String) first, (String) values[1]);
+      default -> onOneRow(call, values);
     };
   }
 
@@ -130,5 +156,111 @@ final class OracleFunctions {
       case YEAR_OF_WEEK -> date.get(IsoFields.WEEK_BASED_YEAR);
       default -> throw new AssertionError(call.function());
     };
+  }
+
+  private static String trim(ScalarFunction function, String text, String characters) {
+    Set<Integer> unwanted = characters.codePoints().boxed().collect(Collectors.toSet());
+    int from = 0;
+    int to = text.length();
+    while (function != ScalarFunction.RTRIM
+        && from < to
+        && unwanted.contains(text.codePointAt(from))) {
+      from = text.offsetByCodePoints(from, 1);
+    }
+    while (function != ScalarFunction.LTRIM
+        && from < to
+        && unwanted.contains(text.codePointBefore(to))) {
+      to = text.offsetByCodePoints(to, -1);
+    }
+    return text.substring(from, to);
+  }
+
+  private static String translate(String text, String from, String to) {
+    int[] sources = from.codePoints().toArray();
+    int[] targets = to.codePoints().toArray();
+    Map<Integer, Integer> mapping = new HashMap<>();
+    for (int i = 0; i < sources.length; i++) {
+      mapping.putIfAbsent(sources[i], i < targets.length ? targets[i] : 0);
+    }
+    StringBuilder result = new StringBuilder();
+    text.codePoints()
+        .map(point -> mapping.getOrDefault(point, point))
+        .filter(point -> point != 0)
+        .forEach(result::appendCodePoint);
+    return result.toString();
+  }
+
+  /** For patterns without escapes: each part between two {@code %} matches as early as it can. */
+  private static boolean like(String string, String pattern) {
+    int[] text = string.codePoints().toArray();
+    String[] parts = pattern.split("%", -1);
+    int at = 0;
+    for (int p = 0; p < parts.length; p++) {
+      int[] part = parts[p].codePoints().toArray();
+      int lastStart = p == 0 ? Math.min(0, text.length - part.length) : text.length - part.length;
+      at = p == parts.length - 1 ? Math.max(at, text.length - part.length) : at;
+      while (at <= lastStart && !matchesAt(text, at, part)) {
+        at++;
+      }
+      if (at > lastStart) {
+        return false;
+      }
+      at += part.length;
+    }
+    return true;
+  }
+
+  private static boolean matchesAt(int[] text, int at, int[] part) {
+    for (int i = 0; i < part.length; i++) {
+      if (part[i] != '_' && part[i] != text[at + i]) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Evaluates a call with the engine's own kernel, on one row of constants. This checks batching
+   * and buffer reuse; the tests of the plan module check the function. BINARY is a string in ISO
+   * 8859-1.
+   */
+  static Object onOneRow(Expression.Call call, Object[] values) {
+    List<Expression> constants = new ArrayList<>();
+    for (int i = 0; i < values.length; i++) {
+      DataType type = call.arguments().get(i).type();
+      Object value =
+          type.equals(DataType.BINARY) && values[i] instanceof String text
+              ? Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1))
+              : values[i];
+      constants.add(new Expression.Literal(type, Optional.ofNullable(value)));
+    }
+    RowBatch row = new RowBatch(0);
+    row.count = 1;
+    Vector result =
+        new ExpressionCompiler(true, MemoryBudget.standalone(1 << 30), new WorkMeter(() -> false))
+            .compile(new Expression.Call(call.function(), constants, call.type()))
+            .evaluate(row);
+    result.raiseErrors(1);
+    if (result.isNull(0)) {
+      return null;
+    }
+    if (result instanceof BytesVector text) {
+      return new String(
+          text.data.array(),
+          text.starts[0],
+          text.lengths[0],
+          call.type().equals(DataType.BINARY)
+              ? StandardCharsets.ISO_8859_1
+              : StandardCharsets.UTF_8);
+    }
+    if (result instanceof LongVector number) {
+      if (call.type() instanceof DataType.Decimal decimal) {
+        return new BigDecimal(number.bigAt(0), decimal.scale());
+      }
+      return call.type().equals(DataType.BOOLEAN)
+          ? (Object) (number.values[0] != 0)
+          : number.values[0];
+    }
+    return ((DoubleVector) result).values[0];
   }
 }

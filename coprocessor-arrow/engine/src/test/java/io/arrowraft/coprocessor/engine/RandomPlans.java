@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 
 /** Random rows and random well-typed expressions over them. */
-public final class RandomPlans {
+public class RandomPlans {
   public static final List<DataType> TYPES =
       List.of(
           DataType.BIGINT,

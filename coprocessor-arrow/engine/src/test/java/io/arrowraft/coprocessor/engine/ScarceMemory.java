@@ -41,7 +41,7 @@ public final class ScarceMemory implements MemoryAccount {
     return bytes;
   }
 
-  long bytesMost() {
+  public long bytesMost() {
     return bytesMost;
   }
 

@@ -107,7 +107,7 @@ public final class TestRows {
     return rows;
   }
 
-  static List<List<Object>> decode(
+  public static List<List<Object>> decode(
       List<DataType> types, byte[] message, BufferAllocator allocator) {
     List<List<Object>> rows = new ArrayList<>();
     try (ReadChannel channel =

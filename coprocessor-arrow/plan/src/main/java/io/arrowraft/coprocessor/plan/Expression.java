@@ -35,8 +35,13 @@ public sealed interface Expression {
                 + " cannot hold "
                 + value.get().getClass().getSimpleName()
                 + " "
-                + value.get());
+                + abbreviated(value.get()));
       }
+    }
+
+    private static String abbreviated(Object value) {
+      String text = value.toString();
+      return text.length() <= 100 ? text : text.substring(0, 100) + "...";
     }
 
     private static boolean fits(DataType type, Object value) {
@@ -86,6 +91,17 @@ public sealed interface Expression {
 
     public boolean isNull() {
       return value.isEmpty();
+    }
+
+    /** The length of a string in UTF-8 or of a binary value; 0 for NULL and for other types. */
+    public int stringBytes() {
+      Object held = value.orElse(null);
+      if (held instanceof String text) {
+        return text.chars()
+            .map(c -> c < 0x80 ? 1 : c < 0x800 || Character.isSurrogate((char) c) ? 2 : 3)
+            .sum();
+      }
+      return held instanceof Bytes bytes ? bytes.length() : 0;
     }
   }
 

@@ -15,6 +15,9 @@ import java.util.Optional;
 
 /** Expressions, literals and types to and from their messages. */
 final class ExpressionCodec {
+  /** Enough for 38 digits. Arithmetic on a longer number would take superlinear time. */
+  private static final int DECIMAL_BYTES_MAX = 16;
+
   private ExpressionCodec() {}
 
   static io.arrowraft.coprocessor.plan.proto.Expression encode(Expression expression) {
@@ -148,7 +151,9 @@ final class ExpressionCodec {
   }
 
   private static BigDecimal decodeDecimal(DataType type, ByteString unscaled) {
-    if (!(type instanceof DataType.Decimal decimal) || unscaled.isEmpty()) {
+    if (!(type instanceof DataType.Decimal decimal)
+        || unscaled.isEmpty()
+        || unscaled.size() > DECIMAL_BYTES_MAX) {
       throw new PlanException(
           Code.MALFORMED, "a decimal literal of " + unscaled.size() + " bytes for " + type.sql());
     }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongConsumer;
 
 /** Between plan requests and the bytes that travel in a coprocessor request. */
 public final class PlanCodec {
@@ -20,8 +21,11 @@ public final class PlanCodec {
   /** Longest encoded plan. */
   public static final int PLAN_BYTES_MAX = 4 << 20;
 
-  // Each level of an expression nests two messages, and a few enclose the outermost one.
-  private static final int MESSAGE_DEPTH_MAX = 2 * ExpressionValidator.DEPTH_MAX + 16;
+  /** The message and the plan node that one field becomes, with their lists. */
+  private static final long FIELD_HEAP_BYTES = 96;
+
+  /** Copies of a constant: in the request, the parser, the message and the literal. */
+  private static final long CONSTANT_COPIES = 4;
 
   private PlanCodec() {}
 
@@ -128,13 +132,24 @@ public final class PlanCodec {
 
   /** Decodes and validates; every fault of the bytes is a {@link PlanException}. */
   public static PlanRequest decode(byte[] bytes) {
+    return decode(bytes, heapBytes -> {});
+  }
+
+  /**
+   * As {@link #decode(byte[])}, with memory accounting.
+   *
+   * @param reserve receives an estimate of the heap bytes that decoding takes, before they are
+   *     allocated; it may throw to reject the plan
+   */
+  public static PlanRequest decode(byte[] bytes, LongConsumer reserve) {
     if (bytes.length > PLAN_BYTES_MAX) {
       throw new PlanException(
           Code.TOO_LARGE,
           "the plan has " + bytes.length + " bytes, at most " + PLAN_BYTES_MAX + " are allowed");
     }
+    reserve.accept(FIELD_HEAP_BYTES * FieldCounter.count(bytes) + CONSTANT_COPIES * bytes.length);
     CodedInputStream input = CodedInputStream.newInstance(bytes);
-    input.setRecursionLimit(MESSAGE_DEPTH_MAX);
+    input.setRecursionLimit(FieldCounter.MESSAGE_DEPTH_MAX);
     EncodedPlan plan;
     try {
       plan = EncodedPlan.parseFrom(input);

@@ -93,6 +93,19 @@ class SparkPushDownIT extends SparkOverCluster {
     assertThat(answer).containsExactlyInAnyOrderElementsOf(inMemory(sql));
   }
 
+  /** A full batch of these strings would take 512 MB in a store. */
+  @Test
+  void aFilterOnVeryLongIntermediateStringsIsEvaluatedByStores() {
+    Dataset<Row> query =
+        spark()
+            .sql(
+                "SELECT count(*) FROM lineitem WHERE length(concat(l_comment, repeat('x', 500000))) > l_quantity");
+    List<Row> answer = query.collectAsList();
+
+    assertThat(metric(scanOf(query, LINES), "rowsSent")).isLessThan(100);
+    assertThat(answer).isEqualTo(inMemory("SELECT count(*) FROM lineitem"));
+  }
+
   @Test
   void q1IsAggregatedByStoresWithAnsiOff() {
     set("spark.sql.ansi.enabled", "false");

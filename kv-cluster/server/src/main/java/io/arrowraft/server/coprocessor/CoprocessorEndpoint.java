@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -151,11 +152,12 @@ public final class CoprocessorEndpoint implements AutoCloseable {
       wiring.memoryLocks().observeRead(job.view().readTs());
       Optional<LockedKey> blocking = memoryLock(job);
       if (blocking.isPresent()) {
+        job.memory().close();
         sink.send(Response.newBuilder().setLocked(LockInfos.of(blocking.get())).build());
         sink.complete();
         return;
       }
-      reserve(work, job);
+      admit(job);
       snapshot(work, job)
           .whenComplete(
               (snapshot, failure) -> {
@@ -285,7 +287,8 @@ public final class CoprocessorEndpoint implements AutoCloseable {
         .read(job.plan(), snapshot, job.view(), job.memory())
         .ifPresent(source::useChunks);
     ExecutionLimits limits =
-        new ExecutionLimits(config.requestMemoryBytesMax(), config.batchBytesMax());
+        new ExecutionLimits(config.requestMemoryBytesMax(), config.batchBytesMax())
+            .within(wiring.flow().memory().bytesMax());
     return new EnginePlanCursor(job.plan(), job.ranges(), source, allocator, limits, job.memory());
   }
 
@@ -332,19 +335,34 @@ public final class CoprocessorEndpoint implements AutoCloseable {
                         "isolation level "
                             + request.getContext().getIsolationLevel()
                             + " is not served; use SI or RC"));
+    PlanMemory memory = new PlanMemory(wiring.flow().memory().open());
+    PlanRequest plan = decode(request, memory);
+    boolean asksWhen =
+        plan.plan().scan().columns().stream()
+            .anyMatch(column -> column.source() == ColumnSource.Metadata.COMMIT_TS);
+    return new Job(
+        plan, ranges, asksWhen ? view.withoutAccessLocks() : view, memory, wiring.time().nanos());
+  }
+
+  /** Leaves the request and its plan reserved in {@code memory}; closes that if decoding fails. */
+  private static PlanRequest decode(Request request, PlanMemory memory) {
+    AtomicLong decodingBytes = new AtomicLong();
     try {
-      PlanRequest plan = PlanCodec.decode(request.getData().toByteArray());
-      boolean asksWhen =
-          plan.plan().scan().columns().stream()
-              .anyMatch(column -> column.source() == ColumnSource.Metadata.COMMIT_TS);
-      return new Job(
-          plan,
-          ranges,
-          asksWhen ? view.withoutAccessLocks() : view,
-          new PlanMemory(wiring.flow().memory().open()),
-          wiring.time().nanos());
-    } catch (PlanException refused) {
-      throw new CoprocessorRefusal(refused.code() + ": " + refused.getMessage());
+      memory.grow(request.getSerializedSize());
+      PlanRequest plan =
+          PlanCodec.decode(
+              request.getData().toByteArray(),
+              bytes -> {
+                memory.grow(bytes);
+                decodingBytes.set(bytes);
+              });
+      memory.shrink(decodingBytes.get() / 2); // the parsed messages are garbage now
+      return plan;
+    } catch (RuntimeException failure) {
+      memory.close();
+      throw failure instanceof PlanException invalid
+          ? new CoprocessorRefusal(invalid.code() + ": " + invalid.getMessage())
+          : failure;
     }
   }
 
@@ -355,8 +373,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
         .findFirst();
   }
 
-  private void reserve(Work work, Job job) {
-    job.memory().grow(work.request().getSerializedSize());
+  private void admit(Job job) {
     if (open.incrementAndGet() > config.requestsMax()) {
       release(job);
       throw RegionErrors.serverIsBusy(BusyCause.QUEUE_FULL, "too many plans are open");

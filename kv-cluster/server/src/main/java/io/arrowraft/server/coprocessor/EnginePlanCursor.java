@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.arrowraft.coprocessor.engine.CoprocessorExecutor;
 import io.arrowraft.coprocessor.engine.ExecutionLimits;
 import io.arrowraft.coprocessor.engine.Outcome;
+import io.arrowraft.coprocessor.engine.cancellation.ExecutionCancelled;
 import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
 import io.arrowraft.coprocessor.engine.output.EncodedBatch;
 import io.arrowraft.coprocessor.engine.vector.EvaluationException;
@@ -81,6 +82,8 @@ final class EnginePlanCursor implements PlanCursor {
       return batch.isPresent() ? piece(batch.get()) : ended(executor.outcome());
     } catch (MemoryLimitExceeded exceeded) {
       throw new CoprocessorRefusal("MEMORY_LIMIT_EXCEEDED: " + exceeded.getMessage());
+    } catch (ExecutionCancelled cancelled) {
+      throw new ReadCancelledException();
     } catch (EvaluationException failed) {
       throw new CoprocessorRefusal(failed.error());
     } catch (CorruptRowException corrupt) {

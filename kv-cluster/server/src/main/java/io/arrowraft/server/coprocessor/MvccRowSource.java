@@ -4,6 +4,7 @@ import io.arrowraft.coprocessor.columnar.delta.OverlayScan;
 import io.arrowraft.coprocessor.engine.source.FillResult;
 import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
 import io.arrowraft.coprocessor.engine.source.RowSource;
+import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
@@ -106,7 +107,7 @@ final class MvccRowSource implements RowSource, AutoCloseable {
       ScanResult result = scanner.fill(rows, (int) Math.min(maxRows, limits.rowsMax() - rowsRead));
       rowsRead += rows.rows();
       segmentBytes += scanner.statistics().valueBytes() - bytesBefore;
-      account();
+      account(0);
       batch.borrow(rows.keys(), rows.keyOffsets(), rows.values(), rows.valueOffsets(), rows.rows());
       batch.setOrigin(regionId, rows.commitTimestamps());
       spend(rows.rows());
@@ -121,6 +122,11 @@ final class MvccRowSource implements RowSource, AutoCloseable {
       return stopped(result);
     }
     return new FillResult.Filled(true);
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return options.cancelled().getAsBoolean();
   }
 
   /** Tells it whom it serves: rows name their region, and a plan may want few of them read. */
@@ -139,13 +145,18 @@ final class MvccRowSource implements RowSource, AutoCloseable {
   }
 
   private FillResult fillFromChunk(KeyValueBatch batch, int maxRows) {
-    if (options.cancelled().getAsBoolean()) {
+    if (isCancelled()) {
       return new FillResult.Cancelled();
     }
     ColumnarRead read = chunks.orElseThrow();
     long allowed =
         Math.min(limits.rowsMax() - rowsRead, read.rowsOf(limits.segmentBytesMax() - segmentBytes));
+    if (maxRows < RowBatch.ROWS_MAX && limits.segmentBytesMax() < Long.MAX_VALUE) {
+      // The plan enlarges its rows, and the reader holds the result of a window until it ends.
+      allowed = Math.min(allowed, maxRows);
+    }
     OverlayScan.Fill fill = chunk.fill(batch, (int) Math.min(maxRows, allowed), allowed);
+    account(chunk.bufferBytes());
     rowsRead += fill.chunkRows() + fill.deltaRows();
     segmentBytes += read.count(fill);
     resumeKey = chunk.resumeKey();
@@ -157,8 +168,8 @@ final class MvccRowSource implements RowSource, AutoCloseable {
   }
 
   /** The buffers grow with the longest rows, which nobody knows before. */
-  private void account() {
-    long bytes = rows.keys().capacity() + (long) rows.values().capacity();
+  private void account(long chunkBufferBytes) {
+    long bytes = chunkBufferBytes + rows.keys().capacity() + (long) rows.values().capacity();
     if (bytes > accountedBytes) {
       memory.grow(bytes - accountedBytes);
       accountedBytes = bytes;

@@ -39,6 +39,8 @@
  *       io.arrowraft.server.flow.MemoryLedger}. Where that is short, an aggregation or a top-n
  *       sends what it has gathered and goes on with nothing; what it cannot do without is refused
  *       as "server is busy".
+ *   <li>A plan that exceeds its own memory limit fails with {@code other_error}, which readers do
+ *       not retry. Cancellation and the deadline stop a plan even in the middle of a kernel.
  *   <li>Rows pass from the engine's buffers to the plan without a copy for each row.
  * </ol>
  *

@@ -7,6 +7,7 @@ import io.arrowraft.coprocessor.columnar.delta.Delta;
 import io.arrowraft.coprocessor.columnar.directory.BuildStep;
 import io.arrowraft.coprocessor.columnar.directory.Chunk;
 import io.arrowraft.coprocessor.columnar.directory.ChunkHeader;
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamps;
@@ -22,6 +23,9 @@ public final class ChunkBuild implements VersionSink {
   /** Columns lie unpacked in memory until the end. */
   private static final long ROW_BYTES_MAX = 16 << 20;
 
+  /** Never reached: the keys are part of the rows, and fewer than six copies of them exist. */
+  private static final long KEY_MEMORY_BYTES_MAX = 6 * ROW_BYTES_MAX;
+
   /** Bounds the time of a step where nearly all rows are deleted. */
   private static final int KEYS_MAX = 4 * PackedColumn.ROWS_MAX;
 
@@ -31,7 +35,8 @@ public final class ChunkBuild implements VersionSink {
   private final BuildStep.NewChunk step;
   private final long readTs;
   private final int chunkRowsMax;
-  private final PackedKeys.Builder keys = PackedKeys.builder();
+  private final PackedKeys.Builder keys =
+      PackedKeys.builder(MemoryBudget.standalone(KEY_MEMORY_BYTES_MAX));
   private final ColumnPacker columns;
   private final Map<Bytes, Change> recent = new LinkedHashMap<>();
   private Bytes end;

@@ -2,6 +2,8 @@ package io.arrowraft.coprocessor.columnar.build;
 
 import io.arrowraft.coprocessor.columnar.chunk.PackedColumn;
 import io.arrowraft.coprocessor.columnar.delta.RowBuffer;
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
 import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.keys.Bytes;
@@ -20,14 +22,25 @@ import java.util.Map;
 final class ColumnPacker {
   private static final long UNPACKED_BYTES_MAX = 64 << 20;
 
-  private final Map<ScanColumn, PackedColumn.Builder> builders = new LinkedHashMap<>();
+  /** The hard limit. It also covers the spare capacity of buffers and the encoded columns. */
+  private static final long MEMORY_BYTES_MAX = 96 << 20;
+
+  /** A column under construction, and the allocator of all its memory. */
+  private record Pending(PackedColumn.Builder builder, MemoryBudget.Share memory) {}
+
+  private final MemoryBudget budget = MemoryBudget.standalone(MEMORY_BYTES_MAX);
+  private final Map<ScanColumn, Pending> pending = new LinkedHashMap<>();
   private final List<ScanColumn> tried;
   private final RowBuffer rows = new RowBuffer();
-  private final KeyValueBatch batch = new KeyValueBatch();
+  private final KeyValueBatch batch = new KeyValueBatch(budget);
 
   ColumnPacker(List<ScanColumn> columns) {
     tried = new ArrayList<>(columns);
-    columns.forEach(column -> builders.put(column, PackedColumn.builder(column)));
+    for (ScanColumn column : columns) {
+      MemoryBudget.Share memory = budget.new Share();
+      memory.fixBaseline();
+      pending.put(column, new Pending(PackedColumn.builder(column, memory), memory));
+    }
   }
 
   void add(Bytes key, Bytes value) {
@@ -40,7 +53,16 @@ final class ColumnPacker {
   BuiltColumns finish() {
     flush();
     Map<ScanColumn, PackedColumn> packed = new LinkedHashMap<>();
-    builders.forEach((column, builder) -> packed.put(column, builder.build()));
+    for (ScanColumn column : List.copyOf(pending.keySet())) {
+      try {
+        PackedColumn built = pending.get(column).builder().build();
+        remove(column);
+        budget.reserve(built.byteSize()); // a part of what was just released
+        packed.put(column, built);
+      } catch (MemoryLimitExceeded exceeded) {
+        removeForLackOfMemory(column, pending.size() + packed.size() == 1);
+      }
+    }
     return new BuiltColumns(packed, tried);
   }
 
@@ -51,29 +73,35 @@ final class ColumnPacker {
     int storedBytes = rows.bytes();
     rows.drainTo(batch);
     long taken = 0;
-    for (ScanColumn column : List.copyOf(builders.keySet())) {
-      PackedColumn.Builder builder = builders.get(column);
+    for (ScanColumn column : List.copyOf(pending.keySet())) {
+      PackedColumn.Builder builder = pending.get(column).builder();
       long needed = builder.unpackedBytesWith(batch.rows(), storedBytes);
-      if (needed > UNPACKED_BYTES_MAX) {
-        builders.remove(column);
-      } else if (taken + needed > UNPACKED_BYTES_MAX) {
-        builders.remove(column);
-        tried.remove(column);
-      } else if (decodes(builder)) {
-        taken += builder.unpackedBytesWith(0, 0);
-      } else {
-        builders.remove(column);
+      if (taken + needed > UNPACKED_BYTES_MAX) {
+        removeForLackOfMemory(column, needed > UNPACKED_BYTES_MAX);
+        continue;
+      }
+      try {
+        taken += builder.add(batch).unpackedBytesWith(0, 0);
+      } catch (MemoryLimitExceeded exceeded) {
+        removeForLackOfMemory(column, pending.size() == 1);
+      } catch (CorruptRowException odd) {
+        // Left to the row path, which reports the row only to plans whose filters accept it.
+        remove(column);
       }
     }
   }
 
-  private boolean decodes(PackedColumn.Builder builder) {
-    try {
-      builder.add(batch);
-      return true;
-    } catch (CorruptRowException odd) {
-      // Left to the row path, which tells those plans of it whose filters let the row pass.
-      return false;
+  /**
+   * A column that is too large even alone is left to the rows; any other waits for another pass.
+   */
+  private void removeForLackOfMemory(ScanColumn column, boolean tooLargeAlone) {
+    remove(column);
+    if (!tooLargeAlone) {
+      tried.remove(column);
     }
+  }
+
+  private void remove(ScanColumn column) {
+    pending.remove(column).memory().releaseAll();
   }
 }

@@ -1,6 +1,7 @@
 package io.arrowraft.coprocessor.columnar.chunk;
 
 import io.arrowraft.coprocessor.columnar.encoding.ByteSink;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -18,9 +19,13 @@ final class Envelope {
   private Envelope() {}
 
   /** A sink for the body. */
-  static ByteSink begin(String label) {
+  static ByteSink begin(String label, HeapAllocator memory) {
     byte[] text = label.getBytes(StandardCharsets.UTF_8);
-    return new ByteSink().putInt(0).putInt(VERSION).putInt(text.length).put(text, 0, text.length);
+    return new ByteSink(memory)
+        .putInt(0)
+        .putInt(VERSION)
+        .putInt(text.length)
+        .put(text, 0, text.length);
   }
 
   static byte[] seal(ByteSink sink) {

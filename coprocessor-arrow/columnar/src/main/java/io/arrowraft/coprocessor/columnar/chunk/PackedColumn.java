@@ -4,6 +4,8 @@ import io.arrowraft.coprocessor.columnar.encoding.ByteSink;
 import io.arrowraft.coprocessor.columnar.encoding.Encodings;
 import io.arrowraft.coprocessor.columnar.encoding.PackedLongs;
 import io.arrowraft.coprocessor.columnar.encoding.ValueDecoder;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.scan.RowDecoder;
 import io.arrowraft.coprocessor.engine.source.ColumnReader;
 import io.arrowraft.coprocessor.engine.source.ColumnStatistics;
@@ -14,12 +16,9 @@ import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScanColumn;
-import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * One column of a chunk: immutable, and read in the form in which it is stored.
@@ -32,6 +31,9 @@ public final class PackedColumn {
 
   /** Longer text is not kept as minimum or maximum. */
   private static final int EXTREME_BYTES_MAX = 256;
+
+  /** The vectors that hold and decode the two extremes. */
+  private static final int STATISTICS_BYTES_MAX = 16 * EXTREME_BYTES_MAX;
 
   private final DataType type;
   private final byte[] bytes;
@@ -49,15 +51,18 @@ public final class PackedColumn {
     int maxRow = in.getInt();
     nulls = new PackedLongs(in, rows);
     valuesAt = in.position();
+    HeapAllocator memory = MemoryBudget.standalone(STATISTICS_BYTES_MAX);
     Vector extremes =
-        minRow < 0 ? Vector.of(type) : valuesOf(Encodings.open(in, type, rows), minRow, maxRow);
+        minRow < 0
+            ? Vector.of(type, memory)
+            : valuesOf(Encodings.open(in, type, rows), memory, minRow, maxRow);
     statistics = new ColumnStatistics(rows, nullCount, extremes, minRow, maxRow);
   }
 
-  private Vector valuesOf(ValueDecoder decoder, int... rows) {
-    Vector values = Vector.of(type);
+  private Vector valuesOf(ValueDecoder decoder, HeapAllocator memory, int... rows) {
+    Vector values = Vector.of(type, memory);
     values.reset(rows.length);
-    Vector one = Vector.of(type);
+    Vector one = Vector.of(type, memory);
     for (int i = 0; i < rows.length; i++) {
       one.reset(1);
       decoder.decode(new int[] {rows[i]}, 1, one);
@@ -69,8 +74,11 @@ public final class PackedColumn {
     return values;
   }
 
-  public static Builder builder(ScanColumn column) {
-    return new Builder(column);
+  /**
+   * @param memory for the unpacked values
+   */
+  public static Builder builder(ScanColumn column, HeapAllocator memory) {
+    return new Builder(column, memory);
   }
 
   /**
@@ -119,6 +127,11 @@ public final class PackedColumn {
     }
 
     @Override
+    public long stringBytesMax(int rows) {
+      return decoder.stringBytesMax(rows);
+    }
+
+    @Override
     public void read(int[] rows, int count, Vector target) {
       target.reset(count);
 
@@ -147,26 +160,24 @@ public final class PackedColumn {
     /** A wide decimal, or the place and length of a text. */
     private static final int SLOT_BYTES = 16;
 
+    /** The decoder copies the default for each row, so fewer rows are decoded if it is long. */
+    private static final int DEFAULTS_BYTES_MAX = 1 << 20;
+
     private final RowDecoder decoder;
-    private final int[] all = IntStream.range(0, RowBatch.ROWS_MAX).toArray();
+    private final HeapAllocator memory;
+    private final int[] positions;
     private final Vector decoded;
     private final Vector values;
     private final int defaultBytes;
     private int rows;
 
-    private Builder(ScanColumn column) {
-      defaultBytes =
-          column.defaultValue().flatMap(Expression.Literal::value).map(Builder::lengthOf).orElse(0);
-      decoder = new RowDecoder(List.of(column));
-      decoded = Vector.of(column.type());
-      values = Vector.of(column.type());
-    }
-
-    private static int lengthOf(Object value) {
-      if (value instanceof String text) {
-        return text.getBytes(StandardCharsets.UTF_8).length;
-      }
-      return value instanceof Bytes bytes ? bytes.length() : 0;
+    private Builder(ScanColumn column, HeapAllocator memory) {
+      defaultBytes = column.defaultValue().map(Expression.Literal::stringBytes).orElse(0);
+      this.memory = memory;
+      positions = memory.ints(RowBatch.ROWS_MAX);
+      decoder = new RowDecoder(List.of(column), memory);
+      decoded = Vector.of(column.type(), memory);
+      values = Vector.of(column.type(), memory);
     }
 
     /** About the most memory that its values take after so many more rows of such a stored size. */
@@ -189,16 +200,23 @@ public final class PackedColumn {
             "a chunk holds " + ROWS_MAX + " rows, not " + (rows + count));
       }
       decoder.show(batch);
-      decoder.decode(0, all, count, decoded);
       values.reserve(rows + count);
-      for (int i = 0; i < count; i++) {
-        values.copyRow(rows++, decoded, i);
+      int step = Math.max(1, DEFAULTS_BYTES_MAX / Math.max(1, defaultBytes));
+      for (int from = 0; from < count; from += step) {
+        int length = Math.min(step, count - from);
+        for (int i = 0; i < length; i++) {
+          positions[i] = from + i;
+        }
+        decoder.decode(0, positions, length, decoded);
+        for (int i = 0; i < length; i++) {
+          values.copyRow(rows++, decoded, i);
+        }
       }
       return this;
     }
 
     public PackedColumn build() {
-      ByteSink out = Envelope.begin(values.type.sql());
+      ByteSink out = Envelope.begin(values.type.sql(), memory);
       writeStatistics(out);
       PackedLongs.write(rows, row -> values.isNull(row) ? 1 : 0, out);
       Encodings.write(values, rows, out);

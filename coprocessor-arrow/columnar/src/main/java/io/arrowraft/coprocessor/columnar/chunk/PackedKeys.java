@@ -2,6 +2,7 @@ package io.arrowraft.coprocessor.columnar.chunk;
 
 import io.arrowraft.coprocessor.columnar.encoding.ByteSink;
 import io.arrowraft.coprocessor.columnar.encoding.PackedLongs;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.keys.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -39,8 +40,8 @@ public final class PackedKeys {
     suffixesAt = in.position();
   }
 
-  public static Builder builder() {
-    return new Builder();
+  public static Builder builder(HeapAllocator memory) {
+    return new Builder(memory);
   }
 
   /**
@@ -130,13 +131,17 @@ public final class PackedKeys {
     private final LongStream.Builder shared = LongStream.builder();
     private final LongStream.Builder suffixLengths = LongStream.builder();
     private final LongStream.Builder restarts = LongStream.builder();
-    private final ByteSink suffixes = new ByteSink();
+    private final HeapAllocator memory;
+    private final ByteSink suffixes;
     private Bytes first;
     private Bytes last;
     private int rows;
     private int keyBytesMax;
 
-    private Builder() {}
+    private Builder(HeapAllocator memory) {
+      this.memory = memory;
+      suffixes = new ByteSink(memory);
+    }
 
     public Builder add(Bytes key) {
       boolean restart = rows % RESTART_ROWS == 0;
@@ -161,7 +166,7 @@ public final class PackedKeys {
     }
 
     public PackedKeys build() {
-      ByteSink out = Envelope.begin(LABEL).putInt(rows).putInt(keyBytesMax);
+      ByteSink out = Envelope.begin(LABEL, memory).putInt(rows).putInt(keyBytesMax);
       for (LongStream.Builder numbers : List.of(shared, suffixLengths, restarts)) {
         PackedLongs.write(numbers.build().toArray(), out);
       }

@@ -72,6 +72,11 @@ public final class OverlayScan {
     changesLast = !keyOrder && change < changeEnd;
   }
 
+  /** Heap bytes that hold changed rows; they grow by at most one row beyond a batch. */
+  public long bufferBytes() {
+    return buffer.capacityBytes();
+  }
+
   public boolean isExhausted() {
     return row == rowEnd && change == changeEnd;
   }

@@ -39,6 +39,11 @@ public final class RowBuffer {
     return keyOffsets[rows] + valueOffsets[rows];
   }
 
+  /** Heap bytes of its arrays, which grow with the longest rows. */
+  public long capacityBytes() {
+    return (long) keys.length + values.length;
+  }
+
   public boolean isFull() {
     return rows == ROWS_MAX || bytes() >= BYTES_MAX;
   }

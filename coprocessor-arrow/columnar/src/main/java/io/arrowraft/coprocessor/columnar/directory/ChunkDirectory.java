@@ -1,6 +1,7 @@
 package io.arrowraft.coprocessor.columnar.directory;
 
 import io.arrowraft.coprocessor.columnar.delta.Change;
+import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
@@ -20,12 +21,23 @@ public final class ChunkDirectory {
   /** Bounds the memory of one step, however wide the table is. */
   private static final int STEP_COLUMNS_MAX = 32;
 
-  private record Wanted(long tableId, ScanColumn column) {}
+  /** Any plan can request a column with a new default, which is then kept in memory. */
+  private static final long WANTED_BYTES_MAX = 1 << 20;
+
+  private static final long WANTED_OVERHEAD_BYTES = 200;
+
+  private record Wanted(long tableId, ScanColumn column) {
+    long bytes() {
+      return WANTED_OVERHEAD_BYTES
+          + column.defaultValue().map(Expression.Literal::stringBytes).orElse(0);
+    }
+  }
 
   private final NavigableMap<Bytes, Chunk> byStart = new TreeMap<>();
   private final Map<Wanted, Long> askedAt = new LinkedHashMap<>();
   private final int chunkRowsMax;
   private final Consumer<Chunk> dropped;
+  private long wantedBytes;
 
   /**
    * @param dropped told of each chunk whose parts nobody needs any more
@@ -128,15 +140,23 @@ public final class ChunkDirectory {
     }
   }
 
-  /** Notes that a plan has asked for columns. */
+  /** Notes that a plan has requested columns. Those beyond a memory limit are left to the rows. */
   public void want(long tableId, Collection<ScanColumn> columns, long now) {
-
-    columns.forEach(column -> askedAt.put(new Wanted(tableId, column), now));
+    for (ScanColumn column : columns) {
+      Wanted wanted = new Wanted(tableId, column);
+      if (askedAt.replace(wanted, now) == null
+          && wantedBytes + wanted.bytes() <= WANTED_BYTES_MAX) {
+        wantedBytes += wanted.bytes();
+        askedAt.put(wanted, now);
+      }
+    }
   }
 
   /** Drops the chunks, and builds no more of the columns, that nobody has asked for since then. */
   public void forgetUnusedSince(long then) {
-    askedAt.values().removeIf(at -> at - then < 0);
+    if (askedAt.values().removeIf(at -> at - then < 0)) {
+      wantedBytes = askedAt.keySet().stream().mapToLong(Wanted::bytes).sum();
+    }
     dropIf(chunk -> chunk.usedAt() - then < 0);
   }
 

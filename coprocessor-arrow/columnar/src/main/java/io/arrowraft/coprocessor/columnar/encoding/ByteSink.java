@@ -1,12 +1,22 @@
 package io.arrowraft.coprocessor.columnar.encoding;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.Arrays;
 
 /** A growing array of bytes; numbers are written little endian. */
 public final class ByteSink {
-  private ByteBuffer buffer = ByteBuffer.allocate(0);
+  private final HeapAllocator memory;
+  private ByteBuffer buffer;
+
+  public ByteSink(HeapAllocator memory) {
+    this.memory = memory;
+    buffer = memory.buffer(0);
+  }
+
+  /** The allocator for the temporary arrays of an encoder that writes to this sink. */
+  HeapAllocator memory() {
+    return memory;
+  }
 
   public ByteSink putInt(int value) {
     withRoom(Integer.BYTES).putInt(value);
@@ -23,8 +33,11 @@ public final class ByteSink {
     return this;
   }
 
+  /** Moves the contents of another sink to the end of this one. */
   public ByteSink put(ByteSink other) {
-    return put(other.buffer.array(), 0, other.size());
+    put(other.buffer.array(), 0, other.size());
+    other.buffer = other.memory.resize(other.buffer, 0, 0);
+    return this;
   }
 
   public int size() {
@@ -32,13 +45,15 @@ public final class ByteSink {
   }
 
   public byte[] toByteArray() {
-    return Arrays.copyOf(buffer.array(), size());
+    byte[] bytes = memory.bytes(size());
+    buffer.get(0, bytes);
+    return bytes;
   }
 
   private ByteBuffer withRoom(int bytes) {
     if (buffer.remaining() < bytes) {
-      int capacity = Math.max(Math.addExact(size(), bytes), 2 * buffer.capacity());
-      buffer = ByteBuffer.allocate(capacity).order(ByteOrder.LITTLE_ENDIAN).put(buffer.flip());
+      buffer =
+          memory.resize(buffer, Math.max((long) size() + bytes, 2L * buffer.capacity()), size());
     }
     return buffer;
   }

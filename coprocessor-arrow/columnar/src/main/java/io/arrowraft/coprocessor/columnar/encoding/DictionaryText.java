@@ -1,12 +1,13 @@
 package io.arrowraft.coprocessor.columnar.encoding;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.Dictionary;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.table.DataType;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,13 +21,18 @@ final class DictionaryText implements ValueDecoder {
   /** Bounds the bytes that a batch of codes stands for. */
   private static final int ENTRY_BYTES_MAX = 1024;
 
+  /** The vector of entries: a start, a length and a NULL flag for each, and its objects. */
+  private static final int VECTOR_BYTES_MAX = 10 * RowBatch.ROWS_MAX;
+
+  private final long entryBytesMax;
   private final Dictionary dictionary;
   private final PackedLongs codes;
 
   DictionaryText(ByteBuffer in, DataType type, int rows) {
     int size = in.getInt();
     PackedLongs lengths = new PackedLongs(in, size);
-    BytesVector entries = new BytesVector(type);
+    BytesVector entries = new BytesVector(type, MemoryBudget.standalone(VECTOR_BYTES_MAX));
+    entryBytesMax = Math.max(0, lengths.upperLimit());
     entries.reset(size);
     entries.borrow(in);
     for (int code = 0; code < size; code++) {
@@ -44,11 +50,11 @@ final class DictionaryText implements ValueDecoder {
   }
 
   /** Empty where values are too many or too long, or hardly repeat. */
-  static Optional<ByteSink> encode(BytesVector text, int rows) {
-    long[] lengths = new long[Math.min(RowBatch.ROWS_MAX, rows / 2)];
-    long[] codes = new long[rows];
+  static Optional<ByteSink> encode(BytesVector text, int rows, HeapAllocator memory) {
+    long[] lengths = memory.longs(Math.min(RowBatch.ROWS_MAX, rows / 2));
+    long[] codes = memory.longs(rows);
     Map<ByteBuffer, Integer> known = new HashMap<>();
-    ByteSink entries = new ByteSink();
+    ByteSink entries = new ByteSink(memory);
     for (int row = 0; row < rows; row++) {
       int length = text.lengths[row];
       ByteBuffer value = text.isNull(row) ? null : text.data.slice(text.starts[row], length);
@@ -64,10 +70,20 @@ final class DictionaryText implements ValueDecoder {
       }
       codes[row] = code;
     }
-    ByteSink out = new ByteSink().putInt(known.size());
-    PackedLongs.write(Arrays.copyOf(lengths, known.size()), out);
+    ByteSink out = new ByteSink(memory).putInt(known.size());
+    PackedLongs.write(memory.resize(lengths, known.size()), out);
     PackedLongs.write(codes, out.put(entries));
     return Optional.of(out);
+  }
+
+  @Override
+  public int bufferBytes() {
+    return VECTOR_BYTES_MAX;
+  }
+
+  @Override
+  public long stringBytesMax(int rows) {
+    return rows * entryBytesMax;
   }
 
   @Override

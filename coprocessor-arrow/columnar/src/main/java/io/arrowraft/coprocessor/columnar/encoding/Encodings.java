@@ -38,7 +38,7 @@ public final class Encodings {
           out.putInt(DOUBLES));
     } else {
       BytesVector text = (BytesVector) values;
-      DictionaryText.encode(text, rows)
+      DictionaryText.encode(text, rows, out.memory())
           .ifPresentOrElse(
               encoded -> out.putInt(DICTIONARY).put(encoded),
               () -> TextBlocks.write(text, rows, out.putInt(TEXT_BLOCKS)));

@@ -54,7 +54,7 @@ public final class PackedLongs {
     long step = max - min > 0 ? commonStep(values, min) : 1;
     int needed = Long.SIZE - Long.numberOfLeadingZeros((max - min) / step);
     int width = needed > PACKED_WIDTH_MAX ? Long.SIZE : needed;
-    long[] words = new long[words(values.length, width)];
+    long[] words = out.memory().longs(words(values.length, width));
     for (int i = 0, bit = 0; i < values.length; i++, bit += width) {
       long code = step == 1 ? values[i] - min : (values[i] - min) / step;
       words[bit / Long.SIZE] |= code << bit;
@@ -70,7 +70,7 @@ public final class PackedLongs {
 
   /** Writes {@code count} values that a function yields. */
   public static void write(int count, IntToLongFunction value, ByteSink out) {
-    long[] values = new long[count];
+    long[] values = out.memory().longs(count);
     Arrays.setAll(values, value);
     write(values, out);
   }
@@ -92,6 +92,11 @@ public final class PackedLongs {
 
   public long get(int index) {
     return base + code(index) * step;
+  }
+
+  /** At least the largest value and less than twice it, for values that are not negative. */
+  long upperLimit() {
+    return base + mask * step;
   }
 
   private long code(int index) {

@@ -54,10 +54,10 @@ final class TextBlocks implements ValueDecoder {
     while (blockRows > 1 && largestBlock(text, rows, blockRows) > BLOCK_BYTES_MAX) {
       blockRows /= 2;
     }
-    byte[] plain = new byte[largestBlock(text, rows, blockRows)];
-    byte[] compressed = new byte[Math.toIntExact(Zstd.compressBound(plain.length))];
-    long[] blockOffsets = new long[blocks(rows, blockRows) + 1];
-    ByteSink blocks = new ByteSink();
+    byte[] plain = out.memory().bytes(largestBlock(text, rows, blockRows));
+    byte[] compressed = out.memory().bytes(Math.toIntExact(Zstd.compressBound(plain.length)));
+    long[] blockOffsets = out.memory().longs(blocks(rows, blockRows) + 1);
+    ByteSink blocks = new ByteSink(out.memory());
     try (ZstdCompressCtx zstd = new ZstdCompressCtx()) {
       zstd.setLevel(LEVEL);
       for (int first = 0; first < rows; first += blockRows) {
@@ -99,6 +99,11 @@ final class TextBlocks implements ValueDecoder {
   @Override
   public int bufferBytes() {
     return blockBytesMax + Integer.BYTES * (blockRows + 1);
+  }
+
+  @Override
+  public long stringBytesMax(int rows) {
+    return Math.min(blockBytesMax, rows * lengths.upperLimit());
   }
 
   @Override

@@ -21,4 +21,9 @@ public interface ValueDecoder {
   default int bufferBytes() {
     return 0;
   }
+
+  /** An upper limit of the bytes of any {@code rows} values of one block; 0 for numbers. */
+  default long stringBytesMax(int rows) {
+    return 0;
+  }
 }

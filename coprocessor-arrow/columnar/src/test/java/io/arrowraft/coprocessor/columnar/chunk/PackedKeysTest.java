@@ -3,6 +3,7 @@ package io.arrowraft.coprocessor.columnar.chunk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.keys.Bytes;
 import java.util.Collections;
 import java.util.List;
@@ -32,7 +33,7 @@ class PackedKeysTest {
             .distinct()
             .sorted()
             .toList();
-    PackedKeys.Builder builder = PackedKeys.builder();
+    PackedKeys.Builder builder = PackedKeys.builder(MemoryBudget.standalone(1 << 30));
     sorted.forEach(builder::add);
     PackedKeys keys = PackedKeys.fromBytes(builder.build().toBytes());
     assertThat(IntStream.range(0, keys.rows()).mapToObj(keys::key).toList()).isEqualTo(sorted);
@@ -44,7 +45,11 @@ class PackedKeysTest {
 
   @Example
   void keysMustAscend() {
-    assertThatThrownBy(() -> PackedKeys.builder().add(Bytes.EMPTY).add(Bytes.EMPTY))
+    assertThatThrownBy(
+            () ->
+                PackedKeys.builder(MemoryBudget.standalone(1 << 30))
+                    .add(Bytes.EMPTY)
+                    .add(Bytes.EMPTY))
         .hasMessageContaining("must ascend");
   }
 }

@@ -2,6 +2,8 @@ package io.arrowraft.coprocessor.columnar.chunk;
 
 import io.arrowraft.coprocessor.engine.ExecutionLimits;
 import io.arrowraft.coprocessor.engine.TestRows;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.source.FillResult;
 import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
@@ -19,9 +21,11 @@ final class TestChunks {
 
   /** The scan's columns of some rows, each having been through its byte form. */
   static List<PackedColumn> pack(TestRows table, Plan plan, int from, int to) {
+    HeapAllocator memory = MemoryBudget.standalone(1 << 30);
     List<ScanColumn> columns = plan.scan().columns();
-    List<PackedColumn.Builder> builders = columns.stream().map(PackedColumn::builder).toList();
-    KeyValueBatch batch = new KeyValueBatch();
+    List<PackedColumn.Builder> builders =
+        columns.stream().map(column -> PackedColumn.builder(column, memory)).toList();
+    KeyValueBatch batch = new KeyValueBatch(memory);
     for (int row = from; row < to; row++) {
       append(table, row, batch);
       if (batch.rows() == 1000 || row == to - 1) {

@@ -1,9 +1,11 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.expression.CommonSubexpressions;
 import io.arrowraft.coprocessor.engine.expression.Evaluator;
 import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.memory.RowFootprint;
 import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
 import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
@@ -29,13 +31,15 @@ public final class AggregateOperator extends PhysicalOperator {
   private final List<Evaluator> keyEvaluators;
   private final List<Evaluator> argumentEvaluators = new ArrayList<>();
   private final CommonSubexpressions common = new CommonSubexpressions();
-  private final FewGroups fewGroups = new FewGroups();
+  private final FewGroups fewGroups;
+  private final RowFootprint resultFootprint;
+  private final WorkMeter meter;
   private final MemoryBudget.Share memory;
   // Behind the words of the keys: bits that tell which of them are NULL.
   private final int nullWordsAt;
   private final int width;
   private final long[] words;
-  private final int[] groupOf = new int[RowBatch.ROWS_MAX];
+  private final int[] groupOf;
   private final RowBatch result;
   private final BytesVector[] resultTexts;
 
@@ -53,43 +57,51 @@ public final class AggregateOperator extends PhysicalOperator {
       PlanStep.PartialAggregation node,
       ExpressionCompiler compiler,
       MemoryBudget budget,
+      RowFootprint resultFootprint,
       PhysicalOperator next) {
     super(next);
     this.node = node;
+    this.resultFootprint = resultFootprint;
+    meter = compiler.meter();
     memory = budget.new Share();
+    fewGroups = new FewGroups(budget);
+    groupOf = budget.ints(RowBatch.ROWS_MAX);
     ExpressionCompiler sharing = compiler.sharing(common);
     keyEvaluators = sharing.compileAll(node.groupBy());
     result = new RowBatch(node.groupBy().size() + node.aggregates().size());
     int column = 0;
     int keyWords = 0;
-    long bytesMin = 0;
+
     for (Expression key : node.groupBy()) {
       keyWords += KeyColumn.words(key.type());
-      bytesMin += KeyColumn.bytesMin(key.type());
-      result.columns[column++] = Vector.of(key.type());
+
+      result.columns[column++] = Vector.of(key.type(), budget);
     }
     nullWordsAt = keyWords;
     width = keyWords + (node.groupBy().size() + Long.SIZE - 1) / Long.SIZE;
-    words = new long[width * RowBatch.ROWS_MAX];
+    words = budget.longs(width * RowBatch.ROWS_MAX);
     for (AggregateCall aggregate : node.aggregates()) {
       argumentEvaluators.add(aggregate.argument().map(sharing::compile).orElse(null));
-      result.columns[column++] = Vector.of(aggregate.type());
+      result.columns[column++] = Vector.of(aggregate.type(), budget);
     }
     resultTexts =
         Arrays.stream(result.columns)
             .filter(BytesVector.class::isInstance)
             .toArray(BytesVector[]::new);
     begin();
-    budget.need(bytesMin + GroupTable.bytesMin(width) + bytesPerGroup() * capacity);
+    memory.fixBaseline();
   }
 
   /** Without any group. */
   private void begin() {
-    table = new GroupTable(width, memory);
-    byCode = new GroupsByCode(node.groupBy());
-    keyColumns = node.groupBy().stream().map(key -> new KeyColumn(key.type(), memory)).toList();
+    table = new GroupTable(width, memory, meter);
+    byCode = new GroupsByCode(node.groupBy(), memory);
+    keyColumns =
+        node.groupBy().stream().map(key -> new KeyColumn(key.type(), memory, meter)).toList();
     accumulators =
-        node.aggregates().stream().map(aggregate -> Accumulator.of(aggregate, memory)).toList();
+        node.aggregates().stream()
+            .map(aggregate -> Accumulator.of(aggregate, memory, meter))
+            .toList();
     // Without keys there is one group, with or without rows: a COUNT over nothing is 0.
     capacity = keyColumns.isEmpty() ? 1 : table.capacity();
     accumulators.forEach(accumulator -> accumulator.grow(capacity));
@@ -124,13 +136,11 @@ public final class AggregateOperator extends PhysicalOperator {
     if (larger == capacity) {
       return true;
     }
-    if (!memory.tryTake(bytesPerGroup() * larger)) {
+    if (!memory.tryReserve(bytesPerGroup() * larger)) {
       return false;
     }
     accumulators.forEach(accumulator -> accumulator.grow(larger));
-    if (capacity > GroupTable.CAPACITY_MIN) {
-      memory.release(bytesPerGroup() * capacity);
-    }
+
     capacity = larger;
     return true;
   }
@@ -206,11 +216,12 @@ public final class AggregateOperator extends PhysicalOperator {
 
   @Override
   public boolean drain() {
+    int rowsMax = resultFootprint.rowsMax(RowBatch.ROWS_MAX);
     for (Vector vector : result.columns) {
-      vector.reset(RowBatch.ROWS_MAX);
+      vector.reset(rowsMax);
     }
     int row = 0;
-    while (row < RowBatch.ROWS_MAX && drainedGroup < groups() && textBytes() < BATCH_TEXT_BYTES) {
+    while (row < rowsMax && drainedGroup < groups() && hasRoomAfter(row)) {
       emit(drainedGroup, drainedPart, row);
       row++;
       drainedPart++;
@@ -221,7 +232,7 @@ public final class AggregateOperator extends PhysicalOperator {
     }
     boolean more = drainedGroup < groups();
     if (!more) {
-      memory.release();
+      memory.releaseAll();
       begin();
     }
     if (row > 0) {
@@ -231,12 +242,12 @@ public final class AggregateOperator extends PhysicalOperator {
     return more;
   }
 
-  private long textBytes() {
+  private boolean hasRoomAfter(int rows) {
     long bytes = 0;
     for (BytesVector text : resultTexts) {
       bytes += text.ownBytes();
     }
-    return bytes;
+    return bytes < BATCH_TEXT_BYTES && resultFootprint.fits(rows + 1, bytes);
   }
 
   private int parts(int group) {

@@ -1,8 +1,8 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import java.util.Arrays;
 import java.util.function.LongBinaryOperator;
 
 /** BIT_AND, BIT_OR and BIT_XOR. */
@@ -11,14 +11,15 @@ final class BitsAccumulator extends Accumulator {
   private long[] bits = new long[0];
   private boolean[] seen = new boolean[0];
 
-  BitsAccumulator(LongBinaryOperator operator) {
+  BitsAccumulator(LongBinaryOperator operator, HeapAllocator memory) {
+    super(memory);
     this.operator = operator;
   }
 
   @Override
   void grow(int groups) {
-    bits = Arrays.copyOf(bits, groups);
-    seen = Arrays.copyOf(seen, groups);
+    bits = memory.resize(bits, groups);
+    seen = memory.resize(seen, groups);
   }
 
   @Override

@@ -1,10 +1,10 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
-import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /** MIN and MAX of text and binary. A better value is rare, so each may be an object of its own. */
 final class BytesExtremeAccumulator extends Accumulator {
@@ -12,17 +12,18 @@ final class BytesExtremeAccumulator extends Accumulator {
   private static final long HEADER_BYTES = 72;
 
   private final int sign;
-  private final MemoryBudget.Share memory;
+  private final WorkMeter meter;
   private ByteBuffer[] best = new ByteBuffer[0];
 
-  BytesExtremeAccumulator(int sign, MemoryBudget.Share memory) {
+  BytesExtremeAccumulator(int sign, HeapAllocator memory, WorkMeter meter) {
+    super(memory);
     this.sign = sign;
-    this.memory = memory;
+    this.meter = meter;
   }
 
   @Override
   void grow(int groups) {
-    best = Arrays.copyOf(best, groups);
+    best = memory.resize(best, groups);
   }
 
   @Override
@@ -43,6 +44,7 @@ final class BytesExtremeAccumulator extends Accumulator {
   private void offer(BytesVector texts, int row, int group) {
     ByteBuffer current = best[group];
     int length = texts.lengths[row];
+    meter.charge(length);
     if (current != null
         && BytesVector.compare(texts.data, texts.starts[row], length, current, 0, current.limit())
                 * (long) sign
@@ -50,11 +52,12 @@ final class BytesExtremeAccumulator extends Accumulator {
       return;
     }
     if (current == null || current.capacity() < length) {
-      memory.take(HEADER_BYTES + length);
-      if (current != null) {
-        memory.release(HEADER_BYTES + current.capacity());
+      if (current == null) {
+        memory.reserve(HEADER_BYTES);
+        current = memory.buffer(length);
+      } else {
+        current = memory.resize(current, length, 0);
       }
-      current = ByteBuffer.allocate(length);
       best[group] = current;
     }
     current.clear();

@@ -1,16 +1,20 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import java.util.Arrays;
 
 /** COUNT(*), and COUNT of what is not NULL. */
 final class CountAccumulator extends Accumulator {
   private long[] counts = new long[0];
 
+  CountAccumulator(HeapAllocator memory) {
+    super(memory);
+  }
+
   @Override
   void grow(int groups) {
-    counts = Arrays.copyOf(counts, groups);
+    counts = memory.resize(counts, groups);
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import java.util.Arrays;
 
 /** MIN and MAX of FLOAT and DOUBLE; NaN is largest. */
 final class DoubleExtremeAccumulator extends Accumulator {
@@ -10,14 +10,15 @@ final class DoubleExtremeAccumulator extends Accumulator {
   private double[] best = new double[0];
   private boolean[] seen = new boolean[0];
 
-  DoubleExtremeAccumulator(int sign) {
+  DoubleExtremeAccumulator(int sign, HeapAllocator memory) {
+    super(memory);
     this.sign = sign;
   }
 
   @Override
   void grow(int groups) {
-    best = Arrays.copyOf(best, groups);
-    seen = Arrays.copyOf(seen, groups);
+    best = memory.resize(best, groups);
+    seen = memory.resize(seen, groups);
   }
 
   @Override

@@ -1,18 +1,22 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import java.util.Arrays;
 
 /** SUM of FLOAT and DOUBLE in row order, which a request has to ask for. */
 final class DoubleSumAccumulator extends Accumulator {
   private double[] sums = new double[0];
   private boolean[] seen = new boolean[0];
 
+  DoubleSumAccumulator(HeapAllocator memory) {
+    super(memory);
+  }
+
   @Override
   void grow(int groups) {
-    sums = Arrays.copyOf(sums, groups);
-    seen = Arrays.copyOf(seen, groups);
+    sums = memory.resize(sums, groups);
+    seen = memory.resize(seen, groups);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import java.util.Arrays;
 
@@ -17,12 +18,19 @@ final class FewGroups {
 
   private static final int LANES = 4;
 
-  private final int[] laneOf = new int[RowBatch.ROWS_MAX];
-  private final long[] lanes = new long[GROUPS_MAX * LANES];
-  private final long[] sizes = new long[GROUPS_MAX];
-  private final long[] sums = new long[GROUPS_MAX];
+  private final int[] laneOf;
+  private final long[] lanes;
+  private final long[] sizes;
+  private final long[] sums;
   private int groups;
   private int rows;
+
+  FewGroups(HeapAllocator memory) {
+    laneOf = memory.ints(RowBatch.ROWS_MAX);
+    lanes = memory.longs(GROUPS_MAX * LANES);
+    sizes = memory.longs(GROUPS_MAX);
+    sums = memory.longs(GROUPS_MAX);
+  }
 
   /** Goes on to a batch. */
   void show(int[] groupOf, int count, int groupCount) {

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import java.util.Arrays;
@@ -14,21 +15,18 @@ final class GroupTable {
 
   private final int width;
   private final MemoryBudget.Share memory;
+  private final WorkMeter meter;
   private int capacity = CAPACITY_MIN;
   private long[] keys;
   private int[] slots;
   private int groups;
 
-  GroupTable(int width, MemoryBudget.Share memory) {
+  GroupTable(int width, MemoryBudget.Share memory, WorkMeter meter) {
+    this.meter = meter;
     this.width = width;
     this.memory = memory;
-    keys = new long[capacity * width];
-    slots = new int[2 * capacity];
-  }
-
-  /** Heap bytes of a table that has not grown; its user accounts for them. */
-  static long bytesMin(int width) {
-    return bytes(width, CAPACITY_MIN);
+    keys = memory.longs(capacity * width);
+    slots = memory.ints(2 * capacity);
   }
 
   private static long bytes(int width, int capacity) {
@@ -59,7 +57,8 @@ final class GroupTable {
       return true;
     }
     int larger = 2 * capacity;
-    if ((long) larger * Math.max(2, width) > LENGTH_MAX || !memory.tryTake(bytes(width, larger))) {
+    if ((long) larger * Math.max(2, width) > LENGTH_MAX
+        || !memory.tryReserve(bytes(width, larger))) {
       return false;
     }
     grow(larger);
@@ -84,6 +83,7 @@ final class GroupTable {
       if (same(words, at, group * width)) {
         return group;
       }
+      meter.charge(1); // crafted keys can all collide
       slot = (slot + 1) & mask;
     }
     slots[slot] = groups + 1;
@@ -109,18 +109,18 @@ final class GroupTable {
   }
 
   private void grow(int larger) {
-    keys = Arrays.copyOf(keys, larger * width);
-    slots = new int[2 * larger];
+    keys = memory.resize(keys, larger * width);
+    slots = memory.resize(slots, 2 * larger);
+    Arrays.fill(slots, 0);
     for (int group = 0; group < groups; group++) {
       int slot = hash(keys, group * width) & (slots.length - 1);
       while (slots[slot] != 0) {
+        meter.charge(1);
         slot = (slot + 1) & (slots.length - 1);
       }
       slots[slot] = group + 1;
     }
-    if (capacity > CAPACITY_MIN) {
-      memory.release(bytes(width, capacity));
-    }
+
     capacity = larger;
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.Dictionary;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
@@ -19,11 +20,14 @@ final class GroupsByCode {
   // Of each key its column, or -1 if it is computed.
   private final int[] columns;
   private final Dictionary[] dictionaries;
-  private final int[] placeOf = new int[RowBatch.ROWS_MAX];
-  private int[] groupAt;
+  private final int[] placeOf;
+  private final int[] groupAt;
+  private boolean stale;
   private int placedRows;
 
-  GroupsByCode(List<Expression> keys) {
+  GroupsByCode(List<Expression> keys, HeapAllocator memory) {
+    placeOf = memory.ints(keys.isEmpty() ? 0 : RowBatch.ROWS_MAX);
+    groupAt = memory.ints(keys.isEmpty() ? 0 : PLACES_MAX);
     columns =
         keys.stream()
             .mapToInt(key -> key instanceof ColumnReference column ? column.index() : -1)
@@ -75,12 +79,12 @@ final class GroupsByCode {
       places *= text.dictionary.size();
       if (!text.dictionary.equals(dictionaries[k])) {
         dictionaries[k] = text.dictionary;
-        groupAt = null;
+        stale = true;
       }
     }
-    if (groupAt == null) {
-      groupAt = new int[places];
-      Arrays.fill(groupAt, -1);
+    if (stale) {
+      Arrays.fill(groupAt, 0, places, -1);
+      stale = false;
     }
     return true;
   }

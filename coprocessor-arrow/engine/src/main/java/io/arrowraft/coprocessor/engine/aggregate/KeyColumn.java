@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
@@ -21,9 +22,10 @@ final class KeyColumn {
   /** Null where values are numbers. */
   private final TextDictionary texts;
 
-  KeyColumn(DataType type, MemoryBudget.Share memory) {
+  KeyColumn(DataType type, MemoryBudget.Share memory, WorkMeter meter) {
+
     this.type = type;
-    this.texts = isText(type) ? new TextDictionary(memory) : null;
+    this.texts = isText(type) ? new TextDictionary(memory, meter) : null;
   }
 
   private static boolean isText(DataType type) {
@@ -31,11 +33,6 @@ final class KeyColumn {
       case STRING, JSON, BINARY -> true;
       default -> false;
     };
-  }
-
-  /** Heap bytes of a column that has not grown; its user accounts for them. */
-  static long bytesMin(DataType type) {
-    return isText(type) ? TextDictionary.BYTES_MIN : 0;
   }
 
   /** Makes room for the values that one more batch may bring; false if there is none. */

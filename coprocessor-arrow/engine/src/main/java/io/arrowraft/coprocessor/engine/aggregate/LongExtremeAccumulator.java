@@ -1,9 +1,9 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.Int128;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import java.util.Arrays;
 
 /** MIN and MAX of what a {@link LongVector} holds. */
 final class LongExtremeAccumulator extends Accumulator {
@@ -15,15 +15,16 @@ final class LongExtremeAccumulator extends Accumulator {
   /**
    * @param sign of a comparison of a better value with the one so far: 1 for MAX, -1 for MIN
    */
-  LongExtremeAccumulator(int sign) {
+  LongExtremeAccumulator(int sign, HeapAllocator memory) {
+    super(memory);
     this.sign = sign;
   }
 
   @Override
   void grow(int groups) {
-    low = Arrays.copyOf(low, groups);
-    high = Arrays.copyOf(high, groups);
-    seen = Arrays.copyOf(seen, groups);
+    low = memory.resize(low, groups);
+    high = memory.resize(high, groups);
+    seen = memory.resize(seen, groups);
   }
 
   @Override

@@ -1,10 +1,10 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /** MOMENTS by Welford's method, which keeps its digits where the mean dwarfs the deviations. */
 final class MomentsAccumulator extends Accumulator {
@@ -12,11 +12,15 @@ final class MomentsAccumulator extends Accumulator {
   private double[] means = new double[0];
   private double[] squares = new double[0];
 
+  MomentsAccumulator(HeapAllocator memory) {
+    super(memory);
+  }
+
   @Override
   void grow(int groups) {
-    counts = Arrays.copyOf(counts, groups);
-    means = Arrays.copyOf(means, groups);
-    squares = Arrays.copyOf(squares, groups);
+    counts = memory.resize(counts, groups);
+    means = memory.resize(means, groups);
+    squares = memory.resize(squares, groups);
   }
 
   @Override
@@ -43,7 +47,7 @@ final class MomentsAccumulator extends Accumulator {
     if (part > 0 || counts[group] == 0) {
       target.markNull(row);
     } else {
-      ByteBuffer moments = ByteBuffer.allocate(bytesPerGroup());
+      ByteBuffer moments = ByteBuffer.wrap(new byte[3 * Double.BYTES]);
       moments.putDouble(counts[group]).putDouble(means[group]).putDouble(squares[group]);
       ((BytesVector) target).set(row, moments.array());
     }

@@ -1,26 +1,24 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
-import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.function.hash.HllRegister;
-import java.util.Arrays;
 
 /** HLL_SKETCH. The registers of a group grow to the greatest index that it meets. */
 final class SketchAccumulator extends Accumulator {
   private static final long ARRAY_HEADER_BYTES = 16;
 
-  private final MemoryBudget.Share memory;
   private byte[][] sketches = new byte[0][];
 
-  SketchAccumulator(MemoryBudget.Share memory) {
-    this.memory = memory;
+  SketchAccumulator(HeapAllocator memory) {
+    super(memory);
   }
 
   @Override
   void grow(int groups) {
-    sketches = Arrays.copyOf(sketches, groups);
+    sketches = memory.resize(sketches, groups);
   }
 
   @Override
@@ -45,8 +43,10 @@ final class SketchAccumulator extends Accumulator {
     byte[] ranks = sketches[group];
     if (ranks == null || index >= ranks.length) {
       int length = 2 * Integer.highestOneBit(index | 1);
-      memory.take(ranks == null ? ARRAY_HEADER_BYTES + length : (long) length - ranks.length);
-      sketches[group] = ranks == null ? new byte[length] : Arrays.copyOf(ranks, length);
+      if (ranks == null) {
+        memory.reserve(ARRAY_HEADER_BYTES);
+      }
+      sketches[group] = ranks == null ? memory.bytes(length) : memory.resize(ranks, length);
     }
     return sketches[group];
   }

@@ -1,11 +1,11 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.Int128;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.table.DataType;
 import java.math.BigInteger;
-import java.util.Arrays;
 
 /**
  * SUM of integers and decimals in 128 bits. What a group has beyond 124 bits is moved to a number
@@ -16,6 +16,8 @@ final class SumAccumulator extends Accumulator {
   // Below this, one more value of at most 38 digits cannot leave 128 bits.
   private static final long HIGH_LIMIT = 1L << 60;
 
+  private static final long BIG_INTEGER_BYTES = 80;
+
   private final BigInteger limit;
   // The limit as a long, or 0 if it is beyond: then a sum within a long needs no look.
   private final long longLimit;
@@ -24,7 +26,8 @@ final class SumAccumulator extends Accumulator {
   private boolean[] seen = new boolean[0];
   private BigInteger[] moved = new BigInteger[0];
 
-  SumAccumulator(DataType type) {
+  SumAccumulator(DataType type, HeapAllocator memory) {
+    super(memory);
     limit =
         type instanceof DataType.Decimal decimal
             ? Int128.bigPower(decimal.precision()).subtract(BigInteger.ONE)
@@ -34,15 +37,15 @@ final class SumAccumulator extends Accumulator {
 
   @Override
   void grow(int groups) {
-    low = Arrays.copyOf(low, groups);
-    high = Arrays.copyOf(high, groups);
-    seen = Arrays.copyOf(seen, groups);
-    moved = Arrays.copyOf(moved, groups);
+    low = memory.resize(low, groups);
+    high = memory.resize(high, groups);
+    seen = memory.resize(seen, groups);
+    moved = memory.resize(moved, groups);
   }
 
   @Override
   int bytesPerGroup() {
-    return 2 * Long.BYTES + 1 + Integer.BYTES;
+    return 2 * Long.BYTES + 1 + Long.BYTES;
   }
 
   @Override
@@ -105,6 +108,9 @@ final class SumAccumulator extends Accumulator {
       low[group] = sum;
       high[group] += values.high[i] + (sum + Long.MIN_VALUE < value + Long.MIN_VALUE ? 1 : 0);
       if (high[group] >= HIGH_LIMIT || high[group] <= -HIGH_LIMIT) {
+        if (moved[group] == null) {
+          memory.reserve(BIG_INTEGER_BYTES);
+        }
         moved[group] = total(group);
         low[group] = 0;
         high[group] = 0;

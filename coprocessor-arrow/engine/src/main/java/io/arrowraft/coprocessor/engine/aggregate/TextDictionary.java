@@ -1,10 +1,10 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** Numbers texts, the first one 0, and gives each back by its number. */
@@ -15,25 +15,23 @@ final class TextDictionary {
   /** As many bytes of text come in one batch, but for a single longer row. */
   private static final int BATCH_BYTES = 1 << 20;
 
-  /** Heap bytes of a dictionary that has not grown; its user accounts for them. */
-  static final long BYTES_MIN = slotBytes(TEXTS_MIN) + TEXT_BYTES_MIN;
-
   private final MemoryBudget.Share memory;
-  private int[] slots = new int[2 * TEXTS_MIN];
-  private int[] ends = new int[TEXTS_MIN];
-  private ByteBuffer text = newBuffer(TEXT_BYTES_MIN);
+  private final WorkMeter meter;
+  private int[] slots;
+  private int[] ends;
+  private ByteBuffer text;
   private int count;
 
-  TextDictionary(MemoryBudget.Share memory) {
+  TextDictionary(MemoryBudget.Share memory, WorkMeter meter) {
+    this.meter = meter;
+    slots = memory.ints(2 * TEXTS_MIN);
+    ends = memory.ints(TEXTS_MIN);
+    text = memory.buffer(TEXT_BYTES_MIN);
     this.memory = memory;
   }
 
   private static long slotBytes(int texts) {
     return 3L * texts * Integer.BYTES;
-  }
-
-  private static ByteBuffer newBuffer(int bytes) {
-    return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 
   /** Makes room for the texts that one more batch may bring; false if there is none. */
@@ -46,18 +44,17 @@ final class TextDictionary {
       return true;
     }
     int larger = 2 * ends.length;
-    if (larger > 1 << 29 || !memory.tryTake(slotBytes(larger))) {
+    if (larger > 1 << 29 || !memory.tryReserve(slotBytes(larger))) {
       return false;
     }
-    if (ends.length > TEXTS_MIN) {
-      memory.release(slotBytes(ends.length));
-    }
-    ends = Arrays.copyOf(ends, larger);
-    slots = new int[2 * larger];
+    ends = memory.resize(ends, larger);
+    slots = memory.resize(slots, 2 * larger);
+    Arrays.fill(slots, 0);
     for (int number = 0; number < count; number++) {
       int start = start(number);
       int slot = hash(text, start, ends[number] - start) & (slots.length - 1);
       while (slots[slot] != 0) {
+        meter.charge(1);
         slot = (slot + 1) & (slots.length - 1);
       }
       slots[slot] = number + 1;
@@ -70,23 +67,16 @@ final class TextDictionary {
     if (capacity - start(count) >= Math.min(capacity / 2, BATCH_BYTES)) {
       return true;
     }
-    if (capacity > 1 << 29 || !memory.tryTake(2L * capacity)) {
+    if (capacity > 1 << 29 || !memory.tryReserve(2L * capacity)) {
       return false;
     }
-    moveTextTo(newBuffer(2 * capacity));
+    text = memory.resize(text, 2L * capacity, start(count));
     return true;
-  }
-
-  private void moveTextTo(ByteBuffer larger) {
-    larger.put(0, text, 0, start(count));
-    if (text.capacity() > TEXT_BYTES_MIN) {
-      memory.release(text.capacity());
-    }
-    text = larger;
   }
 
   /** The number of a text, a new one if it was never seen. */
   int number(ByteBuffer data, int start, int length) {
+    meter.charge(length);
     int mask = slots.length - 1;
     int slot = hash(data, start, length) & mask;
     while (slots[slot] != 0) {
@@ -95,6 +85,7 @@ final class TextDictionary {
       if (ends[candidate] - from == length && BytesVector.same(text, from, data, start, length)) {
         return candidate;
       }
+      meter.charge(length); // crafted values can all collide
       slot = (slot + 1) & mask;
     }
     slots[slot] = count + 1;
@@ -105,10 +96,8 @@ final class TextDictionary {
   private void append(ByteBuffer data, int from, int length) {
     int at = start(count);
     if (text.capacity() - at < length) {
-      int capacity = Math.addExact(at, length);
-      capacity += Math.min(Math.min(capacity, BATCH_BYTES), Integer.MAX_VALUE - 16 - capacity);
-      memory.take(capacity);
-      moveTextTo(newBuffer(capacity));
+      long needed = (long) at + length;
+      text = memory.resize(text, needed + Math.min(needed, BATCH_BYTES), at);
     }
     text.put(at, data, from, length);
     ends[count] = at + length;

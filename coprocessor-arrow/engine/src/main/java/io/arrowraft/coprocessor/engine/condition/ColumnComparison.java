@@ -1,6 +1,7 @@
 package io.arrowraft.coprocessor.engine.condition;
 
 import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.source.ColumnStatistics;
 import io.arrowraft.coprocessor.engine.vector.LiteralVectors;
 import io.arrowraft.coprocessor.engine.vector.Vector;
@@ -22,7 +23,7 @@ import java.util.Optional;
 record ColumnComparison(int column, Vector constant, boolean below, boolean equal, boolean above) {
 
   /** Empty for any other expression, and for a constant that the column's scale cannot hold. */
-  static Optional<ColumnComparison> of(Expression expression) {
+  static Optional<ColumnComparison> of(Expression expression, HeapAllocator memory) {
     if (!(expression instanceof Call call) || !call.function().isComparison()) {
       return Optional.empty();
     }
@@ -35,7 +36,7 @@ record ColumnComparison(int column, Vector constant, boolean below, boolean equa
     int up = mirrored ? -1 : 1;
     return literal
         .value()
-        .flatMap(value -> constant(value, column.type()))
+        .flatMap(value -> constant(value, column.type(), memory))
         .map(
             constant ->
                 new ColumnComparison(
@@ -57,7 +58,7 @@ record ColumnComparison(int column, Vector constant, boolean below, boolean equa
     };
   }
 
-  private static Optional<Vector> constant(Object value, DataType type) {
+  private static Optional<Vector> constant(Object value, DataType type, HeapAllocator memory) {
     Object scaled = value;
     if (value instanceof BigDecimal || type instanceof DataType.Decimal) {
       BigDecimal number =
@@ -69,7 +70,7 @@ record ColumnComparison(int column, Vector constant, boolean below, boolean equa
       }
       scaled = number.setScale(scale);
     }
-    Vector vector = Vector.of(type);
+    Vector vector = Vector.of(type, memory);
     vector.reset(1);
     LiteralVectors.set(vector, 0, scaled);
     return Optional.of(vector);

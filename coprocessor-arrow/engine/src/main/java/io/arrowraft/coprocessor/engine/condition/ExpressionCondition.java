@@ -3,6 +3,8 @@ package io.arrowraft.coprocessor.engine.condition;
 import io.arrowraft.coprocessor.engine.expression.Evaluator;
 import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
 import io.arrowraft.coprocessor.engine.expression.Expressions;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
+import io.arrowraft.coprocessor.engine.memory.RowFootprint;
 import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.Dictionary;
@@ -11,7 +13,6 @@ import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.Expression;
-import java.util.Arrays;
 import java.util.Optional;
 
 /** One condition of a selection, applied in the cheapest way that a batch allows. */
@@ -21,17 +22,22 @@ final class ExpressionCondition implements ScanCondition {
   private final boolean canFail;
   private final ZoneMap zoneMap;
   private final Optional<LongRange> range;
+  private final RowFootprint footprint;
+  private final HeapAllocator memory;
 
-  // The dictionary last seen, and 1 for each of its entries that passes; null if one of them fails.
+  // The dictionary last seen, and 1 for each of its entries that passes.
   private Dictionary dictionary;
-  private long[] entryPasses;
+  private long[] entryPasses = new long[0];
+  private boolean entriesDecide;
 
   ExpressionCondition(Expression condition, ExpressionCompiler compiler) {
+    memory = compiler.memory();
     evaluator = compiler.compile(condition);
     columns = Expressions.columnsOf(condition);
     canFail = Expressions.canFail(condition);
-    zoneMap = canFail ? ZoneMap.UNDECIDED : ZoneMap.of(condition);
-    range = LongRange.of(condition);
+    zoneMap = canFail ? ZoneMap.UNDECIDED : ZoneMap.of(condition, memory);
+    range = LongRange.of(condition, memory);
+    footprint = RowFootprint.of(condition);
   }
 
   @Override
@@ -69,14 +75,21 @@ final class ExpressionCondition implements ScanCondition {
    */
   private boolean decides(Dictionary next) {
     if (!next.equals(dictionary)) {
-      RowBatch entries = new RowBatch(columns[0] + 1);
-      entries.columns[columns[0]] = next.entries();
-      entries.count = next.size();
-      LongVector result = (LongVector) evaluator.evaluate(entries);
-      entryPasses = result.hasErrors ? null : Arrays.copyOf(result.values, next.size());
       dictionary = next;
+      entriesDecide =
+          footprint.fits(next.size(), next.entries().bytesOf(next.size())) && evaluateEntries();
     }
-    return entryPasses != null;
+    return entriesDecide;
+  }
+
+  private boolean evaluateEntries() {
+    RowBatch entries = new RowBatch(columns[0] + 1);
+    entries.columns[columns[0]] = dictionary.entries();
+    entries.count = dictionary.size();
+    LongVector result = (LongVector) evaluator.evaluate(entries);
+    entryPasses = memory.resize(entryPasses, entries.count);
+    System.arraycopy(result.values, 0, entryPasses, 0, entries.count);
+    return !result.hasErrors;
   }
 
   private int passingCodes(long[] codes, int count, int[] kept) {

@@ -1,6 +1,7 @@
 package io.arrowraft.coprocessor.engine.condition;
 
 import io.arrowraft.coprocessor.engine.expression.Expressions;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Call;
@@ -26,16 +27,19 @@ public record LongRange(long low, long high) {
   }
 
   /** Empty unless the expression says no more than that one column lies in a range. */
-  static Optional<LongRange> of(Expression expression) {
+  static Optional<LongRange> of(Expression expression, HeapAllocator memory) {
     if (expression instanceof Call call
         && call.function() == ScalarFunction.AND
         && Expressions.columnsOf(call).length == 1) {
       return call.arguments().stream()
-          .map(LongRange::of)
+          .map(argument -> of(argument, memory))
           .reduce((left, right) -> left.flatMap(range -> right.map(range::intersection)))
           .orElseThrow();
     }
-    return ColumnComparison.of(expression).flatMap(LongRange::acceptedBy);
+    Optional<ColumnComparison> comparison = ColumnComparison.of(expression, memory);
+    Optional<LongRange> range = comparison.flatMap(LongRange::acceptedBy);
+    comparison.ifPresent(used -> used.constant().free());
+    return range;
   }
 
   private static Optional<LongRange> acceptedBy(ColumnComparison comparison) {

@@ -26,9 +26,11 @@ public interface ScanCondition {
     List<Expression> fused = new ArrayList<>();
     for (Expression condition : conditions) {
       int last = fused.size() - 1;
-      if (last >= 0 && ColumnComparison.of(fused.get(last)).isPresent()) {
+      if (last >= 0
+          && fused.get(last) instanceof Expression.Call previous
+          && previous.function().isComparison()) {
         Expression both = Expression.predicate(ScalarFunction.AND, fused.get(last), condition);
-        if (LongRange.of(both).isPresent()) {
+        if (LongRange.of(both, compiler.memory()).isPresent()) {
           fused.set(last, both);
           continue;
         }

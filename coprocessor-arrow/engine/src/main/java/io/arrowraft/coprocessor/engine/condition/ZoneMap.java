@@ -3,6 +3,7 @@ package io.arrowraft.coprocessor.engine.condition;
 import static io.arrowraft.coprocessor.engine.source.ColumnStatistics.MAX;
 import static io.arrowraft.coprocessor.engine.source.ColumnStatistics.MIN;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.source.ColumnStatistics;
 import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.vector.LiteralVectors;
@@ -28,8 +29,8 @@ interface ZoneMap {
   /**
    * @param condition one that cannot fail
    */
-  static ZoneMap of(Expression condition) {
-    Optional<ColumnComparison> comparison = ColumnComparison.of(condition);
+  static ZoneMap of(Expression condition, HeapAllocator memory) {
+    Optional<ColumnComparison> comparison = ColumnComparison.of(condition, memory);
     if (comparison.isPresent()) {
       return byExtremes(comparison.get().column(), comparison.get()::judge);
     }
@@ -37,7 +38,7 @@ interface ZoneMap {
       return UNDECIDED;
     }
     if (call.function() == ScalarFunction.AND || call.function() == ScalarFunction.OR) {
-      return ofLogic(call);
+      return ofLogic(call, memory);
     }
     if (!(call.arguments().get(0) instanceof ColumnReference column)) {
       return UNDECIDED;
@@ -45,14 +46,14 @@ interface ZoneMap {
     return switch (call.function()) {
       case IS_NULL -> byNulls(column.index(), Verdict.ALL, Verdict.NONE);
       case IS_NOT_NULL -> byNulls(column.index(), Verdict.NONE, Verdict.ALL);
-      case IN -> ofList(column, call.arguments().subList(1, call.arguments().size()));
+      case IN -> ofList(column, call.arguments().subList(1, call.arguments().size()), memory);
       case IN_KEY_SET -> ofKeys(column.index(), KeySet.of(call));
       default -> UNDECIDED;
     };
   }
 
-  private static ZoneMap ofLogic(Call call) {
-    List<ZoneMap> parts = call.arguments().stream().map(ZoneMap::of).toList();
+  private static ZoneMap ofLogic(Call call, HeapAllocator memory) {
+    List<ZoneMap> parts = call.arguments().stream().map(part -> of(part, memory)).toList();
     return window ->
         parts.stream()
             .map(part -> part.judge(window))
@@ -60,10 +61,11 @@ interface ZoneMap {
             .orElseThrow();
   }
 
-  private static ZoneMap ofList(ColumnReference column, List<Expression> literals) {
+  private static ZoneMap ofList(
+      ColumnReference column, List<Expression> literals, HeapAllocator memory) {
     List<Object> values =
         literals.stream().flatMap(each -> ((Literal) each).value().stream()).toList();
-    Vector list = Vector.of(column.type());
+    Vector list = Vector.of(column.type(), memory);
     list.reset(values.size());
     for (int i = 0; i < values.size(); i++) {
       LiteralVectors.set(list, i, values.get(i));

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.expression;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
@@ -18,10 +19,11 @@ final class CaseWhen implements Evaluator {
   /**
    * @param arguments condition, value, ..., and a last value where there is an "else"
    */
-  CaseWhen(List<Evaluator> arguments, DataType type) {
+  CaseWhen(List<Evaluator> arguments, DataType type, HeapAllocator memory) {
+
     this.arguments = arguments;
     parts = new Vector[arguments.size()];
-    result = Vector.of(type);
+    result = Vector.of(type, memory);
   }
 
   @Override

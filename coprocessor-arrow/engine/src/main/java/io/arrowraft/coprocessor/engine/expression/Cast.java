@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.expression;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.Int128;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
@@ -19,13 +20,14 @@ final class Cast implements Evaluator {
   private final boolean ansi;
   private final Vector result;
 
-  Cast(Evaluator argument, DataType from, DataType to, boolean ansi) {
+  Cast(Evaluator argument, DataType from, DataType to, boolean ansi, HeapAllocator memory) {
+
     this.argument = argument;
     this.from = from;
     this.to = to;
     this.ansi = ansi;
     scale = ExpressionCompiler.scaleOf(from);
-    result = Vector.of(to);
+    result = Vector.of(to, memory);
   }
 
   @Override

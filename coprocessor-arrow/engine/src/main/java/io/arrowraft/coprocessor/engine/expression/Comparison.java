@@ -1,5 +1,7 @@
 package io.arrowraft.coprocessor.engine.expression;
 
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.Int128;
@@ -17,12 +19,23 @@ final class Comparison implements Evaluator {
   private final Evaluator right;
   private final int leftScale;
   private final int rightScale;
-  private final LongVector result = new LongVector(DataType.BOOLEAN);
+  private final LongVector result;
+  private final HeapAllocator memory;
+  private final WorkMeter meter;
   // Signs of left against right, between the two halves of a kernel.
-  private final byte[] signs = new byte[RowBatch.ROWS_MAX];
+  private byte[] signs = new byte[0];
 
   Comparison(
-      ScalarFunction function, Evaluator left, Evaluator right, int leftScale, int rightScale) {
+      ScalarFunction function,
+      Evaluator left,
+      Evaluator right,
+      int leftScale,
+      int rightScale,
+      HeapAllocator memory,
+      WorkMeter meter) {
+    result = new LongVector(DataType.BOOLEAN, memory);
+    this.meter = meter;
+    this.memory = memory;
     this.function = function;
     this.left = left;
     this.right = right;
@@ -46,6 +59,9 @@ final class Comparison implements Evaluator {
   }
 
   private void compare(Vector a, Vector b, int count) {
+    if (signs.length < count) {
+      signs = memory.resize(signs, result.nulls.length);
+    }
     if (a instanceof LongVector x && b instanceof LongVector y) {
       if (leftScale == rightScale && !x.wide && !y.wide) {
         compareLongs(x.values, y.values, count);
@@ -63,6 +79,7 @@ final class Comparison implements Evaluator {
         signsOfEquality(x, y, count);
       } else {
         for (int i = 0; i < count; i++) {
+          meter.charge(x.lengths[i]);
           signs[i] = (byte) Integer.signum(BytesVector.compare(x, i, y, i));
         }
       }
@@ -135,6 +152,7 @@ final class Comparison implements Evaluator {
 
   private void signsOfEquality(BytesVector x, BytesVector y, int count) {
     for (int i = 0; i < count; i++) {
+      meter.charge(x.lengths[i]);
       boolean same =
           x.lengths[i] == y.lengths[i]
               && BytesVector.same(x.data, x.starts[i], y.data, y.starts[i], x.lengths[i]);

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.expression;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.Int128;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
@@ -42,7 +43,9 @@ final class DecimalArithmetic implements Evaluator {
       int leftScale,
       int rightScale,
       DataType.Decimal type,
-      boolean ansi) {
+      boolean ansi,
+      HeapAllocator memory) {
+
     this.function = function;
     this.left = left;
     this.right = right;
@@ -50,7 +53,7 @@ final class DecimalArithmetic implements Evaluator {
     this.rightScale = rightScale;
     this.type = type;
     this.ansi = ansi;
-    result = new LongVector(type);
+    result = new LongVector(type, memory);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.expression;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
@@ -19,12 +20,18 @@ final class DoubleArithmetic implements Evaluator {
   private final DoubleVector result;
 
   DoubleArithmetic(
-      ScalarFunction function, Evaluator left, Evaluator right, DataType type, boolean ansi) {
+      ScalarFunction function,
+      Evaluator left,
+      Evaluator right,
+      DataType type,
+      boolean ansi,
+      HeapAllocator memory) {
+
     this.function = function;
     this.left = left;
     this.right = right;
     this.ansi = ansi;
-    result = new DoubleVector(type);
+    result = new DoubleVector(type, memory);
   }
 
   @Override

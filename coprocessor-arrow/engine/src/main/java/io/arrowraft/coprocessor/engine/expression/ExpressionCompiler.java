@@ -1,7 +1,7 @@
 package io.arrowraft.coprocessor.engine.expression;
 
-import io.arrowraft.coprocessor.engine.vector.LiteralVectors;
-import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
 import io.arrowraft.coprocessor.plan.KeySet;
@@ -15,21 +15,40 @@ import java.util.Optional;
 /** Turns validated expressions into evaluators; picks the kernel by type once, not per row. */
 public final class ExpressionCompiler {
   private final boolean ansi;
+  private final HeapAllocator memory;
+  private final WorkMeter meter;
+  private final ScratchArray scratch;
 
   private final Optional<CommonSubexpressions> common;
 
-  public ExpressionCompiler(boolean ansi) {
-    this(ansi, Optional.empty());
+  public ExpressionCompiler(boolean ansi, HeapAllocator memory, WorkMeter meter) {
+    this.ansi = ansi;
+    this.memory = memory;
+    this.meter = meter;
+    scratch = new ScratchArray(memory);
+    common = Optional.empty();
   }
 
-  private ExpressionCompiler(boolean ansi, Optional<CommonSubexpressions> common) {
-    this.ansi = ansi;
-    this.common = common;
+  private ExpressionCompiler(ExpressionCompiler parent, CommonSubexpressions calls) {
+    ansi = parent.ansi;
+    memory = parent.memory;
+    meter = parent.meter;
+    scratch = parent.scratch;
+    common = Optional.of(calls);
+  }
+
+  /** The working memory of the execution. */
+  public HeapAllocator memory() {
+    return memory;
+  }
+
+  public WorkMeter meter() {
+    return meter;
   }
 
   /** A compiler for the expressions of one step, whose equal calls are computed once a batch. */
   public ExpressionCompiler sharing(CommonSubexpressions calls) {
-    return new ExpressionCompiler(ansi, Optional.of(calls));
+    return new ExpressionCompiler(this, calls);
   }
 
   public Evaluator compile(Expression expression) {
@@ -38,9 +57,9 @@ public final class ExpressionCompiler {
       return batch -> batch.resolved(index);
     }
     if (expression instanceof Literal literal) {
-      Vector vector = LiteralVectors.of(literal);
-      return batch -> vector;
+      return new Constant(literal, memory);
     }
+    meter.check();
     Expression.Call call = (Expression.Call) expression;
     return common.isPresent() ? common.get().share(call, this::compileCall) : compileCall(call);
   }
@@ -54,23 +73,29 @@ public final class ExpressionCompiler {
     return switch (call.function()) {
       case EQUAL, NOT_EQUAL, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL, NULL_SAFE_EQUAL ->
           compileComparison(call);
-      case AND -> new Logic(compileAll(arguments), true);
-      case OR -> new Logic(compileAll(arguments), false);
-      case NOT -> Logic.not(compile(arguments.get(0)));
-      case IS_NULL -> Logic.isNull(compile(arguments.get(0)), true);
-      case IS_NOT_NULL -> Logic.isNull(compile(arguments.get(0)), false);
-      case IN -> InList.of(compile(arguments.get(0)), arguments);
-      case IN_KEY_SET -> new InKeySet(compile(arguments.get(0)), KeySet.of(call));
-      case SAMPLE -> new Sample(compileAll(arguments));
+      case AND -> new Logic(compileAll(arguments), true, memory);
+      case OR -> new Logic(compileAll(arguments), false, memory);
+      case NOT -> Logic.not(compile(arguments.get(0)), memory);
+      case IS_NULL -> Logic.isNull(compile(arguments.get(0)), true, memory);
+      case IS_NOT_NULL -> Logic.isNull(compile(arguments.get(0)), false, memory);
+      case IN -> InList.of(compile(arguments.get(0)), arguments, memory, meter);
+      case IN_KEY_SET -> new InKeySet(compile(arguments.get(0)), KeySet.of(call), memory, meter);
+      case SAMPLE -> new Sample(compileAll(arguments), memory, meter);
       case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER -> compileArithmetic(call);
-      case NEGATE -> new Negation(compile(arguments.get(0)), call.type(), ansi);
+      case NEGATE -> new Negation(compile(arguments.get(0)), call.type(), ansi, memory);
       case CAST -> compileCast(arguments.get(0), call.type());
       case STARTS_WITH, ENDS_WITH, CONTAINS ->
-          new StringMatch(call.function(), compile(arguments.get(0)), compile(arguments.get(1)));
-      case IF, CASE_WHEN -> new CaseWhen(compileAll(arguments), call.type());
+          new StringMatch(
+              call.function(), compile(arguments.get(0)), compile(arguments.get(1)), memory, meter);
+      case IF, CASE_WHEN -> new CaseWhen(compileAll(arguments), call.type(), memory);
       default ->
           new RowByRow(
-              call.function().prepare(arguments).orElseThrow(), compileAll(arguments), call.type());
+              call.function().prepare(arguments).orElseThrow(),
+              compileAll(arguments),
+              call.type(),
+              memory,
+              meter,
+              scratch);
     };
   }
 
@@ -82,7 +107,9 @@ public final class ExpressionCompiler {
         compile(left),
         compile(right),
         scaleOf(left.type()),
-        scaleOf(right.type()));
+        scaleOf(right.type()),
+        memory,
+        meter);
   }
 
   private Evaluator compileArithmetic(Expression.Call call) {
@@ -95,10 +122,10 @@ public final class ExpressionCompiler {
     Evaluator a = compile(left);
     Evaluator b = compile(right);
     if (call.type().isFloating()) {
-      return new DoubleArithmetic(call.function(), a, b, call.type(), ansi);
+      return new DoubleArithmetic(call.function(), a, b, call.type(), ansi, memory);
     }
     if (call.type().isInteger()) {
-      return new IntegerArithmetic(call.function(), a, b, call.type(), ansi);
+      return new IntegerArithmetic(call.function(), a, b, call.type(), ansi, memory);
     }
     return new DecimalArithmetic(
         call.function(),
@@ -107,7 +134,8 @@ public final class ExpressionCompiler {
         scaleOf(left.type()),
         scaleOf(right.type()),
         (DataType.Decimal) call.type(),
-        ansi);
+        ansi,
+        memory);
   }
 
   /** The 1 of {@code 1 - discount} becomes 1.00 once, not for each row. */
@@ -126,7 +154,7 @@ public final class ExpressionCompiler {
     if (argument.type().equals(to)) {
       return evaluator;
     }
-    return new Cast(evaluator, argument.type(), to, ansi);
+    return new Cast(evaluator, argument.type(), to, ansi, memory);
   }
 
   public static int scaleOf(DataType type) {

@@ -1,5 +1,7 @@
 package io.arrowraft.coprocessor.engine.expression;
 
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
@@ -12,9 +14,12 @@ import io.arrowraft.table.DataType;
 final class InKeySet implements Evaluator {
   private final Evaluator argument;
   private final KeySet set;
-  private final LongVector result = new LongVector(DataType.BOOLEAN);
+  private final LongVector result;
+  private final WorkMeter meter;
 
-  InKeySet(Evaluator argument, KeySet set) {
+  InKeySet(Evaluator argument, KeySet set, HeapAllocator memory, WorkMeter meter) {
+    result = new LongVector(DataType.BOOLEAN, memory);
+    this.meter = meter;
     this.argument = argument;
     this.set = set;
   }
@@ -25,7 +30,7 @@ final class InKeySet implements Evaluator {
     Vector value = argument.evaluate(batch);
     StrictOperands.begin(result, value, count);
     long[] found = result.values;
-    long[] keys = keys(value, count, found);
+    long[] keys = keys(value, count, found, meter);
     for (int i = 0; i < count; i++) {
       found[i] = set.mightContain(keys[i]) ? 1 : 0;
     }
@@ -34,12 +39,13 @@ final class InKeySet implements Evaluator {
   }
 
   /** Values as keys: numbers where they are, the hashes of texts in {@code room}. */
-  static long[] keys(Vector values, int count, long[] room) {
+  static long[] keys(Vector values, int count, long[] room, WorkMeter meter) {
     if (values instanceof LongVector numbers) {
       return numbers.values;
     }
     BytesVector texts = (BytesVector) values;
     for (int i = 0; i < count; i++) {
+      meter.charge(texts.lengths[i]);
       room[i] = KeyHash.of(texts.data, texts.starts[i], texts.lengths[i]);
     }
     return room;

@@ -1,5 +1,7 @@
 package io.arrowraft.coprocessor.engine.expression;
 
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LiteralVectors;
@@ -17,10 +19,13 @@ import java.util.TreeSet;
 
 /** {@code IN} over literals: a search in a sorted array for each row. */
 final class InList implements Evaluator {
+  /** A place in a sorted array, or a node of a tree. */
+  private static final long LITERAL_BYTES = 64;
+
   private final Evaluator argument;
   private final boolean holdsNull;
   private final Set set;
-  private final LongVector result = new LongVector(DataType.BOOLEAN);
+  private final LongVector result;
 
   /** The literals that are not NULL. */
   @FunctionalInterface
@@ -28,7 +33,8 @@ final class InList implements Evaluator {
     boolean contains(Vector vector, int row);
   }
 
-  private InList(Evaluator argument, boolean holdsNull, Set set) {
+  private InList(Evaluator argument, boolean holdsNull, Set set, HeapAllocator memory) {
+    result = new LongVector(DataType.BOOLEAN, memory);
     this.argument = argument;
     this.holdsNull = holdsNull;
     this.set = set;
@@ -37,7 +43,9 @@ final class InList implements Evaluator {
   /**
    * @param arguments those of the IN: the value, then literals
    */
-  static Evaluator of(Evaluator value, List<Expression> arguments) {
+  static Evaluator of(
+      Evaluator value, List<Expression> arguments, HeapAllocator memory, WorkMeter meter) {
+    memory.reserve(LITERAL_BYTES * arguments.size());
     List<Object> literals =
         arguments.stream()
             .skip(1)
@@ -48,11 +56,11 @@ final class InList implements Evaluator {
     Set set =
         switch (type.kind()) {
           case FLOAT, DOUBLE -> doubles(literals);
-          case STRING, JSON, BINARY -> byteStrings(type, literals);
+          case STRING, JSON, BINARY -> byteStrings(type, literals, memory, meter);
           case DECIMAL -> decimals(literals);
           default -> longs(literals);
         };
-    return new InList(value, holdsNull, set);
+    return new InList(value, holdsNull, set, memory);
   }
 
   private static Set longs(List<Object> literals) {
@@ -90,22 +98,25 @@ final class InList implements Evaluator {
         Arrays.binarySearch(sorted, DoubleVector.keyBits(((DoubleVector) vector).values[row])) >= 0;
   }
 
-  private static Set byteStrings(DataType type, List<Object> literals) {
+  private static Set byteStrings(
+      DataType type, List<Object> literals, HeapAllocator memory, WorkMeter meter) {
     byte[][] sorted =
         literals.stream()
             .map(LiteralVectors::bytesOf)
             .sorted(Arrays::compareUnsigned)
             .toArray(byte[][]::new);
-    BytesVector all = new BytesVector(type);
+    BytesVector all = new BytesVector(type, memory);
     all.reset(sorted.length);
     for (int i = 0; i < sorted.length; i++) {
       all.set(i, sorted[i]);
     }
+    int last = sorted.length - 1;
     return (vector, row) -> {
       int low = 0;
-      int high = sorted.length - 1;
+      int high = last;
       while (low <= high) {
         int middle = (low + high) >>> 1;
+        meter.charge(all.lengths[middle]);
         int sign = BytesVector.compare(all, middle, (BytesVector) vector, row);
         if (sign == 0) {
           return true;

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.expression;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
@@ -17,7 +18,13 @@ final class IntegerArithmetic implements Evaluator {
   private final LongVector result;
 
   IntegerArithmetic(
-      ScalarFunction function, Evaluator left, Evaluator right, DataType type, boolean ansi) {
+      ScalarFunction function,
+      Evaluator left,
+      Evaluator right,
+      DataType type,
+      boolean ansi,
+      HeapAllocator memory) {
+
     this.function = function;
     this.left = left;
     this.right = right;
@@ -27,7 +34,7 @@ final class IntegerArithmetic implements Evaluator {
           case TINYINT, SMALLINT -> EvaluationError.BINARY_ARITHMETIC_OVERFLOW;
           default -> EvaluationError.ARITHMETIC_OVERFLOW;
         };
-    result = new LongVector(type);
+    result = new LongVector(type, memory);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.expression;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
@@ -14,9 +15,10 @@ final class Logic implements Evaluator {
   private final List<Evaluator> arguments;
   // The value that decides: false for AND, true for OR.
   private final long decisive;
-  private final LongVector result = new LongVector(DataType.BOOLEAN);
+  private final LongVector result;
 
-  Logic(List<Evaluator> arguments, boolean and) {
+  Logic(List<Evaluator> arguments, boolean and, HeapAllocator memory) {
+    result = new LongVector(DataType.BOOLEAN, memory);
     this.arguments = arguments;
     this.decisive = and ? 0 : 1;
   }
@@ -66,8 +68,8 @@ final class Logic implements Evaluator {
     result.hasNulls = anyNull;
   }
 
-  static Evaluator not(Evaluator argument) {
-    LongVector result = new LongVector(DataType.BOOLEAN);
+  static Evaluator not(Evaluator argument, HeapAllocator memory) {
+    LongVector result = new LongVector(DataType.BOOLEAN, memory);
     return batch -> {
       LongVector value = (LongVector) argument.evaluate(batch);
       StrictOperands.begin(result, value, batch.count);
@@ -79,8 +81,8 @@ final class Logic implements Evaluator {
     };
   }
 
-  static Evaluator isNull(Evaluator argument, boolean wanted) {
-    LongVector result = new LongVector(DataType.BOOLEAN);
+  static Evaluator isNull(Evaluator argument, boolean wanted, HeapAllocator memory) {
+    LongVector result = new LongVector(DataType.BOOLEAN, memory);
     return batch -> {
       Vector value = argument.evaluate(batch);
       result.reset(batch.count);

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.expression;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
@@ -13,10 +14,11 @@ final class Negation implements Evaluator {
   private final boolean ansi;
   private final Vector result;
 
-  Negation(Evaluator argument, DataType type, boolean ansi) {
+  Negation(Evaluator argument, DataType type, boolean ansi, HeapAllocator memory) {
+
     this.argument = argument;
     this.ansi = ansi;
-    result = Vector.of(type);
+    result = Vector.of(type, memory);
   }
 
   @Override

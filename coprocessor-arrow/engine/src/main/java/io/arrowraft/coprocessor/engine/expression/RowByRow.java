@@ -1,5 +1,7 @@
 package io.arrowraft.coprocessor.engine.expression;
 
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.Int128;
@@ -8,9 +10,12 @@ import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.function.RowFunction;
+import io.arrowraft.coprocessor.plan.function.Utf8;
 import io.arrowraft.table.DataType;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 
 /** Evaluator of a {@link RowFunction}, which sees one row of the columns at a time. */
@@ -19,18 +24,31 @@ final class RowByRow implements Evaluator, RowFunction.Arguments, RowFunction.Re
   private final List<Evaluator> evaluators;
   private final Vector[] arguments;
   private final Vector result;
-  private final Slice slice = new Slice();
+  private final Slice[] slices;
+  private final WorkMeter meter;
+  private final ScratchArray scratch;
 
   private int row;
 
   /** What an argument that the function has looked at failed with; 0 for none. */
   private int failed;
 
-  RowByRow(RowFunction function, List<Evaluator> evaluators, DataType type) {
+  RowByRow(
+      RowFunction function,
+      List<Evaluator> evaluators,
+      DataType type,
+      HeapAllocator memory,
+      WorkMeter meter,
+      ScratchArray scratch) {
+    memory.reserve(function.preparedBytes());
+    this.meter = meter;
+    this.scratch = scratch;
+    slices = new Slice[evaluators.size()];
+    Arrays.setAll(slices, i -> new Slice());
     this.function = function;
     this.evaluators = evaluators;
     this.arguments = new Vector[evaluators.size()];
-    this.result = Vector.of(type);
+    this.result = Vector.of(type, memory);
   }
 
   @Override
@@ -102,8 +120,15 @@ final class RowByRow implements Evaluator, RowFunction.Arguments, RowFunction.Re
 
   @Override
   public RowFunction.Text text(int argument) {
+    Slice slice = slices[argument];
     slice.vector = (BytesVector) arguments[argument];
+    meter.charge(slice.length());
     return slice;
+  }
+
+  @Override
+  public void charge(long steps) {
+    meter.charge(steps);
   }
 
   private final class Slice implements RowFunction.Text {
@@ -115,13 +140,27 @@ final class RowByRow implements Evaluator, RowFunction.Arguments, RowFunction.Re
     }
 
     @Override
-    public byte[] bytes() {
-      return vector.bytesAt(row);
+    public byte[] array() {
+      return scratch.copyOf(vector, row);
     }
 
     @Override
     public byte at(int index) {
       return vector.data.get(vector.starts[row] + index);
+    }
+
+    /** Counts runs of ASCII eight bytes at a time. */
+    @Override
+    public int characters() {
+      ByteBuffer data = vector.data;
+      int end = vector.starts[row] + length();
+      int characters = 0;
+      for (int at = vector.starts[row]; at < end; ) {
+        boolean ascii = end - at >= Long.BYTES && (data.getLong(at) & 0x8080808080808080L) == 0;
+        characters += ascii ? Long.BYTES : 1;
+        at += ascii ? Long.BYTES : Utf8.bytesOfCharacter(data.get(at));
+      }
+      return characters;
     }
   }
 
@@ -134,6 +173,7 @@ final class RowByRow implements Evaluator, RowFunction.Arguments, RowFunction.Re
     if (arguments[left] instanceof DoubleVector a) {
       return DoubleVector.compare(a.values[row], ((DoubleVector) arguments[right]).values[row]);
     }
+    meter.charge(arguments[left].stepsToCompare(row));
     return BytesVector.compare(
         (BytesVector) arguments[left], row, (BytesVector) arguments[right], row);
   }
@@ -179,6 +219,11 @@ final class RowByRow implements Evaluator, RowFunction.Arguments, RowFunction.Re
   public void append(int argument, int from, int length) {
     BytesVector source = (BytesVector) arguments[argument];
     ((BytesVector) result).append(row, source.data, source.starts[row] + from, length);
+  }
+
+  @Override
+  public void appendCodePoint(int codePoint) {
+    ((BytesVector) result).appendCodePoint(row, codePoint);
   }
 
   @Override

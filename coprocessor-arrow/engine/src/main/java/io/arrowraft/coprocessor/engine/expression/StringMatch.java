@@ -1,5 +1,7 @@
 package io.arrowraft.coprocessor.engine.expression;
 
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
@@ -12,9 +14,17 @@ final class StringMatch implements Evaluator {
   private final ScalarFunction function;
   private final Evaluator text;
   private final Evaluator part;
-  private final LongVector result = new LongVector(DataType.BOOLEAN);
+  private final LongVector result;
+  private final WorkMeter meter;
 
-  StringMatch(ScalarFunction function, Evaluator text, Evaluator part) {
+  StringMatch(
+      ScalarFunction function,
+      Evaluator text,
+      Evaluator part,
+      HeapAllocator memory,
+      WorkMeter meter) {
+    result = new LongVector(DataType.BOOLEAN, memory);
+    this.meter = meter;
     this.function = function;
     this.text = text;
     this.part = part;
@@ -27,6 +37,7 @@ final class StringMatch implements Evaluator {
     BytesVector b = (BytesVector) part.evaluate(batch);
     StrictOperands.begin(result, a, b, count);
     for (int i = 0; i < count; i++) {
+      meter.charge(a.lengths[i]);
       int slack = a.lengths[i] - b.lengths[i];
       boolean found =
           slack >= 0
@@ -45,10 +56,20 @@ final class StringMatch implements Evaluator {
     return BytesVector.same(a.data, a.starts[row] + shift, b.data, b.starts[row], b.lengths[row]);
   }
 
-  private static boolean contains(BytesVector a, BytesVector b, int row, int slack) {
+  /** Quadratic in the worst case, so every position at which the first byte matches is charged. */
+  private boolean contains(BytesVector a, BytesVector b, int row, int slack) {
+    int length = b.lengths[row];
+    if (length == 0) {
+      return true;
+    }
+    byte first = b.data.get(b.starts[row]);
+    int start = a.starts[row];
     for (int shift = 0; shift <= slack; shift++) {
-      if (sameAt(a, b, row, shift)) {
-        return true;
+      if (a.data.get(start + shift) == first) {
+        meter.charge(length);
+        if (sameAt(a, b, row, shift)) {
+          return true;
+        }
       }
     }
     return false;

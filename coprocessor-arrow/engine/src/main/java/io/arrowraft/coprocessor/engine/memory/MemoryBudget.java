@@ -1,37 +1,72 @@
 package io.arrowraft.coprocessor.engine.memory;
 
 /**
- * The memory of one execution: what it holds, and whether it may hold more. An execution that finds
- * no room hands on what it has gathered; one whose steps need all rows at once cannot, and fails.
+ * The memory of one execution, of two kinds.
+ *
+ * <ul>
+ *   <li><em>Working memory</em> holds one batch on its way through the plan. It is allocated from
+ *       the budget itself.
+ *   <li><em>Gathered memory</em> holds the groups or top rows of a step, and is allocated from its
+ *       {@link Share}. When it runs short, the step emits a partial result; a plan that cannot do
+ *       that fails.
+ * </ul>
+ *
+ * <p>Both together never exceed the total limit, whatever the {@link MemoryAccount} would grant.
  */
-public final class MemoryBudget {
+public final class MemoryBudget extends HeapAllocator {
   private final long limit;
+  private final long totalLimit;
   private final MemoryAccount account;
   private final boolean canHandOn;
-  private long needed;
+  private long working;
   private long gathered;
   private boolean wasShort;
 
   /**
-   * @param limit of what is gathered
+   * @param limit of gathered memory, in bytes
+   * @param totalLimit of all memory, in bytes
    * @param canHandOn whether the execution can send what it has gathered at any time
    */
-  public MemoryBudget(long limit, MemoryAccount account, boolean canHandOn) {
-    this.limit = limit;
+  public MemoryBudget(long limit, long totalLimit, MemoryAccount account, boolean canHandOn) {
+    // The other half is for working memory, and for the batch that crosses the limit.
+    this.limit = canHandOn ? Math.min(limit, totalLimit / 2) : limit;
+    this.totalLimit = totalLimit;
     this.account = account;
     this.canHandOn = canHandOn;
   }
 
-  /** Takes what the execution needs however few rows there are; the limit is not for that. */
-  public void need(long bytes) {
-    account.grow(bytes);
-    needed += bytes;
+  /** A budget for work that is not part of a plan and has a fixed limit of its own. */
+  public static MemoryBudget standalone(long totalLimit) {
+    return new MemoryBudget(totalLimit, totalLimit, MemoryAccount.UNSHARED, false);
   }
 
+  @Override
+  public void reserve(long bytes) {
+    requireWithinTotal(bytes);
+    account.grow(bytes);
+    working += bytes;
+  }
+
+  @Override
   public void release(long bytes) {
     account.shrink(bytes);
-    needed -= bytes;
-    requireNotNegative(needed);
+    working -= bytes;
+    requireNotNegative(working);
+  }
+
+  @Override
+  public boolean isUnderPressure() {
+    return working > totalLimit / 4;
+  }
+
+  private boolean isWithinTotal(long bytes) {
+    return bytes <= totalLimit - working - gathered;
+  }
+
+  private void requireWithinTotal(long bytes) {
+    if (!isWithinTotal(bytes)) {
+      throw MemoryLimitExceeded.ofTotal(working + gathered + bytes, totalLimit);
+    }
   }
 
   /** Whether there is room to gather more. */
@@ -40,7 +75,7 @@ public final class MemoryBudget {
       gather(bytes);
       return true;
     }
-    if (gathered + bytes > limit || !account.tryGrow(bytes)) {
+    if (gathered + bytes > limit || !isWithinTotal(bytes) || !account.tryGrow(bytes)) {
       return false;
     }
     gathered += bytes;
@@ -50,11 +85,10 @@ public final class MemoryBudget {
   /** Takes what rows bring that are already here, and remembers if there was no room for it. */
   private void gather(long bytes) {
     if (gathered + bytes > limit) {
-      if (!canHandOn) {
-        throw new MemoryLimitExceeded(limit);
-      }
+      requireHandingOn();
       wasShort = true;
     }
+    requireWithinTotal(bytes);
     if (!account.tryGrow(bytes)) {
       account.grow(bytes);
       wasShort = true;
@@ -80,57 +114,80 @@ public final class MemoryBudget {
     return wasShort;
   }
 
-  /** For who finds no room although every request was granted: arrays have a longest length. */
+  /** Fails unless the execution can emit a partial result to free its gathered memory. */
   public void requireHandingOn() {
     if (!canHandOn) {
-      throw new MemoryLimitExceeded(limit);
+      throw MemoryLimitExceeded.ofGathered(limit);
     }
   }
 
   /** Gives everything back. */
   public void close() {
-    account.shrink(needed + gathered);
-    needed = 0;
+    account.shrink(working + gathered);
+    working = 0;
     gathered = 0;
   }
 
-  /** What one step has gathered; all of it is freed when the step has handed it on. */
-  public final class Share {
-    private long bytes;
+  /** The allocator of one step's groups or top rows. */
+  public final class Share extends HeapAllocator {
+    private long allocated;
+    // At least what is allocated and at least the baseline; the excess over that is gathered.
+    private long reserved;
+    private long baseline = Long.MAX_VALUE;
 
-    /** Whether there is room for {@code more}, which the step can do without. */
-    public boolean tryTake(long more) {
-      if (!tryGather(more)) {
-        return false;
+    /**
+     * Ends the construction of the step. What it has allocated so far is working memory and stays
+     * reserved, so that a few groups never depend on memory to spare.
+     */
+    public void fixBaseline() {
+      baseline = reserved;
+    }
+
+    /** Reserves {@code bytes} for the next allocations, if that much memory is to spare. */
+    public boolean tryReserve(long bytes) {
+      long missing = allocated + bytes - reserved;
+      if (missing > 0) {
+        if (!tryGather(missing)) {
+          return false;
+        }
+        reserved += missing;
       }
-      bytes += more;
       return true;
     }
 
-    /** Takes what the rows of the batch under way bring. */
-    public void take(long more) {
-      gather(more);
-      bytes += more;
-    }
-
-    /** Gives back all that the step holds. */
-    public void release() {
-      release(bytes);
-    }
-
-    public void release(long less) {
-      free(less);
-      bytes -= less;
-      requireNotNegative(bytes);
-    }
-
-    /** Says how much the step holds, of which it knew only afterwards. */
-    public void settle(long held) {
-      if (held > bytes) {
-        take(held - bytes);
-      } else {
-        release(bytes - held);
+    @Override
+    public void reserve(long bytes) {
+      long missing = allocated + bytes - reserved;
+      if (missing > 0) {
+        if (baseline == Long.MAX_VALUE) {
+          MemoryBudget.this.reserve(missing);
+        } else {
+          gather(missing);
+        }
+        reserved += missing;
       }
+      allocated += bytes;
+    }
+
+    @Override
+    public void release(long bytes) {
+      allocated -= bytes;
+      requireNotNegative(allocated);
+      long excess = reserved - Math.max(allocated, baseline);
+      if (bytes > 0 && excess > 0) {
+        free(excess);
+        reserved -= excess;
+      }
+    }
+
+    /** Releases everything that was allocated; the step must drop all references to it. */
+    public void releaseAll() {
+      release(allocated);
+    }
+
+    @Override
+    public boolean isUnderPressure() {
+      return false;
     }
 
     public boolean isShort() {

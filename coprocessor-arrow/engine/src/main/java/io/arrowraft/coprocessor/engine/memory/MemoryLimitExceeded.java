@@ -1,17 +1,31 @@
 package io.arrowraft.coprocessor.engine.memory;
 
-/**
- * An execution that needs all its rows at once, and more memory for them than it may hold. The same
- * request fails again. Partial aggregations and top-n never do: they hand on what they have.
- */
+/** An execution needs more memory than a plan may have. A retry fails in the same way. */
 public final class MemoryLimitExceeded extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  MemoryLimitExceeded(long limit) {
-    super(
+  private MemoryLimitExceeded(String message) {
+    super(message);
+  }
+
+  static MemoryLimitExceeded ofGathered(long limit) {
+    return new MemoryLimitExceeded(
         "the execution needs more than memoryLimitBytes = "
             + limit
             + "; this plan needs all its rows at once: group or sort by fewer distinct values, return"
             + " less, or raise the limit");
+  }
+
+  static MemoryLimitExceeded ofTotal(long needed, long limit) {
+    return new MemoryLimitExceeded(
+        "the plan needs at least %d bytes of memory and the limit is %d bytes; compute fewer or shorter values for each row, or give the store more memory"
+            .formatted(needed, limit));
+  }
+
+  /** A result row that does not fit into a response. */
+  public static MemoryLimitExceeded ofResult(long bytes, long limit) {
+    return new MemoryLimitExceeded(
+        "a result batch has %d bytes and the limit is %d bytes; return fewer or shorter values for each row"
+            .formatted(bytes, limit));
   }
 }

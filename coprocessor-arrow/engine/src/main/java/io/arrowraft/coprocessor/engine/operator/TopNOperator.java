@@ -1,16 +1,21 @@
 package io.arrowraft.coprocessor.engine.operator;
 
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.condition.ScanCondition;
 import io.arrowraft.coprocessor.engine.expression.Evaluator;
+import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
 import io.arrowraft.coprocessor.engine.expression.Expressions;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.memory.RowFootprint;
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.Expression.ColumnReference;
+import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.SortKey;
 import io.arrowraft.table.DataType;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,67 +26,65 @@ import java.util.stream.Stream;
  * are handed on; of later ones only those count that come before the last of them.
  */
 public final class TopNOperator extends PhysicalOperator {
-  private static final long SORT_BYTES = 24;
+
   private static final int SHRINK_ROWS_MIN = 64;
 
   private final List<SortKey> keys;
   private final List<Evaluator> keyEvaluators;
   private final int wanted;
   private final MemoryBudget.Share memory;
-  private final long bytesMin;
+  private final HeapAllocator budget;
+  private final WorkMeter meter;
+  private final RowFootprint resultFootprint;
+  private final Vector[] batchKeys;
+  private final int[] positions;
   private final int capacity;
-  private Vector[] rows;
-  private Vector[] keyRows;
+  private final Vector[] rows;
+  private final Vector[] keyRows;
   private int count;
-  // The keys of one row. There are as many rows as are wanted up to it; null if not yet.
-  private Vector[] bar;
+  // The keys of one row. There are as many rows as are wanted up to it, if hasBar is set.
+  private final Vector[] bar;
+  private boolean hasBar;
   private int[] drainOrder;
   private int drained;
   private final RowBatch result;
 
   public TopNOperator(
-      List<SortKey> keys,
-      List<Evaluator> keyEvaluators,
-      int wanted,
+      PlanStep.TopN node,
       List<DataType> types,
+      ExpressionCompiler compiler,
       MemoryBudget budget,
+      RowFootprint resultFootprint,
       PhysicalOperator next) {
     super(next);
-    this.keys = keys;
-    this.keyEvaluators = keyEvaluators;
-    this.wanted = wanted;
+    this.budget = budget;
+    this.resultFootprint = resultFootprint;
+    keys = node.keys();
+    keyEvaluators = keys.stream().map(key -> compiler.compile(key.expression())).toList();
+    wanted = node.count();
+    meter = compiler.meter();
     capacity = Math.max(2 * wanted, RowBatch.ROWS_MAX);
-    rows = vectors(types);
-    keyRows = vectors(keys.stream().map(key -> key.expression().type()).toList());
-    memory = budget.new Share();
-    bytesMin = heapBytes();
-    budget.need(bytesMin);
+    positions = budget.ints(RowBatch.ROWS_MAX);
+    batchKeys = new Vector[keys.size()];
+    bar = new Vector[keys.size()];
+    Arrays.setAll(bar, k -> Vector.of(keys.get(k).expression().type(), budget));
     result = new RowBatch(types.size());
-    for (int i = 0; i < types.size(); i++) {
-      result.columns[i] = Vector.of(types.get(i));
-    }
+    Arrays.setAll(result.columns, c -> Vector.of(types.get(c), budget));
+    memory = budget.new Share();
+    rows = new Vector[types.size()];
+    keyRows = new Vector[keys.size()];
+    begin();
+    memory.fixBaseline();
   }
 
-  private static Vector[] emptied(Vector[] vectors) {
-    return vectors(Arrays.stream(vectors).map(vector -> vector.type).toList());
-  }
-
-  private static Vector[] vectors(List<DataType> types) {
-    Vector[] vectors = types.stream().map(Vector::of).toArray(Vector[]::new);
-    for (Vector vector : vectors) {
-      vector.reserve(RowBatch.ROWS_MAX);
-    }
-    return vectors;
+  private Vector newVector(DataType type, int rowCount) {
+    Vector vector = Vector.of(type, memory);
+    vector.reserve(Math.max(rowCount, RowBatch.ROWS_MAX));
+    return vector;
   }
 
   private Stream<Vector> kept() {
     return Stream.concat(Arrays.stream(rows), Arrays.stream(keyRows));
-  }
-
-  /** With what sorting needs: a number for each row, and a place for it. */
-  private long heapBytes() {
-    return kept().mapToLong(Vector::heapBytes).sum()
-        + SORT_BYTES * Math.max(count, RowBatch.ROWS_MAX);
   }
 
   @Override
@@ -92,12 +95,11 @@ public final class TopNOperator extends PhysicalOperator {
       after = count + RowBatch.ROWS_MAX;
     }
     long bytes = bytesToMakeRoom(after);
-    if (count > 0 && (memory.isShort() || (bytes > 0 && !memory.tryTake(bytes)))) {
+    if (count > 0 && (memory.isShort() || (bytes > 0 && !memory.tryReserve(bytes)))) {
       return false;
     }
     int rowsAfter = after;
     kept().forEach(vector -> vector.makeRoom(rowsAfter));
-    account();
     return super.makeRoom();
   }
 
@@ -110,13 +112,13 @@ public final class TopNOperator extends PhysicalOperator {
     if (wanted == 0) {
       return;
     }
-    Vector[] batchKeys = new Vector[keys.size()];
+
     for (int k = 0; k < batchKeys.length; k++) {
       batchKeys[k] = keyEvaluators.get(k).evaluate(batch);
       batchKeys[k].raiseErrors(batch.count);
     }
     for (int row = 0; row < batch.count; row++) {
-      if (bar != null && compare(batchKeys, row, bar, 0) >= 0) {
+      if (hasBar && compare(batchKeys, row, bar, 0) >= 0) {
         continue;
       }
       append(rows, batch.columns, row);
@@ -129,7 +131,6 @@ public final class TopNOperator extends PhysicalOperator {
     if (count >= Math.max(2 * wanted, SHRINK_ROWS_MIN)) {
       shrink(); // the sooner the bar rises, the fewer rows the scan decodes
     }
-    account();
   }
 
   @Override
@@ -141,7 +142,7 @@ public final class TopNOperator extends PhysicalOperator {
       return Optional.empty();
     }
     return Optional.of(
-        new TopNThreshold(keys, column.index(), wanted, () -> bar == null ? null : bar[0]));
+        new TopNThreshold(keys, column.index(), wanted, () -> hasBar ? bar[0] : null, budget));
   }
 
   private void append(Vector[] targets, Vector[] sources, int row) {
@@ -151,57 +152,43 @@ public final class TopNOperator extends PhysicalOperator {
     }
   }
 
-  private void account() {
-    memory.settle(Math.max(0, heapBytes() - bytesMin));
-  }
-
   /** Keeps the first {@link #wanted} rows of the order. */
   private void shrink() {
     int[] order = first();
-    memory.take(heapBytes() * order.length / count); // both are there for a moment
-    rows = taken(rows, order);
-    keyRows = taken(keyRows, order);
+    retain(rows, order);
+    retain(keyRows, order);
     count = order.length;
+    memory.release((long) Integer.BYTES * order.length);
   }
 
-  private static Vector[] taken(Vector[] vectors, int[] order) {
-    Vector[] result = new Vector[vectors.length];
+  private void retain(Vector[] vectors, int[] order) {
     for (int c = 0; c < vectors.length; c++) {
-      result[c] = Vector.of(vectors[c].type);
-      result[c].reserve(Math.max(order.length, RowBatch.ROWS_MAX));
+      Vector retained = newVector(vectors[c].type, order.length);
       for (int i = 0; i < order.length; i++) {
-        result[c].copyRow(i, vectors[c], order[i]);
+        retained.copyRow(i, vectors[c], order[i]);
       }
+      vectors[c].free();
+      vectors[c] = retained;
     }
-    return result;
   }
 
   /** The places of the first {@link #wanted} rows, in order. */
   private int[] first() {
-    int[] order = sorted();
+    int[] order = RowOrder.sorted(count, (a, b) -> compare(keyRows, a, keyRows, b), memory);
     if (order.length < wanted) {
       return order;
     }
-    int[] first = Arrays.copyOf(order, wanted);
-    bar = new Vector[keyRows.length];
     for (int k = 0; k < bar.length; k++) {
-      bar[k] = Vector.of(keyRows[k].type);
-      bar[k].reserve(1);
-      bar[k].copyRow(0, keyRows[k], first[wanted - 1]);
+      bar[k].reset(1);
+      bar[k].copyRow(0, keyRows[k], order[wanted - 1]);
     }
-    return first;
-  }
-
-  private int[] sorted() {
-    Integer[] order = new Integer[count];
-    Arrays.setAll(order, i -> i);
-    Comparator<Integer> comparator = (a, b) -> compare(keyRows, a, keyRows, b);
-    Arrays.sort(order, comparator);
-    return Arrays.stream(order).mapToInt(Integer::intValue).toArray();
+    hasBar = true;
+    return memory.resize(order, wanted);
   }
 
   private int compare(Vector[] left, int a, Vector[] right, int b) {
     for (int k = 0; k < left.length; k++) {
+      meter.charge(left[k].stepsToCompare(a));
       int sign = compareKey(keys.get(k), left[k], a, right[k], b);
       if (sign != 0) {
         return sign;
@@ -228,31 +215,46 @@ public final class TopNOperator extends PhysicalOperator {
     if (drainOrder == null) {
       drainOrder = wanted == 0 ? new int[0] : first();
     }
-    int batch = Math.min(RowBatch.ROWS_MAX, drainOrder.length - drained);
-    if (batch > 0) {
-      int[] positions = Arrays.copyOfRange(drainOrder, drained, drained + batch);
-      for (int c = 0; c < rows.length; c++) {
-        result.columns[c].gather(rows[c], positions, batch);
+    if (drained == drainOrder.length) {
+      // One call after the last rows, because the output borrows their bytes until it is flushed.
+      memory.releaseAll();
+      begin();
+      return false;
+    }
+    int batch = 0;
+    for (long bytes = 0; batch < RowBatch.ROWS_MAX && drained < drainOrder.length; batch++) {
+      bytes += stringBytes(drainOrder[drained]);
+      if (!resultFootprint.fits(batch + 1, bytes)) {
+        break;
       }
-      result.count = batch;
-      drained += batch;
-      next.accept(result);
+      positions[batch] = drainOrder[drained++];
     }
-    if (drained < drainOrder.length) {
-      return true;
+    for (int c = 0; c < rows.length; c++) {
+      result.columns[c].gather(rows[c], positions, batch);
     }
-    begin();
-    return false;
+    result.count = batch;
+    next.accept(result);
+    return true;
+  }
+
+  private long stringBytes(int row) {
+    long bytes = 0;
+    for (Vector vector : rows) {
+      bytes += vector instanceof BytesVector text ? text.lengths[row] : 0;
+    }
+    return bytes;
   }
 
   /** Without any row; the bar stays, since the rows that it stands for have been handed on. */
   private void begin() {
-    rows = emptied(rows);
-    keyRows = emptied(keyRows);
+    Arrays.setAll(rows, c -> newVector(result.columns[c].type, 0));
+    Arrays.setAll(keyRows, k -> newVector(bar[k].type, 0));
     count = 0;
     drainOrder = null;
     drained = 0;
-    memory.release();
+    for (Vector vector : result.columns) {
+      vector.reset(0); // drops the borrowed bytes
+    }
   }
 
   @Override

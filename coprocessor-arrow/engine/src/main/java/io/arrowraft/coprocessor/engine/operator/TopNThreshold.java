@@ -3,6 +3,7 @@ package io.arrowraft.coprocessor.engine.operator;
 import io.arrowraft.coprocessor.engine.condition.LongRange;
 import io.arrowraft.coprocessor.engine.condition.ScanCondition;
 import io.arrowraft.coprocessor.engine.condition.Verdict;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.source.ColumnStatistics;
 import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
@@ -23,12 +24,14 @@ final class TopNThreshold implements ScanCondition {
   private final int[] columns;
   private final int wanted;
   private final Supplier<Vector> bar;
-  private final long[] sorted = new long[RowBatch.ROWS_MAX];
+  private final long[] sorted;
 
   /**
    * @param bar the first key of the n-th row so far; null while there are fewer
    */
-  TopNThreshold(List<SortKey> keys, int column, int wanted, Supplier<Vector> bar) {
+  TopNThreshold(
+      List<SortKey> keys, int column, int wanted, Supplier<Vector> bar, HeapAllocator memory) {
+    sorted = memory.longs(RowBatch.ROWS_MAX);
     key = keys.get(0);
     tiesPass = keys.size() > 1;
     columns = new int[] {column};

@@ -2,6 +2,7 @@ package io.arrowraft.coprocessor.engine.output;
 
 import com.google.flatbuffers.FlatBufferBuilder;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -24,6 +25,9 @@ public final class BatchEncoder implements AutoCloseable {
   private static final int ALIGNMENT = 8;
   private static final int CONTINUATION = -1;
   private static final int PREFIX_BYTES = 8;
+
+  /** Below the 64 MiB that a client accepts; it would take a larger message for a broken stream. */
+  private static final int MESSAGE_BYTES_MAX = 60 << 20;
 
   private final BufferAllocator allocator;
   private final MemoryBudget budget;
@@ -52,8 +56,11 @@ public final class BatchEncoder implements AutoCloseable {
     }
     ByteBuffer metadata = metadata(columns, body, rows, bodyBytes);
     int metadataBytes = (int) aligned(PREFIX_BYTES + metadata.remaining()) - PREFIX_BYTES;
-    int total = Math.toIntExact(PREFIX_BYTES + metadataBytes + bodyBytes);
-    ByteBuffer message = reserve(total);
+    long total = PREFIX_BYTES + metadataBytes + bodyBytes;
+    if (total > MESSAGE_BYTES_MAX) {
+      throw MemoryLimitExceeded.ofResult(total, MESSAGE_BYTES_MAX);
+    }
+    ByteBuffer message = reserve((int) total);
     message.putInt(CONTINUATION).putInt(metadataBytes).put(metadata);
     pad(message, PREFIX_BYTES + metadataBytes);
     for (Segment segment : body) {
@@ -107,7 +114,7 @@ public final class BatchEncoder implements AutoCloseable {
     if (target == null || target.capacity() < bytes) {
       close();
       long rounded = allocator.getRoundingPolicy().getRoundedSize(bytes);
-      budget.need(rounded);
+      budget.reserve(rounded);
       try {
         target = allocator.buffer(rounded);
       } catch (RuntimeException refused) {

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.output;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
@@ -21,16 +22,21 @@ final class OutputColumn {
   /** Text up to this length is copied as three words, whatever follows it: no call, no branch. */
   private static final int SHORT_TEXT_BYTES = 3 * Long.BYTES;
 
+  private static final int INITIAL_BYTES = 1024;
+
   private final DataType type;
   // Bytes of one value; 0 for bits, -1 for values of any length.
   private final int width;
-  private byte[] validity = new byte[128];
+  private final HeapAllocator memory;
+  private byte[] validity;
   private int nullCount;
   private ByteBuffer data;
   private ByteBuffer offsets;
   private int dataBytes;
 
-  OutputColumn(DataType type) {
+  OutputColumn(DataType type, HeapAllocator memory) {
+    this.memory = memory;
+    validity = memory.bytes(128);
     this.type = type;
     width =
         switch (type.kind()) {
@@ -42,26 +48,24 @@ final class OutputColumn {
           case DECIMAL -> 16;
           case STRING, JSON, BINARY -> -1;
         };
-    data = allocate(1024);
-    offsets = allocate(width < 0 ? 1024 : 4);
+    data = memory.buffer(INITIAL_BYTES);
+    offsets = memory.buffer(width < 0 ? INITIAL_BYTES : 4);
   }
 
-  private static ByteBuffer allocate(int bytes) {
-    return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
-  }
-
-  private static ByteBuffer withRoom(ByteBuffer buffer, int bytes) {
-    if (bytes <= buffer.capacity()) {
-      return buffer;
-    }
-    ByteBuffer larger = allocate(Math.max(bytes, (int) Math.min(1L << 30, buffer.capacity() * 2L)));
-    return larger.put(0, buffer, 0, buffer.capacity());
+  private ByteBuffer withRoom(ByteBuffer buffer, long bytes) {
+    int capacity = buffer.capacity();
+    return bytes <= capacity
+        ? buffer
+        : memory.resize(buffer, Math.max(bytes, 2L * capacity), capacity);
   }
 
   void clear() {
     Arrays.fill(validity, (byte) 0);
     if (width == 0) {
       Arrays.fill(data.array(), (byte) 0);
+    }
+    if (data.capacity() / 4 > Math.max(INITIAL_BYTES, dataBytes) && memory.isUnderPressure()) {
+      data = memory.resize(data, Math.max(INITIAL_BYTES, dataBytes), 0);
     }
     nullCount = 0;
     dataBytes = 0;
@@ -86,7 +90,7 @@ final class OutputColumn {
 
   private void appendValidity(Vector vector, int from, int to, int rows, int total) {
     if (validity.length * 8 < total) {
-      validity = Arrays.copyOf(validity, Math.max((total + 7) / 8, validity.length * 2));
+      validity = memory.resize(validity, Math.max((total + 7) / 8, validity.length * 2));
     }
     if (!vector.hasNulls) {
       int row = rows;
@@ -166,7 +170,7 @@ final class OutputColumn {
   }
 
   private void appendBytes(BytesVector vector, int from, int to, int rows) {
-    offsets = withRoom(offsets, (rows + to - from + 1) * Integer.BYTES);
+    offsets = withRoom(offsets, (rows + to - from + 1L) * Integer.BYTES);
     offsets.putInt(rows * Integer.BYTES, dataBytes);
     byte[] ends = offsets.array();
     int[] starts = vector.starts;
@@ -179,7 +183,7 @@ final class OutputColumn {
       end += lengths[i];
       INT.set(ends, (rows + i - from + 1) * Integer.BYTES, (int) end);
     }
-    data = withRoom(data, Math.toIntExact(end + SHORT_TEXT_BYTES));
+    data = withRoom(data, end + SHORT_TEXT_BYTES);
     if (gaps == 0) {
       vector.data.get(starts[from], data.array(), dataBytes, (int) end - dataBytes);
     } else {
@@ -235,10 +239,5 @@ final class OutputColumn {
 
   byte[] data() {
     return data.array();
-  }
-
-  /** Heap bytes that this column holds. */
-  long capacityBytes() {
-    return (long) validity.length + data.capacity() + offsets.capacity();
   }
 }

@@ -1,6 +1,6 @@
 package io.arrowraft.coprocessor.engine.output;
 
-import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
@@ -14,20 +14,20 @@ public final class OutputOperator extends PhysicalOperator {
   private final int rowsMax;
   private final int bytesMax;
   private final List<OutputColumn> columns;
-  private final MemoryBudget budget;
+
   private int rows;
-  private long accounted;
+
   // Rows that came with the last ones but belong to the next batch.
   private RowBatch rest;
   private int restFrom;
   private int restTo;
 
-  public OutputOperator(List<DataType> types, int rowsMax, int bytesMax, MemoryBudget budget) {
+  public OutputOperator(List<DataType> types, int rowsMax, int bytesMax, HeapAllocator memory) {
     super(null);
     this.rowsMax = rowsMax;
     this.bytesMax = bytesMax;
-    this.budget = budget;
-    columns = types.stream().map(OutputColumn::new).toList();
+
+    columns = types.stream().map(type -> new OutputColumn(type, memory)).toList();
   }
 
   @Override
@@ -45,16 +45,11 @@ public final class OutputOperator extends PhysicalOperator {
 
   private void take(RowBatch batch, int from, int end) {
     int to = fitting(batch, from, Math.min(end, from + rowsMax - rows));
-    long bytes = 0;
     for (int c = 0; c < columns.size(); c++) {
       columns.get(c).append(batch.columns[c], from, to, rows);
-      bytes += columns.get(c).capacityBytes();
     }
     rows += to - from;
-    if (bytes > accounted) {
-      budget.need(bytes - accounted);
-      accounted = bytes;
-    }
+
     rest = to < end ? batch : null;
     restFrom = to;
     // Kept apart: a limit sets the count of its batch back when this step returns.

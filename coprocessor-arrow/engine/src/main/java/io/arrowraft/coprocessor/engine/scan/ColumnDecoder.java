@@ -1,11 +1,11 @@
 package io.arrowraft.coprocessor.engine.scan;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LiteralVectors;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
-import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.table.ColumnSource;
@@ -25,21 +25,24 @@ final class ColumnDecoder {
   private final boolean unsigned;
   private final Vector defaultValue;
   private final KeyDecoder keys;
-  private final int[] starts = new int[RowBatch.ROWS_MAX];
-  private final int[] ends = new int[RowBatch.ROWS_MAX];
+  private final int[] starts;
+  private final int[] ends;
   private final long[] pair = new long[2];
   private DecimalLayout layout;
 
   /**
    * @param wanted the column's position among those that {@link RawRows} looks for
+   * @param starts scratch space for one batch, as is {@code ends}
    */
-  ColumnDecoder(ScanColumn column, int wanted) {
+  ColumnDecoder(ScanColumn column, int wanted, HeapAllocator memory, int[] starts, int[] ends) {
+    this.starts = starts;
+    this.ends = ends;
     type = column.type();
     source = column.source();
     this.wanted = wanted;
     unsigned = column.unsigned();
     keys = new KeyDecoder(column);
-    defaultValue = Vector.of(type);
+    defaultValue = Vector.of(type, memory);
     defaultValue.reset(1);
     column
         .defaultValue()

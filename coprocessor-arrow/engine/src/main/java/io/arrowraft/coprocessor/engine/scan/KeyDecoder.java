@@ -88,9 +88,7 @@ final class KeyDecoder {
         }
       }
       if (source instanceof ColumnSource.IndexHandle) {
-        byte[] handle = new byte[end - at];
-        datums.get(at, handle);
-        ((BytesVector) target).set(i, handle);
+        ((BytesVector) target).set(i, datums, at, end - at);
       } else if (at < end && Datums.isNull(datums, at)) {
         target.markNull(i);
       } else {

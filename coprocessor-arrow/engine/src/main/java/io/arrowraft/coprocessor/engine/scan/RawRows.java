@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.scan;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.table.CorruptRowException;
@@ -14,12 +15,14 @@ import java.nio.ByteBuffer;
  */
 final class RawRows {
   private final RowShapes shapes;
-  private final RowShape[] shapeOf = new RowShape[RowBatch.ROWS_MAX];
+  private final RowShape[] shapeOf;
   private KeyValueBatch batch;
   private boolean shapesKnown;
   private boolean uniform;
 
-  RawRows(long[] columnIds) {
+  RawRows(long[] columnIds, HeapAllocator memory) {
+    memory.reserve(RowShapes.heapBytes(columnIds.length));
+    shapeOf = memory.resize(new RowShape[0], RowBatch.ROWS_MAX);
     shapes = new RowShapes(columnIds);
   }
 

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.scan;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
@@ -12,10 +13,12 @@ public final class RowDecoder {
   private final ColumnDecoder[] decoders;
   private final RawRows rows;
 
-  public RowDecoder(List<ScanColumn> columns) {
+  public RowDecoder(List<ScanColumn> columns, HeapAllocator memory) {
+    int[] starts = memory.ints(RowBatch.ROWS_MAX);
+    int[] ends = memory.ints(RowBatch.ROWS_MAX);
     decoders = new ColumnDecoder[columns.size()];
-    Arrays.setAll(decoders, i -> new ColumnDecoder(columns.get(i), i));
-    rows = new RawRows(columns.stream().mapToLong(ScanColumn::columnId).toArray());
+    Arrays.setAll(decoders, i -> new ColumnDecoder(columns.get(i), i, memory, starts, ends));
+    rows = new RawRows(columns.stream().mapToLong(ScanColumn::columnId).toArray(), memory);
   }
 
   /** Goes on to a batch of at most {@link RowBatch#ROWS_MAX} rows. */

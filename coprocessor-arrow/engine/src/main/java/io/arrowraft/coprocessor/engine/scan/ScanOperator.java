@@ -3,6 +3,7 @@ package io.arrowraft.coprocessor.engine.scan;
 import io.arrowraft.coprocessor.engine.condition.ScanCondition;
 import io.arrowraft.coprocessor.engine.condition.Verdict;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
+import io.arrowraft.coprocessor.engine.memory.RowFootprint;
 import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
 import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
@@ -25,6 +26,7 @@ public final class ScanOperator {
   private final List<ScanCondition> conditions;
   private final int[] laterColumns;
   private final PhysicalOperator next;
+  private final RowFootprint footprint;
   private final MemoryBudget budget;
 
   // Of each column the last condition that reads it: their number if a later step does, -1 if none.
@@ -33,11 +35,14 @@ public final class ScanOperator {
   private final RowBatch batch;
   private final boolean[] isRead;
   private final boolean[] passedByAll;
-  private final int[] alive = new int[RowBatch.ROWS_MAX];
-  private final int[] kept = new int[RowBatch.ROWS_MAX];
+  private final int[] alive;
+  private final int[] kept;
 
   // Null unless a window is being read.
   private WindowCursor cursor;
+  // Null unless stored rows are pending, from the row at storedFrom on.
+  private KeyValueBatch stored;
+  private int storedFrom;
   private long accountedBytes;
 
   /**
@@ -49,19 +54,23 @@ public final class ScanOperator {
       List<ScanCondition> selection,
       boolean[] neededLater,
       PhysicalOperator next,
+      RowFootprint footprint,
       MemoryBudget budget) {
+    this.footprint = footprint;
+    alive = budget.ints(RowBatch.ROWS_MAX);
+    kept = budget.ints(RowBatch.ROWS_MAX);
     this.next = next;
     this.budget = budget;
     int width = scan.columns().size();
-    decoder = new RowDecoder(scan.columns());
+    decoder = new RowDecoder(scan.columns(), budget);
     descending = scan.descending();
     conditions = Stream.concat(selection.stream(), next.dynamicFilter().stream()).toList();
     laterColumns = IntStream.range(0, width).filter(i -> neededLater[i]).toArray();
     batch = new RowBatch(width);
-    Arrays.setAll(batch.columns, i -> Vector.of(scan.columns().get(i).type()));
-    isRead = new boolean[width];
-    passedByAll = new boolean[conditions.size()];
-    lastReader = new int[width];
+    Arrays.setAll(batch.columns, i -> Vector.of(scan.columns().get(i).type(), budget));
+    isRead = budget.resize(new boolean[0], width);
+    passedByAll = budget.resize(new boolean[0], conditions.size());
+    lastReader = budget.ints(width);
     Arrays.setAll(lastReader, i -> neededLater[i] ? conditions.size() : -1);
     for (int c = 0; c < conditions.size(); c++) {
       for (int column : conditions.get(c).columns()) {
@@ -70,14 +79,42 @@ public final class ScanOperator {
     }
   }
 
-  /** Pushes the stored rows that pass into the next step; returns whether there were any. */
+  /** How many stored rows to request from the source at a time. */
+  public int rowsMax() {
+    return footprint.rowsMax(RowBatch.ROWS_MAX);
+  }
+
+  /** Begins a batch of stored rows and pushes its first block, as {@link #pushBlock} does. */
   public boolean push(KeyValueBatch rows) {
     decoder.show(rows);
-    for (int i = 0; i < rows.rows(); i++) {
-      alive[i] = i;
-    }
     Arrays.fill(passedByAll, false);
-    return filterAndPush(rows.rows());
+    stored = rows;
+    storedFrom = 0;
+    return pushBlock();
+  }
+
+  /** Lists as many of the pending stored rows as the working memory is meant to hold. */
+  private int nextStoredRows() {
+    int count = stored.rows() - storedFrom;
+    while (!footprint.fits(count, stored.bytesOf(storedFrom, storedFrom + count))) {
+      count /= 2;
+    }
+    for (int i = 0; i < count; i++) {
+      alive[i] = storedFrom + i;
+    }
+    storedFrom += count;
+    if (storedFrom == stored.rows()) {
+      stored = null;
+    }
+    return count;
+  }
+
+  private long stringBytesMax(ColumnWindow window, int rows) {
+    long bytes = 0;
+    for (int column = 0; column < lastReader.length; column++) {
+      bytes += lastReader[column] >= 0 ? window.column(column).stringBytesMax(rows) : 0;
+    }
+    return bytes;
   }
 
   /** Begins a window, and is done with it at once if its statistics say enough. */
@@ -106,19 +143,25 @@ public final class ScanOperator {
       }
     }
     if (bytes > accountedBytes) {
-      budget.need(bytes - accountedBytes);
+      budget.reserve(bytes - accountedBytes);
       accountedBytes = bytes;
+    }
+    while (!footprint.fits(blockRows, stringBytesMax(window, blockRows))) {
+      blockRows /= 2;
     }
     cursor = new WindowCursor(window, blockRows, descending);
   }
 
-  /** Whether rows of the last window are left for {@link #pushBlock}. */
-  public boolean isInWindow() {
-    return cursor != null;
+  /** Whether rows of the last window or batch are left for {@link #pushBlock}. */
+  public boolean hasPendingRows() {
+    return cursor != null || stored != null;
   }
 
-  /** Pushes the rows of the window's next block that pass; returns whether there were any. */
+  /** Pushes the rows of the next block that pass; returns whether there were any. */
   public boolean pushBlock() {
+    if (cursor == null) {
+      return filterAndPush(nextStoredRows());
+    }
     boolean pushed = filterAndPush(cursor.next(alive));
     if (!cursor.hasNext()) {
       cursor = null;

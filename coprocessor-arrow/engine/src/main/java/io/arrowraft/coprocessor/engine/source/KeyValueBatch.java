@@ -1,8 +1,8 @@
 package io.arrowraft.coprocessor.engine.source;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
 
 /**
  * Rows as a source yields them: keys and values, each in one buffer with offsets, and no object per
@@ -12,24 +12,32 @@ import java.util.Arrays;
  * batch. What the batch shows stays unchanged until the next fill.
  */
 public final class KeyValueBatch {
-  private static final int INITIAL_BYTES = 64 << 10;
+  private final HeapAllocator memory;
 
-  // Not allocated for sources that lend theirs.
-  private ByteBuffer ownKeys = allocate(0);
-  private ByteBuffer ownValues = allocate(0);
-  private int[] ownKeyOffsets = new int[1025];
-  private int[] ownValueOffsets = new int[1025];
+  // Empty for sources that lend their buffers.
+  private ByteBuffer ownKeys;
+  private ByteBuffer ownValues;
+  private int[] ownKeyOffsets;
+  private int[] ownValueOffsets;
 
-  private ByteBuffer keys = ownKeys;
-  private ByteBuffer values = ownValues;
-  private int[] keyOffsets = ownKeyOffsets;
-  private int[] valueOffsets = ownValueOffsets;
+  private ByteBuffer keys;
+  private ByteBuffer values;
+  private int[] keyOffsets;
+  private int[] valueOffsets;
   private int rows;
   private long regionId;
   private long[] commitTimestamps = new long[0];
 
-  private static ByteBuffer allocate(int bytes) {
-    return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
+  /**
+   * @param memory for the rows that are appended
+   */
+  public KeyValueBatch(HeapAllocator memory) {
+    this.memory = memory;
+    ownKeys = memory.buffer(0);
+    ownValues = memory.buffer(0);
+    ownKeyOffsets = memory.ints(1);
+    ownValueOffsets = memory.ints(1);
+    clear();
   }
 
   /** Empties the batch; rows can be appended to its own buffers. */
@@ -70,8 +78,8 @@ public final class KeyValueBatch {
   /** Appends a row to the batch's own buffers; call {@link #clear} before the first one. */
   public void append(ByteBuffer key, ByteBuffer value) {
     if (rows + 1 >= ownKeyOffsets.length) {
-      ownKeyOffsets = Arrays.copyOf(ownKeyOffsets, ownKeyOffsets.length * 2);
-      ownValueOffsets = Arrays.copyOf(ownValueOffsets, ownValueOffsets.length * 2);
+      ownKeyOffsets = memory.resize(ownKeyOffsets, ownKeyOffsets.length * 2);
+      ownValueOffsets = memory.resize(ownValueOffsets, ownValueOffsets.length * 2);
       keyOffsets = ownKeyOffsets;
       valueOffsets = ownValueOffsets;
     }
@@ -86,14 +94,11 @@ public final class KeyValueBatch {
     ownValueOffsets[rows] = ownValues.position();
   }
 
-  private static ByteBuffer withRoom(ByteBuffer buffer, int bytes) {
-    if (buffer.remaining() >= bytes) {
-      return buffer;
-    }
-    int least = Math.max(INITIAL_BYTES, buffer.capacity() * 2);
-    ByteBuffer larger = allocate(Math.max(least, Math.addExact(buffer.position(), bytes)));
-    larger.put(buffer.flip());
-    return larger;
+  private ByteBuffer withRoom(ByteBuffer buffer, int bytes) {
+    long needed = (long) buffer.position() + bytes;
+    return needed <= buffer.capacity()
+        ? buffer
+        : memory.resize(buffer, Math.max(needed, 2L * buffer.capacity()), buffer.position());
   }
 
   /** Tells where the rows lie and when each was committed; the array is lent like the buffers. */
@@ -114,6 +119,11 @@ public final class KeyValueBatch {
 
   public int rows() {
     return rows;
+  }
+
+  /** Bytes of the keys and values of the rows from {@code from} to {@code to}, exclusive. */
+  public long bytesOf(int from, int to) {
+    return (long) keyOffsets[to] - keyOffsets[from] + valueOffsets[to] - valueOffsets[from];
   }
 
   /** Little endian; read it at absolute positions only. */

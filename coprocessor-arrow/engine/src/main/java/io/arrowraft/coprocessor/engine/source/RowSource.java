@@ -9,4 +9,11 @@ public interface RowSource {
    * I/O. Yielding no row without being exhausted is allowed.
    */
   FillResult fill(KeyValueBatch batch, int maxRows);
+
+  /**
+   * Whether the caller has cancelled or its deadline has passed. Kernels poll it, so it is cheap.
+   */
+  default boolean isCancelled() {
+    return false;
+  }
 }

@@ -1,9 +1,8 @@
 package io.arrowraft.coprocessor.engine.vector;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.table.DataType;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.Arrays;
 
 /**
  * STRING, JSON and BINARY: each value a place in {@link #data}, which is either borrowed (the row
@@ -16,7 +15,9 @@ public final class BytesVector extends Vector {
   /** As many bytes come in one batch, but for a single longer row. */
   private static final int BATCH_BYTES = 1 << 20;
 
-  private ByteBuffer own = newBuffer(256);
+  private static final int INITIAL_BYTES = 256;
+
+  private ByteBuffer own = memory.buffer(INITIAL_BYTES);
   public ByteBuffer data = own;
   public int[] starts = new int[0];
   public int[] lengths = new int[0];
@@ -27,30 +28,31 @@ public final class BytesVector extends Vector {
   public long[] codes = new long[0];
   private boolean resolved = true;
 
-  public BytesVector(DataType type) {
-    super(type);
-  }
-
-  private static ByteBuffer newBuffer(int bytes) {
-    return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
-  }
-
-  @Override
-  void allocate(int capacity) {
-    starts = new int[capacity];
-    lengths = new int[capacity];
+  public BytesVector(DataType type, HeapAllocator memory) {
+    super(type, memory);
   }
 
   @Override
   void reallocate(int capacity) {
-    starts = Arrays.copyOf(starts, capacity);
-    lengths = Arrays.copyOf(lengths, capacity);
+    starts = memory.resize(starts, capacity);
+    lengths = memory.resize(lengths, capacity);
+  }
+
+  @Override
+  public void free() {
+    super.free();
+    codes = memory.resize(codes, 0);
+    own = memory.resize(own, 0, 0);
+    data = own;
   }
 
   @Override
   void resetValues() {
     dictionary = null;
     resolved = true;
+    if (own.capacity() / 4 > Math.max(INITIAL_BYTES, own.position()) && memory.isUnderPressure()) {
+      own = memory.resize(own, Math.max(INITIAL_BYTES, own.position()), 0);
+    }
     own.clear();
     data = own;
   }
@@ -71,7 +73,7 @@ public final class BytesVector extends Vector {
    */
   public void useDictionary(Dictionary used) {
     if (codes.length < starts.length) {
-      codes = new long[starts.length];
+      codes = memory.resize(codes, starts.length);
     }
     dictionary = used;
     data = used.entries().data;
@@ -116,6 +118,21 @@ public final class BytesVector extends Vector {
     lengths[row] = before + length;
   }
 
+  /** Appends a code point in UTF-8 to the value of a row, under the rule of {@link #append}. */
+  public void appendCodePoint(int row, int point) {
+    int length = point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4;
+    reserveBytes(length);
+    if (lengths[row] == 0) {
+      starts[row] = own.position();
+    }
+    lengths[row] += length;
+    int shift = 6 * (length - 1);
+    own.put((byte) (length == 1 ? point : (0xF00 >> length) | (point >> shift)));
+    for (shift -= 6; shift >= 0; shift -= 6) {
+      own.put((byte) (0x80 | ((point >> shift) & 0x3F)));
+    }
+  }
+
   /** Appends the lowest {@code length} bytes of a word, the highest of them first. */
   public void set(int row, long word, int length) {
     reserveBytes(length);
@@ -135,15 +152,10 @@ public final class BytesVector extends Vector {
 
   private void reserveBytes(int length) {
     if (own.remaining() < length) {
-      ByteBuffer larger =
-          newBuffer(
-              (int)
-                  Math.min(
-                      Integer.MAX_VALUE - 16,
-                      Math.max(own.capacity() * 2L, (long) own.position() + length)));
       boolean shown = isOwn();
-      larger.put(own.flip());
-      own = larger;
+      own =
+          memory.resize(
+              own, Math.max(own.capacity() * 2L, (long) own.position() + length), own.position());
       if (shown) {
         data = own;
       }
@@ -167,11 +179,6 @@ public final class BytesVector extends Vector {
   /** Bytes of the values in the vector's own buffer. */
   public int ownBytes() {
     return own.position();
-  }
-
-  @Override
-  public long heapBytes() {
-    return super.heapBytes() + own.capacity();
   }
 
   private boolean hasRoomForBytes() {
@@ -255,15 +262,14 @@ public final class BytesVector extends Vector {
     return true;
   }
 
-  public byte[] bytesAt(int row) {
-    byte[] bytes = new byte[lengths[row]];
-    data.get(starts[row], bytes);
-    return bytes;
-  }
-
   @Override
   public int bytesPerRow() {
     return 1 + 2 * Integer.BYTES;
+  }
+
+  @Override
+  public int stepsToCompare(int row) {
+    return 1 + lengths[row];
   }
 
   @Override

@@ -1,14 +1,14 @@
 package io.arrowraft.coprocessor.engine.vector;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.table.DataType;
-import java.util.Arrays;
 
 /** FLOAT and DOUBLE; a FLOAT is kept as the double of the same value. */
 public final class DoubleVector extends Vector {
   public double[] values = new double[0];
 
-  public DoubleVector(DataType type) {
-    super(type);
+  public DoubleVector(DataType type, HeapAllocator memory) {
+    super(type, memory);
   }
 
   /** Spark's order: NaN equals NaN and is above all else, -0.0 equals 0.0. */
@@ -31,13 +31,8 @@ public final class DoubleVector extends Vector {
   }
 
   @Override
-  void allocate(int capacity) {
-    values = new double[capacity];
-  }
-
-  @Override
   void reallocate(int capacity) {
-    values = Arrays.copyOf(values, capacity);
+    values = memory.resize(values, capacity);
   }
 
   @Override

@@ -10,17 +10,16 @@ import java.util.Arrays;
 public final class LiteralVectors {
   private LiteralVectors() {}
 
-  /** A vector of {@link RowBatch#ROWS_MAX} rows, filled once. */
-  public static Vector of(Literal literal) {
-    Vector vector = Vector.of(literal.type());
-    vector.reset(RowBatch.ROWS_MAX);
+  /** Resets a vector to the literal in at least {@code rows} rows. */
+  public static void fill(Vector vector, Literal literal, int rows) {
+    vector.reset(rows);
     if (vector instanceof BytesVector bytes && !literal.isNull()) {
       set(bytes, 0, literal.value().orElseThrow());
       Arrays.fill(bytes.starts, bytes.starts[0]);
       Arrays.fill(bytes.lengths, bytes.lengths[0]);
-      return vector;
+      return;
     }
-    for (int i = 0; i < RowBatch.ROWS_MAX; i++) {
+    for (int i = 0; i < vector.nulls.length; i++) {
       if (literal.isNull()) {
         vector.markNull(i);
       } else {
@@ -30,7 +29,6 @@ public final class LiteralVectors {
     if (vector instanceof LongVector longs && !longs.wide) {
       longs.boundMagnitude(longs.magnitudeBits(1));
     }
-    return vector;
   }
 
   /** Sets one row to a value in the physical form of {@link Literal}. */

@@ -1,8 +1,8 @@
 package io.arrowraft.coprocessor.engine.vector;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.table.DataType;
 import java.math.BigInteger;
-import java.util.Arrays;
 
 /**
  * BOOLEAN (0 and 1), integers, DATE (days), timestamps (microseconds) and DECIMAL (unscaled).
@@ -20,21 +20,15 @@ public final class LongVector extends Vector {
 
   private int knownBits = Long.SIZE;
 
-  public LongVector(DataType type) {
-    super(type);
-  }
-
-  @Override
-  void allocate(int capacity) {
-    values = new long[capacity];
-    high = new long[0];
+  public LongVector(DataType type, HeapAllocator memory) {
+    super(type, memory);
   }
 
   @Override
   void reallocate(int capacity) {
-    values = Arrays.copyOf(values, capacity);
-    if (wide) {
-      high = Arrays.copyOf(high, capacity);
+    values = memory.resize(values, capacity);
+    if (high.length > 0 || wide) {
+      high = memory.resize(high, capacity);
     }
   }
 
@@ -58,7 +52,7 @@ public final class LongVector extends Vector {
       return;
     }
     if (high.length < values.length) {
-      high = new long[values.length];
+      high = memory.resize(high, values.length);
     }
     for (int i = 0; i < values.length; i++) {
       high[i] = values[i] >> 63;

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.engine.vector;
 
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.table.DataType;
 import java.util.Arrays;
@@ -11,32 +12,36 @@ import java.util.Arrays;
 public abstract sealed class Vector permits LongVector, DoubleVector, BytesVector {
   private static final EvaluationError[] CODES = EvaluationError.values();
 
+  /** The vector and the headers of its arrays. */
+  private static final int OBJECT_BYTES = 256;
+
+  final HeapAllocator memory;
   public final DataType type;
   public boolean[] nulls = new boolean[0];
   public boolean hasNulls;
   private byte[] errors = new byte[0];
   public boolean hasErrors;
 
-  Vector(DataType type) {
+  Vector(DataType type, HeapAllocator memory) {
+    memory.reserve(OBJECT_BYTES);
     this.type = type;
+    this.memory = memory;
   }
 
-  public static Vector of(DataType type) {
+  public static Vector of(DataType type, HeapAllocator memory) {
     return switch (type.kind()) {
-      case FLOAT, DOUBLE -> new DoubleVector(type);
-      case STRING, BINARY, JSON -> new BytesVector(type);
-      default -> new LongVector(type);
+      case FLOAT, DOUBLE -> new DoubleVector(type, memory);
+      case STRING, BINARY, JSON -> new BytesVector(type, memory);
+      default -> new LongVector(type, memory);
     };
   }
 
   /** Makes room for {@code count} rows, none of them NULL; values are left as they were. */
   public void reset(int count) {
     if (nulls.length < count) {
-      int capacity = Math.max(count, nulls.length * 2);
-      nulls = new boolean[capacity];
-      errors = new byte[0];
-      allocate(capacity);
-    } else if (hasNulls) {
+      resize(Math.max(count, nulls.length * 2));
+    }
+    if (hasNulls) {
       Arrays.fill(nulls, false);
     }
     if (hasErrors) {
@@ -50,16 +55,23 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
   /** Makes room for {@code count} rows and keeps those that are there. */
   public final void reserve(int count) {
     if (nulls.length < count) {
-      int capacity = Math.max(Math.max(count, 16), nulls.length * 2);
-      nulls = Arrays.copyOf(nulls, capacity);
-      if (hasErrors) {
-        errors = Arrays.copyOf(errors, capacity);
-      }
-      reallocate(capacity);
+      resize(Math.max(Math.max(count, 16), nulls.length * 2));
     }
   }
 
-  abstract void allocate(int capacity);
+  private void resize(int capacity) {
+    nulls = memory.resize(nulls, capacity);
+    if (errors.length > 0) {
+      errors = memory.resize(errors, capacity);
+    }
+    reallocate(capacity);
+  }
+
+  /** Releases the vector's memory; it must not be used afterwards. */
+  public void free() {
+    resize(0);
+    memory.release(OBJECT_BYTES);
+  }
 
   abstract void reallocate(int capacity);
 
@@ -134,7 +146,7 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
 
   public final void markError(int row, EvaluationError code) {
     if (errors.length < nulls.length) {
-      errors = Arrays.copyOf(errors, nulls.length);
+      errors = memory.resize(errors, nulls.length);
     }
     errors[row] = (byte) (code.ordinal() + 1);
     hasErrors = true;
@@ -164,11 +176,6 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
   /** Heap bytes behind one row of capacity, for accounting. */
   public abstract int bytesPerRow();
 
-  /** Heap bytes of the vector's own arrays. */
-  public long heapBytes() {
-    return (long) bytesPerRow() * nulls.length;
-  }
-
   /** Heap bytes of the arrays that {@link #makeRoom} would put in place of others. */
   public long bytesToMakeRoom(int count) {
     return count <= nulls.length ? 0 : (long) bytesPerRow() * Math.max(count, 2 * nulls.length);
@@ -181,4 +188,9 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
 
   /** Spark's order of a value of this vector and one of the same type; neither is NULL. */
   public abstract int compareValue(int row, Vector other, int otherRow);
+
+  /** The most steps that {@link #compareValue} takes for a row. */
+  public int stepsToCompare(int row) {
+    return 1;
+  }
 }

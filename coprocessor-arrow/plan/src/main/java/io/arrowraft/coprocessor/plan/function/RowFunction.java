@@ -2,7 +2,6 @@ package io.arrowraft.coprocessor.plan.function;
 
 import io.arrowraft.table.DataType;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,6 +33,11 @@ public abstract class RowFunction {
     return Optional.of(this);
   }
 
+  /** Heap bytes of the state that {@link #prepare} derived from the constants, rounded up. */
+  public long preparedBytes() {
+    return 0;
+  }
+
   /** Whether it can overflow. It is then asked for only where Spark raises the same error. */
   public boolean canFail(DataType result) {
     return false;
@@ -47,7 +51,11 @@ public abstract class RowFunction {
     return false;
   }
 
-  /** Computes one row. A result that is not set is zero, or empty. */
+  /**
+   * Computes one row. A result that is not set is zero, or empty. An implementation allocates
+   * nothing whose size depends on the row, and reports work that is not linear in its arguments
+   * with {@link Arguments#charge}.
+   */
   public abstract void apply(Arguments arguments, Result result);
 
   /** Values of one row's arguments, by their positions; each is read by the method of its type. */
@@ -67,11 +75,14 @@ public abstract class RowFunction {
     /** DECIMAL, without its scale. */
     BigInteger unscaled(int argument);
 
-    /** STRING and BINARY; good until the next one is asked for. */
+    /** STRING and BINARY. The call is charged with one step for each byte of the value. */
     Text text(int argument);
 
     /** Orders two arguments of one type, neither of them NULL, as SQL does. */
     int compare(int left, int right);
+
+    /** Reports steps of work, and throws an unchecked exception if the execution was cancelled. */
+    void charge(long steps);
   }
 
   /** Bytes of a text in UTF-8. */
@@ -80,11 +91,20 @@ public abstract class RowFunction {
 
     byte at(int index);
 
-    /** A copy. */
-    byte[] bytes();
+    /**
+     * A scratch array that starts with the {@link #length} bytes of the value. The next call of
+     * this method, on any value, overwrites it.
+     */
+    byte[] array();
 
-    default String string() {
-      return new String(bytes(), StandardCharsets.UTF_8);
+    /** The code point that starts at a byte index; U+FFFD for a malformed sequence. */
+    default int codePointAt(int index) {
+      return Utf8.decode(this, index) >>> Utf8.LENGTH_BITS;
+    }
+
+    /** The byte index after the code point, or the malformed sequence, that starts at an index. */
+    default int afterCodePoint(int index) {
+      return index + (Utf8.decode(this, index) & Utf8.LENGTH_MASK);
     }
 
     /** Where the text goes on after so many characters from byte {@code from} on. */
@@ -117,6 +137,7 @@ public abstract class RowFunction {
 
     void set(BigInteger unscaled);
 
+    /** A string of bounded length, such as a number or a digest. */
     void set(String text);
 
     /** The value of an argument that has the result's type. */
@@ -124,6 +145,9 @@ public abstract class RowFunction {
 
     /** Adds a part of an argument to the text that the row gets. */
     void append(int argument, int from, int length);
+
+    /** Appends one code point to the string result. */
+    void appendCodePoint(int codePoint);
 
     /** The value is out of the range of the result's type: an error, whatever the mode. */
     void overflow();

@@ -44,7 +44,8 @@ public final class Digests {
         DataType.BIGINT,
         (arguments, result) -> {
           CRC32 checksum = new CRC32();
-          checksum.update(arguments.text(0).bytes());
+          RowFunction.Text value = arguments.text(0);
+          checksum.update(value.array(), 0, value.length());
           result.set(checksum.getValue());
         },
         Kind.BINARY);
@@ -52,7 +53,9 @@ public final class Digests {
 
   private static String digest(String algorithm, RowFunction.Text value) {
     try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance(algorithm).digest(value.bytes()));
+      MessageDigest digest = MessageDigest.getInstance(algorithm);
+      digest.update(value.array(), 0, value.length());
+      return HexFormat.of().formatHex(digest.digest());
     } catch (NoSuchAlgorithmException missing) {
       throw new IllegalStateException(
           "no security provider of this Java has " + algorithm, missing);

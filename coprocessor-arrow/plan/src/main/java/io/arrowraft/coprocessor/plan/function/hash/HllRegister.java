@@ -65,7 +65,8 @@ public final class HllRegister extends RowFunction {
           ((DataType.Decimal) arguments.type(0)).fitsLong()
               ? XxHash64.ofLong(arguments.unscaled(0).longValue())
               : XxHash64.of(arguments.unscaled(0).toByteArray());
-      case STRING, BINARY, JSON -> XxHash64.of(arguments.text(0).bytes());
+      case STRING, BINARY, JSON ->
+          XxHash64.of(arguments.text(0).array(), arguments.text(0).length());
     };
   }
 }

@@ -24,8 +24,12 @@ final class XxHash64 {
   }
 
   static long of(byte[] bytes) {
-    ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    long hash = (bytes.length >= STRIPE_BYTES ? stripes(in) : SEED + PRIME_5) + bytes.length;
+    return of(bytes, bytes.length);
+  }
+
+  static long of(byte[] bytes, int length) {
+    ByteBuffer in = ByteBuffer.wrap(bytes, 0, length).order(ByteOrder.LITTLE_ENDIAN);
+    long hash = (length >= STRIPE_BYTES ? stripes(in) : SEED + PRIME_5) + length;
     while (in.remaining() >= Long.BYTES) {
       hash = addLong(hash, in.getLong());
     }

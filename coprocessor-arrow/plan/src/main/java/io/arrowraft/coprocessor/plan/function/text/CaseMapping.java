@@ -36,6 +36,11 @@ public final class CaseMapping extends RowFunction {
 
   @Override
   public void apply(Arguments arguments, Result result) {
-    result.set(table.map(arguments.text(0).string()));
+    table.map(arguments, result);
+  }
+
+  @Override
+  public long preparedBytes() {
+    return table.heapBytes();
   }
 }

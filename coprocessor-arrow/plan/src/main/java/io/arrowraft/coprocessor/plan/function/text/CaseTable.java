@@ -1,5 +1,8 @@
 package io.arrowraft.coprocessor.plan.function.text;
 
+import io.arrowraft.coprocessor.plan.function.RowFunction.Arguments;
+import io.arrowraft.coprocessor.plan.function.RowFunction.Result;
+import io.arrowraft.coprocessor.plan.function.RowFunction.Text;
 import io.arrowraft.keys.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -23,6 +26,12 @@ public final class CaseTable {
 
   private static final String SEPARATOR = "\0";
   private static final int ENTRY_LENGTH_MAX = 8;
+
+  /** The tables of current Unicode versions have less than 20 KiB. */
+  private static final int BYTES_MAX = 64 << 10;
+
+  /** A map node, its boxed key and its string. */
+  private static final long ENTRY_HEAP_BYTES = 128;
 
   private final int[] cased;
   private final int[] ignorable;
@@ -70,6 +79,9 @@ public final class CaseTable {
 
   /** Empty if the bytes are no table. */
   static Optional<CaseTable> decode(Bytes bytes) {
+    if (bytes.length() > BYTES_MAX) {
+      return Optional.empty();
+    }
     String[] parts = new String(bytes.toByteArray(), StandardCharsets.UTF_8).split(SEPARATOR, -1);
     return parts.length >= 2
             && Arrays.stream(parts)
@@ -79,28 +91,45 @@ public final class CaseTable {
         : Optional.empty();
   }
 
-  String map(String text) {
-    int[] points = text.codePoints().toArray();
-    StringBuilder mapped = new StringBuilder(text.length());
-    for (int i = 0; i < points.length; i++) {
-      String change = changes.get(points[i]);
-      if (change == null) {
-        mapped.appendCodePoint(points[i]);
-      } else if (points[i] == 'Σ'
-          && bordersOnLetter(points, i, -1)
-          && !bordersOnLetter(points, i, 1)) {
-        mapped.append('ς');
-      } else {
-        mapped.append(change);
-      }
-    }
-    return mapped.toString();
+  long heapBytes() {
+    return ENTRY_HEAP_BYTES * changes.size()
+        + (long) Integer.BYTES * (cased.length + ignorable.length);
   }
 
-  private boolean bordersOnLetter(int[] points, int from, int step) {
-    for (int i = from + step; i >= 0 && i < points.length; i += step) {
-      if (!within(ignorable, points[i])) {
-        return within(cased, points[i]);
+  /** Appends the mapped first argument to the result. */
+  void map(Arguments arguments, Result result) {
+    Text text = arguments.text(0);
+    // Context is needed only for a sigma, so it is computed lazily, up to this index.
+    int contextEnd = 0;
+    boolean afterLetter = false;
+    for (int at = 0; at < text.length(); at = text.afterCodePoint(at)) {
+      int point = text.codePointAt(at);
+      String change = changes.get(point);
+      if (change == null) {
+        result.appendCodePoint(point);
+        continue;
+      }
+      if (point == 'Σ') {
+        for (; contextEnd < at; contextEnd = text.afterCodePoint(contextEnd)) {
+          int before = text.codePointAt(contextEnd);
+          afterLetter = within(ignorable, before) ? afterLetter : within(cased, before);
+        }
+        if (afterLetter && !letterFollows(text, text.afterCodePoint(at), arguments)) {
+          change = "ς";
+        }
+      }
+      for (int i = 0; i < change.length(); i = change.offsetByCodePoints(i, 1)) {
+        result.appendCodePoint(change.codePointAt(i));
+      }
+    }
+  }
+
+  private boolean letterFollows(Text text, int from, Arguments arguments) {
+    for (int at = from; at < text.length(); at = text.afterCodePoint(at)) {
+      arguments.charge(1);
+      int point = text.codePointAt(at);
+      if (!within(ignorable, point)) {
+        return within(cased, point);
       }
     }
     return false;

@@ -8,25 +8,26 @@ import io.arrowraft.table.DataType.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * LIKE(text, pattern, escape) with a constant pattern and an escape character of ASCII. A mismatch
- * goes back to the last {@code %} only, so no pattern takes exponential time.
+ * goes back to the last {@code %} only, so no pattern takes exponential time. The worst case is the
+ * product of both lengths, which is charged as it accrues.
  */
 public final class Like extends RowFunction {
-  private static final int ANY_TEXT = 256;
-  private static final int ANY_CHARACTER = 257;
-  private static final int END = 258;
+  private static final short ANY_TEXT = 256;
+  private static final short ANY_CHARACTER = 257;
+  private static final short END = 258;
+  private static final int STEPS_PER_CHARGE = 4096;
 
   /** Bytes and wildcards, then {@link #END}. */
-  private final int[] pattern;
+  private final short[] pattern;
 
   public Like() {
-    this(new int[] {END});
+    this(new short[] {END});
   }
 
-  private Like(int[] pattern) {
+  private Like(short[] pattern) {
     super("LIKE");
     this.pattern = pattern;
   }
@@ -50,35 +51,46 @@ public final class Like extends RowFunction {
   }
 
   private static Optional<RowFunction> parse(byte[] text, byte escape) {
-    IntStream.Builder parsed = IntStream.builder();
+    short[] parsed = new short[text.length + 1];
+    int length = 0;
     boolean escaped = false;
     for (byte next : text) {
       if (escaped) {
         if (next != '%' && next != '_' && next != escape) {
           return Optional.empty();
         }
-        parsed.add(next);
+        parsed[length++] = next;
         escaped = false;
       } else if (next == escape) {
         escaped = true;
-      } else {
-        parsed.add(next == '%' ? ANY_TEXT : next == '_' ? ANY_CHARACTER : next);
+      } else if (next != '%') {
+        parsed[length++] = next == '_' ? ANY_CHARACTER : next;
+      } else if (length == 0 || parsed[length - 1] != ANY_TEXT) {
+        parsed[length++] = ANY_TEXT;
       }
     }
-    return escaped ? Optional.empty() : Optional.of(new Like(parsed.add(END).build().toArray()));
+    parsed[length] = END;
+    return escaped ? Optional.empty() : Optional.of(new Like(parsed));
+  }
+
+  @Override
+  public long preparedBytes() {
+    return (long) Short.BYTES * pattern.length;
   }
 
   @Override
   public void apply(Arguments arguments, Result result) {
-    result.set(matches(arguments.text(0).bytes()) ? 1L : 0L);
+    Text text = arguments.text(0);
+    result.set(matches(text.array(), text.length(), arguments) ? 1L : 0L);
   }
 
-  private boolean matches(byte[] text) {
+  private boolean matches(byte[] text, int length, Arguments arguments) {
     int at = 0;
     int next = 0;
     int retryAt = 0;
     int retryNext = -1;
-    while (at < text.length) {
+    int repeated = 0;
+    while (at < length) {
       if (pattern[next] == text[at]) {
         at++;
         next++;
@@ -86,19 +98,36 @@ public final class Like extends RowFunction {
         at += Utf8.bytesOfCharacter(text[at]);
         next++;
       } else if (pattern[next] == ANY_TEXT) {
-        retryNext = ++next;
-        retryAt = at;
+        if (pattern[++next] == END) {
+          return true;
+        }
+        retryNext = next;
+        retryAt = candidate(text, at, length, pattern[next]);
+        at = retryAt;
       } else if (retryNext >= 0) {
-        retryAt += Utf8.bytesOfCharacter(text[retryAt]);
+        repeated += at - retryAt;
+        if (repeated >= STEPS_PER_CHARGE) {
+          arguments.charge(repeated);
+          repeated = 0;
+        }
+        retryAt =
+            candidate(
+                text, retryAt + Utf8.bytesOfCharacter(text[retryAt]), length, pattern[retryNext]);
         at = retryAt;
         next = retryNext;
       } else {
         return false;
       }
     }
-    while (pattern[next] == ANY_TEXT) {
-      next++;
+    return pattern[pattern[next] == ANY_TEXT ? next + 1 : next] == END;
+  }
+
+  /** The first character from an index on at which a pattern element can match. */
+  private static int candidate(byte[] text, int from, int length, short element) {
+    int at = from;
+    while (element != ANY_CHARACTER && at < length && text[at] != element) {
+      at += text[at] >= 0 ? 1 : Utf8.bytesOfCharacter(text[at]);
     }
-    return pattern[next] == END;
+    return at;
   }
 }

@@ -20,20 +20,36 @@ public final class Translate extends RowFunction {
 
   @Override
   public void apply(Arguments arguments, Result result) {
-    String from = arguments.text(1).string();
-    int[] to = arguments.text(2).string().codePoints().toArray();
-    StringBuilder translated = new StringBuilder();
-    for (int character : arguments.text(0).string().codePoints().toArray()) {
-      int found = from.indexOf(character);
-      if (found < 0) {
-        translated.appendCodePoint(character);
-        continue;
-      }
-      int place = from.codePointCount(0, found);
-      if (place < to.length && to[place] != 0) {
-        translated.appendCodePoint(to[place]);
+    Text text = arguments.text(0);
+    Text from = arguments.text(1);
+    Text to = arguments.text(2);
+    for (int at = 0; at < text.length(); at = text.afterCodePoint(at)) {
+      arguments.charge(from.length());
+      int point = text.codePointAt(at);
+      int place = placeOf(point, from);
+      int replacement = place < 0 ? point : codePointNumber(place, to);
+      if (place < 0 || replacement != 0) {
+        result.appendCodePoint(replacement);
       }
     }
-    result.set(translated.toString());
+  }
+
+  /** The number of code points before the first occurrence of one; -1 if it does not occur. */
+  private static int placeOf(int point, Text text) {
+    for (int at = 0, place = 0; at < text.length(); at = text.afterCodePoint(at), place++) {
+      if (text.codePointAt(at) == point) {
+        return place;
+      }
+    }
+    return -1;
+  }
+
+  /** The code point with this number, counted from 0; U+0000 if the string is shorter. */
+  private static int codePointNumber(int place, Text text) {
+    int at = 0;
+    for (int i = 0; i < place && at < text.length(); i++) {
+      at = text.afterCodePoint(at);
+    }
+    return at < text.length() ? text.codePointAt(at) : 0;
   }
 }

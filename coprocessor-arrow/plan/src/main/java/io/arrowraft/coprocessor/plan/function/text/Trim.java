@@ -26,16 +26,41 @@ public final class Trim extends RowFunction {
 
   @Override
   public void apply(Arguments arguments, Result result) {
-    String unwanted = arguments.count() == 2 ? arguments.text(1).string() : " ";
-    String text = arguments.text(0).string();
+    Text text = arguments.text(0);
     int from = 0;
     int to = text.length();
-    while (leading && from < to && unwanted.indexOf(text.codePointAt(from)) >= 0) {
-      from = text.offsetByCodePoints(from, 1);
+    while (leading && from < to && isUnwanted(text.codePointAt(from), arguments)) {
+      from = text.afterCodePoint(from);
     }
-    while (trailing && from < to && unwanted.indexOf(text.codePointBefore(to)) >= 0) {
-      to = text.offsetByCodePoints(to, -1);
+    while (trailing && from < to) {
+      int last = lastCodePoint(text, from, to);
+      if (!isUnwanted(text.codePointAt(last), arguments)) {
+        break;
+      }
+      to = last;
     }
-    result.set(text.substring(from, to));
+    result.append(0, from, to - from);
+  }
+
+  /** The index of the last code point of a range. A stray continuation byte counts as one. */
+  private static int lastCodePoint(Text text, int from, int to) {
+    int start = to - 1;
+    while (start > Math.max(from, to - 4) && (text.at(start) & 0xC0) == 0x80) {
+      start--;
+    }
+    return text.afterCodePoint(start) == to ? start : to - 1;
+  }
+
+  private static boolean isUnwanted(int point, Arguments arguments) {
+    if (arguments.count() == 1) {
+      return point == ' ';
+    }
+    Text unwanted = arguments.text(1); // charges this search
+    for (int at = 0; at < unwanted.length(); at = unwanted.afterCodePoint(at)) {
+      if (unwanted.codePointAt(at) == point) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -4,6 +4,7 @@ import io.arrowraft.coprocessor.plan.function.RowFunction;
 import io.arrowraft.coprocessor.plan.function.Types;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.DataType.Kind;
+import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.temporal.IsoFields;
 import java.util.List;
@@ -25,7 +26,7 @@ public final class DateTrunc extends RowFunction {
   public void apply(Arguments arguments, Result result) {
     LocalDate date = LocalDate.ofEpochDay(arguments.number(0));
     int dayOfUnit =
-        switch (arguments.text(1).string().toUpperCase(Locale.ROOT)) {
+        switch (nameOf(arguments.text(1))) {
           case "WEEK" -> date.getDayOfWeek().getValue();
           case "MONTH", "MON", "MM" -> date.getDayOfMonth();
           case "QUARTER" -> date.get(IsoFields.DAY_OF_QUARTER);
@@ -37,5 +38,12 @@ public final class DateTrunc extends RowFunction {
     } else {
       result.set((int) (arguments.number(0) - dayOfUnit + 1));
     }
+  }
+
+  private static String nameOf(Text unit) {
+    return unit.length() > "QUARTER".length()
+        ? ""
+        : new String(unit.array(), 0, unit.length(), StandardCharsets.UTF_8)
+            .toUpperCase(Locale.ROOT);
   }
 }

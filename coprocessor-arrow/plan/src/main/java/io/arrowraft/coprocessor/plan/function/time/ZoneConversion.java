@@ -65,4 +65,9 @@ public final class ZoneConversion extends RowFunction {
   private static long microsOf(ZoneOffset offset) {
     return offset.getTotalSeconds() * LocalTimes.SECOND_MICROS;
   }
+
+  @Override
+  public long preparedBytes() {
+    return ZoneRulesCodec.heapBytes(rules);
+  }
 }

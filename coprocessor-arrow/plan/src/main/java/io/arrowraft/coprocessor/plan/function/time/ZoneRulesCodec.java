@@ -31,6 +31,15 @@ public final class ZoneRulesCodec {
   private static final List<TimeDefinition> CLOCKS =
       List.of(TimeDefinition.UTC, TimeDefinition.WALL, TimeDefinition.STANDARD);
 
+  /** The rules of real zones have less than 4 KiB. */
+  private static final int BYTES_MAX = 16 << 10;
+
+  // ZoneRules caches the transitions of every year from the last fixed transition until 2100, so
+  // yearly rules must not begin arbitrarily early.
+  private static final int FIRST_RULE_YEAR = 1900;
+  private static final long CACHED_YEARS = 2100 - FIRST_RULE_YEAR;
+  private static final long TRANSITION_HEAP_BYTES = 256;
+
   private ZoneRulesCodec() {}
 
   public static Bytes encode(ZoneRules rules) {
@@ -58,8 +67,17 @@ public final class ZoneRulesCodec {
     return Bytes.wrap(out.array());
   }
 
+  /** An upper limit of the heap bytes of decoded rules, their cache included. */
+  static long heapBytes(ZoneRules rules) {
+    return TRANSITION_HEAP_BYTES
+        * (rules.getTransitions().size() + CACHED_YEARS * rules.getTransitionRules().size());
+  }
+
   /** Empty if the bytes are no rules. */
   static Optional<ZoneRules> decode(Bytes bytes) {
+    if (bytes.length() > BYTES_MAX) {
+      return Optional.empty();
+    }
     try {
       return Optional.of(rules(ByteBuffer.wrap(bytes.toByteArray())));
     } catch (BufferUnderflowException
@@ -94,6 +112,12 @@ public final class ZoneRulesCodec {
               offset(in),
               offset(in),
               offset(in)));
+    }
+    if (!yearly.isEmpty()
+        && !transitions.isEmpty()
+        && transitions.get(transitions.size() - 1).getDateTimeBefore().getYear()
+            < FIRST_RULE_YEAR) {
+      throw new DateTimeException("yearly rules begin before " + FIRST_RULE_YEAR);
     }
     return ZoneRules.of(first, first, List.of(), transitions, yearly);
   }

@@ -1,0 +1,146 @@
+package io.arrowraft.coprocessor.columnar;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.coprocessor.columnar.chunk.PackedColumn;
+import io.arrowraft.coprocessor.columnar.encoding.Encodings;
+import io.arrowraft.coprocessor.engine.CoprocessorExecutor;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
+import io.arrowraft.coprocessor.plan.function.RowFunction;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URISyntaxException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks in the bytecode that the engine, the row functions and the chunk encodings allocate arrays
+ * and buffers only through {@link HeapAllocator}. ArchUnit does not see array creation, so this
+ * reads the output of {@code javap}.
+ */
+class AllocationRulesTest {
+  private static final Pattern MEMBER =
+      Pattern.compile("^  \\S.*?([\\w.$]+)\\(.*|^  static \\{\\};");
+  private static final Pattern SMALL_CONSTANT = Pattern.compile(": (iconst_\\d|bipush )");
+  private static final Pattern ALLOCATING_CALL =
+      Pattern.compile(
+          "MemoryBudget\\.standalone|ByteBuffer\\.allocate|Arrays\\.copyOf|BufferAllocator\\.buffer|Array\\.newInstance|\\.clone:|(?<!ByteSink)\\.toByteArray:|\\.bytesDatum:"
+              + "|String\\.(getBytes|repeat|toCharArray|split|concat|replace|substring|\"<init>\")|StringBuilder\\.\"<init>\"|ByteArrayOutputStream");
+
+  /**
+   * In a constructor, an array of references has one element for each node or column of the plan.
+   */
+  private static final Pattern PLAN_SIZED = Pattern.compile(": (multi)?anewarray |\\.toArray:");
+
+  /** The methods that may allocate directly, by the limit that applies to them. */
+  private static final Map<String, String> EXCEPTIONS =
+      Map.of(
+          "the allocator itself",
+          "HeapAllocator.longs HeapAllocator.ints HeapAllocator.bytes HeapAllocator.resize",
+          "reserved in the budget just before",
+          "BatchEncoder.reserve TextBlocks.unpack InList.longs InList.decimals InList.doubles InList.byteStrings",
+          "a constant of the plan, or an index of its columns",
+          "LiteralVectors.bytesOf Expressions.columnsOf Like.bytesOf Like.parse CaseTable.decode CaseTable.<init> ZoneRulesCodec.decode Formula.<init>",
+          "a number, a digest or a unit of time",
+          "RowByRow.set HllRegister.hash DateTrunc.nameOf Envelope.begin Envelope.open",
+          "one key or index entry",
+          "KeyDecoder.valueOf KeyDecoder.decodePart PackedKeys.key PackedKeys$Cursor.<init>",
+          "the extremes or the dictionary of one chunk column",
+          "PackedColumn.<init> DictionaryText.<init>",
+          "a number for each row of one chunk",
+          "PackedKeys$Builder.build",
+          "not called by a store",
+          "CaseTable.encode CaseTable.candidates ZoneRulesCodec.encode EncodedBatch.toByteArray");
+
+  @Test
+  void onlyTheListedMethodsAllocateOutsideTheBudget() throws Exception {
+    List<String> classes = new ArrayList<>();
+    for (Class<?> root :
+        List.of(
+            CoprocessorExecutor.class, RowFunction.class, PackedColumn.class, Encodings.class)) {
+      classes.addAll(classFilesBelow(root));
+    }
+    assertThat(allocatingMethods(classes))
+        .as("allocate through a HeapAllocator")
+        .containsExactlyInAnyOrderElementsOf(
+            EXCEPTIONS.values().stream()
+                .flatMap(methods -> Stream.of(methods.split(" ")))
+                .toList());
+  }
+
+  private static List<String> classFilesBelow(Class<?> type)
+      throws IOException, URISyntaxException {
+    Path location = Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+    String folder = type.getPackageName().replace('.', '/');
+    if (Files.isDirectory(location)) {
+      return classFiles(location.resolve(folder));
+    }
+    try (FileSystem jar = FileSystems.newFileSystem(location)) {
+      return classFiles(jar.getPath(folder));
+    }
+  }
+
+  private static List<String> classFiles(Path folder) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files
+          .map(file -> file.toUri().toString())
+          .filter(name -> name.endsWith(".class"))
+          .toList();
+    }
+  }
+
+  private static Set<String> allocatingMethods(List<String> classFiles) {
+    StringWriter listing = new StringWriter();
+    String[] arguments =
+        Stream.concat(Stream.of("-c", "-p"), classFiles.stream()).toArray(String[]::new);
+    assertThat(
+            ToolProvider.findFirst("javap")
+                .orElseThrow()
+                .run(new PrintWriter(listing), new PrintWriter(listing), arguments))
+        .isZero();
+
+    Set<String> found = new TreeSet<>();
+    String type = "";
+    String method = "";
+    String previous = "";
+    for (String line : listing.toString().lines().toList()) {
+      Matcher member = MEMBER.matcher(line);
+      if (!line.startsWith(" ") && line.endsWith("{")) {
+        type = line.replaceFirst(".*?(class|interface) [\\w.]*\\.([\\w$]+).*", "$2");
+      } else if (member.matches()) {
+        String name = member.group(1);
+        method = name == null ? "<clinit>" : name.contains(".") ? "<init>" : name;
+      } else if (allocates(line, previous, method)) {
+        found.add(type + "." + method.replaceFirst("lambda\\$(\\w+)\\$\\d+", "$1"));
+      }
+      previous = line;
+    }
+    return found;
+  }
+
+  private static boolean allocates(String instruction, String previous, String method) {
+    if (method.equals("<clinit>") || method.equals("values")) {
+      return false;
+    }
+    if (instruction.contains("newarray ") && SMALL_CONSTANT.matcher(previous).find()) {
+      return false;
+    }
+    if (PLAN_SIZED.matcher(instruction).find()) {
+      return !method.equals("<init>") && !method.startsWith("lambda$new$");
+    }
+    return instruction.contains(": newarray ") || ALLOCATING_CALL.matcher(instruction).find();
+  }
+}

@@ -1,0 +1,73 @@
+package io.arrowraft.coprocessor.columnar.chunk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs valid plans over rows and chunks in a JVM with a small heap. Each must return the
+ * reference's result, fail with a typed error or stop when it is cancelled, and must release all
+ * its memory. The system properties {@code arrowraft.fuzz.seed} and {@code arrowraft.fuzz.plans}
+ * select the plans.
+ */
+class PlanFuzzIT {
+  @TempDir private Path folder;
+
+  @Test
+  void validPlansStayWithinASmallHeap() throws Exception {
+    fuzz(
+        Integer.getInteger("arrowraft.fuzz.plans", PlanFuzzer.PLANS_FOR_COVERAGE),
+        Duration.ofMinutes(4));
+  }
+
+  @Test
+  @Tag("nightly")
+  @Timeout(value = 31, unit = TimeUnit.MINUTES)
+  void manyValidPlansStayWithinASmallHeap() throws Exception {
+    fuzz(20_000, Duration.ofMinutes(30));
+  }
+
+  private void fuzz(int plans, Duration timeout) throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(
+            option ->
+                option.matches(
+                    "--(add-opens|sun-misc|enable-native).*|-XX:(TieredStop|\\+IgnoreUnrecognized).*"))
+        .forEach(command::add);
+    command.addAll(
+        List.of(
+            "-Xmx160m",
+            "-Xss512k",
+            "-XX:+UseSerialGC",
+            "-cp",
+            System.getProperty("java.class.path"),
+            PlanFuzzer.class.getName(),
+            Long.getLong("arrowraft.fuzz.seed", 1).toString(),
+            Integer.toString(plans)));
+    Path log = folder.resolve("fuzzer.log");
+    Process fuzzer =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      assertThat(fuzzer.waitFor(timeout.toSeconds(), TimeUnit.SECONDS))
+          .as("ended within " + timeout)
+          .isTrue();
+      assertThat(fuzzer.exitValue()).withFailMessage("%s", Files.readString(log)).isZero();
+    } finally {
+      fuzzer.destroyForcibly();
+    }
+  }
+}

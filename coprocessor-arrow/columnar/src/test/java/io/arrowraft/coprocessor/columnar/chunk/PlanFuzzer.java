@@ -1,0 +1,201 @@
+package io.arrowraft.coprocessor.columnar.chunk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.arrowraft.coprocessor.engine.CoprocessorExecutor;
+import io.arrowraft.coprocessor.engine.ExecutionLimits;
+import io.arrowraft.coprocessor.engine.Outcome;
+import io.arrowraft.coprocessor.engine.RandomPlans;
+import io.arrowraft.coprocessor.engine.ScarceMemory;
+import io.arrowraft.coprocessor.engine.TestRows;
+import io.arrowraft.coprocessor.engine.cancellation.ExecutionCancelled;
+import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
+import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
+import io.arrowraft.coprocessor.engine.source.FillResult;
+import io.arrowraft.coprocessor.engine.source.KeyValueBatch;
+import io.arrowraft.coprocessor.engine.source.RowSource;
+import io.arrowraft.coprocessor.engine.vector.EvaluationException;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.Expression.Call;
+import io.arrowraft.coprocessor.plan.KeyHash;
+import io.arrowraft.coprocessor.plan.PlanCodec;
+import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.coprocessor.plan.ScalarFunction;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
+
+/**
+ * The program that {@link PlanFuzzIT} runs on a small heap. Arguments: first seed, number of plans.
+ */
+final class PlanFuzzer {
+  private static final long MEMORY_BYTES_MAX = 24 << 20;
+
+  /** A plan is cancelled after this much work or output, so every plan ends soon. */
+  private static final int CHECKS_MAX = 600;
+
+  private static final long RESULT_BYTES_MAX = 16 << 20;
+
+  /** A run of at least this many plans must reach every function and every ending. */
+  static final int PLANS_FOR_COVERAGE = 800;
+
+  private enum Ending {
+    SAME_RESULT,
+    SAME_ERROR,
+    OUT_OF_BUDGET,
+    CANCELLED
+  }
+
+  private final EnumSet<ScalarFunction> compared = EnumSet.noneOf(ScalarFunction.class);
+
+  private PlanFuzzer() {}
+
+  /** Cancels at a given check, and counts the checks that follow. */
+  private static final class CancellingSource implements RowSource {
+    private final RowSource rows;
+    private int checksLeft;
+
+    CancellingSource(RowSource rows, int checks) {
+      this.rows = rows;
+      this.checksLeft = checks;
+    }
+
+    @Override
+    public FillResult fill(KeyValueBatch batch, int maxRows) {
+      return rows.fill(batch, maxRows);
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return --checksLeft <= 0;
+    }
+  }
+
+  public static void main(String[] arguments) {
+    long firstSeed = Long.parseLong(arguments[0]);
+    int plans = Integer.parseInt(arguments[1]);
+    PlanFuzzer fuzzer = new PlanFuzzer();
+    Map<Ending, Integer> endings = new TreeMap<>();
+    for (long seed = firstSeed; seed < firstSeed + plans; seed++) {
+      try {
+        endings.merge(fuzzer.run(seed), 1, Integer::sum);
+      } catch (RuntimeException | AssertionError | VirtualMachineError failure) {
+        throw new AssertionError(
+            "replay with -Darrowraft.fuzz.seed=" + seed + " -Darrowraft.fuzz.plans=1", failure);
+      }
+    }
+    System.out.println(endings);
+    if (plans >= PLANS_FOR_COVERAGE) {
+      assertThat(endings).containsOnlyKeys(Ending.values());
+      assertThat(endings.get(Ending.SAME_RESULT)).isGreaterThan(plans / 2);
+      assertThat(EnumSet.complementOf(fuzzer.compared)).as("functions never compared").isEmpty();
+    }
+  }
+
+  private Ending run(long seed) {
+    // Neighbouring seeds give java.util.Random similar first values.
+    ExtremePlans generator = new ExtremePlans(KeyHash.of(seed));
+    Random random = generator.random();
+    List<List<Object>> rows = generator.rows();
+    TestRows table = new TestRows(RandomPlans.schema());
+    rows.forEach(row -> table.add(RandomPlans.canonical(row)));
+    PlanRequest request =
+        PlanCodec.decode(
+            PlanCodec.encode(
+                PlanRequest.of(generator.plan(table.scan()))
+                    .withAnsi(random.nextInt(4) == 0)
+                    .withFloatingSumAllowed(true)
+                    .withBatchRowsMax(random.nextBoolean() ? 100 : PlanRequest.BATCH_ROWS_LIMIT)));
+    RowSource stored =
+        random.nextBoolean()
+            ? table.source(1024)
+            : TestChunks.inTurn(
+                List.of(
+                    TestChunks.window(
+                        new ChunkReader(TestChunks.pack(table, table.scan(), 0, rows.size()))
+                            .window(0, rows.size(), null))));
+    CancellingSource source =
+        new CancellingSource(stored, random.nextInt(20) == 0 ? 1 + random.nextInt(30) : CHECKS_MAX);
+    ScarceMemory memory =
+        new ScarceMemory(random.nextBoolean() ? Long.MAX_VALUE : random.nextInt(4 << 20));
+
+    ReferenceExecutor actual = new ReferenceExecutor(request);
+    Ending ending = execute(request, source, memory, actual);
+
+    assertThat(memory.bytes()).as("reserved after the end").isZero();
+    assertThat(memory.bytesMost()).isLessThanOrEqualTo(MEMORY_BYTES_MAX);
+    assertThat(source.checksLeft).as("no work after a cancellation").isNotNegative();
+    if (ending == Ending.SAME_RESULT) {
+      assertThat(actual.result()).isEqualTo(reference(request, rows, true));
+      request.plan().steps().forEach(this::noteFunctions);
+    } else if (ending == Ending.SAME_ERROR) {
+      // The engine evaluates whole batches, so it may see an error beyond a limit.
+      assertThatThrownBy(() -> reference(request, rows, false))
+          .isInstanceOf(EvaluationException.class);
+    }
+    return ending;
+  }
+
+  private static Ending execute(
+      PlanRequest request,
+      CancellingSource source,
+      MemoryAccount memory,
+      ReferenceExecutor result) {
+    ExecutionLimits limits = new ExecutionLimits(MEMORY_BYTES_MAX, 1 << 20, MEMORY_BYTES_MAX);
+    try (BufferAllocator allocator = new RootAllocator();
+        CoprocessorExecutor executor =
+            CoprocessorExecutor.open(request, source, allocator, limits, memory)) {
+      while (!(executor.outcome() instanceof Outcome.Finished)) {
+        executor
+            .next()
+            .ifPresent(
+                batch ->
+                    TestRows.decode(request.plan().columns(), batch.toByteArray(), allocator)
+                        .forEach(result::addResult));
+        if (executor.outcome() instanceof Outcome.Cancelled) {
+          return Ending.CANCELLED;
+        }
+        if (executor.summary().bytesReturned() > RESULT_BYTES_MAX) {
+          source.checksLeft = 1;
+        }
+      }
+      return Ending.SAME_RESULT;
+    } catch (ExecutionCancelled whileCompiling) {
+      return Ending.CANCELLED;
+    } catch (MemoryLimitExceeded exceeded) {
+      return Ending.OUT_OF_BUDGET;
+    } catch (EvaluationException failed) {
+      return Ending.SAME_ERROR;
+    }
+  }
+
+  private static List<String> reference(
+      PlanRequest request, List<List<Object>> rows, boolean stopsAtLimit) {
+    ReferenceExecutor reference = new ReferenceExecutor(request);
+    for (int i = 0; i < rows.size() && !(stopsAtLimit && reference.isSatisfied()); i++) {
+      reference.addInput(rows.get(i));
+    }
+    return reference.result();
+  }
+
+  private void noteFunctions(PlanStep step) {
+    if (step instanceof PlanStep.Selection selection) {
+      selection.conditions().forEach(this::noteFunctions);
+    } else if (step instanceof PlanStep.Projection projection) {
+      projection.expressions().forEach(this::noteFunctions);
+    }
+  }
+
+  private void noteFunctions(Expression expression) {
+    if (expression instanceof Call call) {
+      compared.add(call.function());
+      call.arguments().forEach(this::noteFunctions);
+    }
+  }
+}

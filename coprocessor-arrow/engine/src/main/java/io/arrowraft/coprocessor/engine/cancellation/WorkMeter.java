@@ -1,0 +1,37 @@
+package io.arrowraft.coprocessor.engine.cancellation;
+
+import java.util.function.BooleanSupplier;
+
+/**
+ * Counts the work of one execution and checks for cancellation at a fixed interval of it. A step is
+ * about one byte read or compared. Kernels charge the work that the number of rows does not limit.
+ */
+public final class WorkMeter {
+  /** Well below a millisecond. */
+  public static final int STEPS_PER_CHECK = 1 << 16;
+
+  private final BooleanSupplier cancelled;
+  private long stepsLeft = STEPS_PER_CHECK;
+
+  public WorkMeter(BooleanSupplier cancelled) {
+    this.cancelled = cancelled;
+  }
+
+  /** Counts steps, and calls {@link #check} if the interval has passed. */
+  public void charge(long steps) {
+    stepsLeft -= steps;
+    if (stepsLeft < 0) {
+      check();
+    }
+  }
+
+  /**
+   * @throws ExecutionCancelled if the caller has cancelled or its deadline has passed
+   */
+  public void check() {
+    stepsLeft = STEPS_PER_CHECK;
+    if (cancelled.getAsBoolean()) {
+      throw new ExecutionCancelled();
+    }
+  }
+}

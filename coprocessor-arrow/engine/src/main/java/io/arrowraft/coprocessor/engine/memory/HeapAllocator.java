@@ -1,0 +1,98 @@
+package io.arrowraft.coprocessor.engine.memory;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/**
+ * The engine's only source of arrays and buffers. Every method reserves the bytes in a {@link
+ * MemoryBudget} before it allocates them, so it can throw {@link MemoryLimitExceeded} or the
+ * exception of the {@link MemoryAccount}.
+ *
+ * <p>{@code resize} keeps the contents and releases the old array. Whatever is not released is
+ * returned when the budget is closed.
+ */
+public abstract sealed class HeapAllocator permits MemoryBudget, MemoryBudget.Share {
+  /** Keeps offsets into a buffer, and their sums, within an {@code int}. */
+  private static final int BUFFER_BYTES_MAX = 1 << 30;
+
+  /** Reserves memory that the caller allocates in another form: objects, or off the heap. */
+  public abstract void reserve(long bytes);
+
+  public abstract void release(long bytes);
+
+  /** Whether owners should shrink the buffers that they have not filled recently. */
+  public abstract boolean isUnderPressure();
+
+  public final long[] longs(int length) {
+    reserve((long) length * Long.BYTES);
+    return new long[length];
+  }
+
+  public final int[] ints(int length) {
+    reserve((long) length * Integer.BYTES);
+    return new int[length];
+  }
+
+  public final byte[] bytes(int length) {
+    reserve((long) length * Byte.BYTES);
+    return new byte[length];
+  }
+
+  /** A little-endian heap buffer. */
+  public final ByteBuffer buffer(long capacity) {
+    if (capacity > BUFFER_BYTES_MAX) {
+      throw MemoryLimitExceeded.ofTotal(capacity, BUFFER_BYTES_MAX);
+    }
+    return ByteBuffer.wrap(bytes((int) capacity)).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  /** Keeps the first {@code keptBytes} bytes; the new buffer is positioned after them. */
+  public final ByteBuffer resize(ByteBuffer old, long capacity, int keptBytes) {
+    ByteBuffer resized = buffer(capacity).put(old.array(), 0, keptBytes);
+    release(old.capacity());
+    return resized;
+  }
+
+  public final long[] resize(long[] old, int length) {
+    reserve((long) length * Long.BYTES);
+    long[] resized = Arrays.copyOf(old, length);
+    release((long) old.length * Long.BYTES);
+    return resized;
+  }
+
+  public final int[] resize(int[] old, int length) {
+    reserve((long) length * Integer.BYTES);
+    int[] resized = Arrays.copyOf(old, length);
+    release((long) old.length * Integer.BYTES);
+    return resized;
+  }
+
+  public final double[] resize(double[] old, int length) {
+    reserve((long) length * Double.BYTES);
+    double[] resized = Arrays.copyOf(old, length);
+    release((long) old.length * Double.BYTES);
+    return resized;
+  }
+
+  public final byte[] resize(byte[] old, int length) {
+    reserve((long) length * Byte.BYTES);
+    byte[] resized = Arrays.copyOf(old, length);
+    release((long) old.length * Byte.BYTES);
+    return resized;
+  }
+
+  public final boolean[] resize(boolean[] old, int length) {
+    reserve((long) length * Byte.BYTES);
+    boolean[] resized = Arrays.copyOf(old, length);
+    release((long) old.length * Byte.BYTES);
+    return resized;
+  }
+
+  public final <T> T[] resize(T[] old, int length) {
+    reserve((long) length * Long.BYTES);
+    T[] resized = Arrays.copyOf(old, length);
+    release((long) old.length * Long.BYTES);
+    return resized;
+  }
+}

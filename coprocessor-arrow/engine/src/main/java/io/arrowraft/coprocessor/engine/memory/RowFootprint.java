@@ -1,0 +1,206 @@
+package io.arrowraft.coprocessor.engine.memory;
+
+import io.arrowraft.coprocessor.plan.AggregateCall;
+import io.arrowraft.coprocessor.plan.AggregateFunction;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.Expression.Call;
+import io.arrowraft.coprocessor.plan.Expression.ColumnReference;
+import io.arrowraft.coprocessor.plan.Expression.Literal;
+import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.coprocessor.plan.TableScan;
+import io.arrowraft.coprocessor.plan.function.hash.HllRegister;
+import io.arrowraft.table.ColumnSource;
+import io.arrowraft.table.DataType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * An estimate of the working memory that one row takes on its way through some steps: a fixed part,
+ * and a multiple of the row's own bytes. It determines how many rows are processed at a time.
+ *
+ * <p>For {@code length(concat(comment, <500,000 bytes>))} it is 500,000 bytes plus one copy of the
+ * comment, so a batch has 8 rows instead of 1,024. Reading a string counts a little too, which
+ * keeps the time for a batch short. The estimate only has to be roughly right: {@link MemoryBudget}
+ * enforces the limit.
+ */
+public final class RowFootprint {
+  /** The target for one batch. */
+  private static final long BATCH_BYTES = 4 << 20;
+
+  /** A 128-bit value and its NULL flag. */
+  private static final int SLOT_BYTES = 17;
+
+  /** The longest digest or formatted number. */
+  private static final int SHORT_STRING_BYTES = 128;
+
+  /** Reading a byte counts as this fraction of copying it. */
+  private static final double READ = 1.0 / 64;
+
+  // Doubles, because nested projections can multiply a value beyond any integer type.
+  private double fixedBytes;
+  private double factor;
+
+  private RowFootprint() {}
+
+  /** The footprint of a scanned row, up to the first step that gathers rows or the output. */
+  public static RowFootprint of(TableScan scan, List<PlanStep> steps) {
+    RowFootprint footprint = new RowFootprint();
+    Map<Integer, Double> copies = footprint.add(scan.types(), steps);
+    // A scan may name one stored column many times.
+    Map<Long, Double> byColumnId = new HashMap<>();
+    for (int i = 0; i < scan.columns().size(); i++) {
+      ScanColumn column = scan.columns().get(i);
+      double count = copies.getOrDefault(i, 0.0);
+      if (isString(column.type())
+          && (column.defaultValue().isPresent()
+              || !(column.source() instanceof ColumnSource.Value))) {
+        count++; // the decoder copies defaults and keys
+        footprint.fixedBytes += count * column.defaultValue().map(Literal::stringBytes).orElse(0);
+      }
+      footprint.factor =
+          Math.max(footprint.factor, byColumnId.merge(column.columnId(), count, Double::sum));
+    }
+    return footprint;
+  }
+
+  /** The footprint of a row that a step emits, up to the next step that gathers or the output. */
+  public static RowFootprint of(List<DataType> columns, List<PlanStep> steps) {
+    RowFootprint footprint = new RowFootprint();
+    return footprint.withFactorOf(footprint.add(columns, steps));
+  }
+
+  /** The footprint of evaluating one condition. */
+  public static RowFootprint of(Expression condition) {
+    RowFootprint footprint = new RowFootprint();
+    Map<Integer, Double> copies = new HashMap<>();
+    footprint.add(condition, 0, copies);
+    return footprint.withFactorOf(copies);
+  }
+
+  private RowFootprint withFactorOf(Map<Integer, Double> copies) {
+    copies.values().forEach(count -> factor = Math.max(factor, count));
+    return this;
+  }
+
+  /**
+   * Whether a batch of so many rows, whose strings have so many bytes in total, is small enough.
+   */
+  public boolean fits(int rows, long inputBytes) {
+    return rows <= 1 || rows * fixedBytes + factor * inputBytes <= BATCH_BYTES;
+  }
+
+  /** The most rows that can {@link #fits fit}, from 1 to {@code limit}. */
+  public int rowsMax(int limit) {
+    return (int) Math.max(1, Math.min(limit, BATCH_BYTES / fixedBytes));
+  }
+
+  /** Adds the steps; returns how often they copy the bytes of each input column. */
+  private Map<Integer, Double> add(List<DataType> input, List<PlanStep> steps) {
+    fixedBytes += (double) SLOT_BYTES * input.size();
+    PlanStep step = steps.isEmpty() ? null : steps.get(0);
+    Map<Integer, Double> copies = new HashMap<>();
+    if (step instanceof PlanStep.PartialAggregation aggregation) {
+      aggregation.groupBy().forEach(key -> add(key, 1, copies));
+      for (AggregateCall aggregate : aggregation.aggregates()) {
+        aggregate
+            .argument()
+            .ifPresent(value -> add(value, isString(aggregate.type()) ? 1 : 0, copies));
+        if (aggregate.function() == AggregateFunction.HLL_SKETCH
+            && !aggregation.groupBy().isEmpty()) {
+          fixedBytes += sketchBytes(aggregate.argument().orElseThrow());
+        }
+      }
+    } else if (step == null || step instanceof PlanStep.TopN) {
+      for (int i = 0; i < input.size(); i++) {
+        add(Expression.column(i, input.get(i)), 1, copies);
+      }
+      if (step instanceof PlanStep.TopN topN) {
+        topN.keys().forEach(key -> add(key.expression(), 1, copies));
+      }
+    } else {
+      Map<Integer, Double> later = add(step.columns(input), steps.subList(1, steps.size()));
+      if (step instanceof PlanStep.Projection projection) {
+        for (int i = 0; i < projection.expressions().size(); i++) {
+          add(projection.expressions().get(i), later.getOrDefault(i, 0.0), copies);
+        }
+      } else {
+        copies.putAll(later);
+      }
+      if (step instanceof PlanStep.Selection selection) {
+        selection.conditions().forEach(condition -> add(condition, 0, copies));
+      }
+    }
+    return copies;
+  }
+
+  /**
+   * Adds an expression whose value, if it is a string, is copied {@code count} times afterwards.
+   */
+  private void add(Expression expression, double count, Map<Integer, Double> copies) {
+    fixedBytes += SLOT_BYTES;
+    boolean isString = isString(expression.type());
+    if (expression instanceof ColumnReference column && isString) {
+      copies.merge(column.index(), count + READ, Double::sum);
+    } else if (expression instanceof Literal literal) {
+      fixedBytes += (count + READ) * literal.stringBytes();
+    } else if (expression instanceof Call call) {
+      // A string result is about as long as its arguments together, and is one more copy of them.
+      double ofArguments = isString ? count + 1 : 0;
+      fixedBytes += ofArguments * addedBytes(call);
+      add(call.arguments().get(0), ofArguments + searchCost(call), copies);
+      if (!hasLookupTable(call)) {
+        call.arguments().stream().skip(1).forEach(argument -> add(argument, ofArguments, copies));
+      }
+    }
+  }
+
+  private static long addedBytes(Call call) {
+    return call.function() == ScalarFunction.LPAD || call.function() == ScalarFunction.RPAD
+        ? Math.max(0, constantOf(call.arguments().get(1), 0))
+        : SHORT_STRING_BYTES;
+  }
+
+  /** A search may read its first argument once for each byte of the second. */
+  private static double searchCost(Call call) {
+    return switch (call.function()) {
+      case LIKE, CONTAINS, TRANSLATE, TRIM, LTRIM, RTRIM ->
+          call.arguments().size() > 1 && call.arguments().get(1) instanceof Literal pattern
+              ? READ * pattern.stringBytes()
+              : 0;
+      default -> 0;
+    };
+  }
+
+  /** Whether the arguments after the first are constants that are not read in full for each row. */
+  private static boolean hasLookupTable(Call call) {
+    return switch (call.function()) {
+      case IN, IN_KEY_SET, UPPER, LOWER, AT_ZONE -> true;
+      default -> false;
+    };
+  }
+
+  /** Each row may start a group with a sketch of its own. */
+  private static long sketchBytes(Expression register) {
+    return 1L
+        << (register instanceof Call call && call.function() == ScalarFunction.HLL_REGISTER
+            ? constantOf(call.arguments().get(1), HllRegister.BITS_MAX)
+            : HllRegister.BITS_MAX);
+  }
+
+  private static long constantOf(Expression expression, long otherwise) {
+    return expression instanceof Literal literal
+            && literal.value().orElse(null) instanceof Long value
+        ? value
+        : otherwise;
+  }
+
+  private static boolean isString(DataType type) {
+    return switch (type.kind()) {
+      case STRING, BINARY, JSON -> true;
+      default -> false;
+    };
+  }
+}

@@ -1,0 +1,68 @@
+package io.arrowraft.coprocessor.plan;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.WireFormat;
+import io.arrowraft.coprocessor.plan.PlanException.Code;
+import io.arrowraft.coprocessor.plan.proto.EncodedPlan;
+import java.io.IOException;
+
+/**
+ * Counts the fields of an encoded plan without building it. A field of two bytes can become an
+ * object of fifty, so the length of the encoding alone does not limit the memory that parsing
+ * takes.
+ */
+final class FieldCounter {
+  /** Enough for the largest number of expressions together with the widest scan. */
+  static final int FIELDS_MAX = 250_000;
+
+  /** Each level of an expression nests two messages, and a few enclose the outermost one. */
+  static final int MESSAGE_DEPTH_MAX = 2 * ExpressionValidator.DEPTH_MAX + 16;
+
+  private final CodedInputStream input;
+  private int fields;
+
+  private FieldCounter(byte[] bytes) {
+    input = CodedInputStream.newInstance(bytes);
+  }
+
+  /**
+   * @throws PlanException if the bytes are malformed, nested too deeply or have too many fields
+   */
+  static int count(byte[] bytes) {
+    FieldCounter counter = new FieldCounter(bytes);
+    try {
+      counter.visit(EncodedPlan.getDescriptor(), 0);
+    } catch (IOException e) {
+      throw new PlanException(Code.MALFORMED, "not a plan: " + e.getMessage(), e);
+    }
+    return counter.fields;
+  }
+
+  private void visit(Descriptor message, int depth) throws IOException {
+    for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+      if (++fields > FIELDS_MAX || depth > MESSAGE_DEPTH_MAX) {
+        throw new PlanException(
+            Code.TOO_LARGE,
+            "an encoded plan has at most %d fields and nests at most %d messages deep; simplify the query"
+                .formatted(FIELDS_MAX, MESSAGE_DEPTH_MAX));
+      }
+      int wireType = WireFormat.getTagWireType(tag);
+      if (wireType == WireFormat.WIRETYPE_START_GROUP
+          || wireType == WireFormat.WIRETYPE_END_GROUP) {
+        throw new IOException("field " + WireFormat.getTagFieldNumber(tag) + " is a group");
+      }
+      FieldDescriptor field = message.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+      if (wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED
+          && field != null
+          && field.getType() == FieldDescriptor.Type.MESSAGE) {
+        int outer = input.pushLimit(input.readRawVarint32());
+        visit(field.getMessageType(), depth + 1);
+        input.popLimit(outer);
+      } else {
+        input.skipField(tag);
+      }
+    }
+  }
+}

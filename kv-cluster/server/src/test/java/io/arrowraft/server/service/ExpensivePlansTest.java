@@ -1,0 +1,111 @@
+package io.arrowraft.server.service;
+
+import static io.arrowraft.coprocessor.plan.Expression.call;
+import static io.arrowraft.coprocessor.plan.Expression.column;
+import static io.arrowraft.coprocessor.plan.Expression.predicate;
+import static io.arrowraft.server.service.CoprocessorFixture.ROWS;
+import static io.arrowraft.server.service.CoprocessorFixture.awaitFailure;
+import static io.arrowraft.server.service.CoprocessorFixture.plan;
+import static io.arrowraft.server.service.CoprocessorFixture.request;
+import static io.arrowraft.server.service.CoprocessorFixture.scan;
+import static io.arrowraft.server.service.CoprocessorFixture.values;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.coprocessor.plan.AggregateCall;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.Expression.Call;
+import io.arrowraft.coprocessor.plan.Expression.Literal;
+import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.proto.coprocessor.Response;
+import io.arrowraft.runtime.Deadline;
+import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.runtime.threads.SystemTime;
+import io.arrowraft.server.fakes.RecordingStream;
+import io.arrowraft.server.fakes.TestCall;
+import io.arrowraft.table.DataType;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Valid plans that would take all the memory or all the threads of a store. */
+class ExpensivePlansTest {
+  private static final Expression NUMBER = column(0, DataType.BIGINT);
+  private static final Expression DIGITS = call(ScalarFunction.TEXT_OF, DataType.STRING, NUMBER);
+
+  private final CoprocessorFixture table = new CoprocessorFixture();
+
+  @AfterEach
+  void close() {
+    table.close();
+  }
+
+  private static PlanRequest countWhere(Expression condition) {
+    return plan(
+        scan(false)
+            .then(new PlanStep.Selection(List.of(condition)))
+            .then(new PlanStep.PartialAggregation(List.of(), List.of(AggregateCall.countAll()))));
+  }
+
+  private long reservedBytes() {
+    return table.store.services().flow().memory().usedBytes();
+  }
+
+  @Test
+  void rejectsAPlanWhoseRowsOutgrowItsMemoryWithoutInvitingARetry() {
+    table.load();
+    long before = reservedBytes();
+    Expression string = column(0, DataType.STRING);
+    Plan doubling = scan(false).then(new PlanStep.Projection(List.of(DIGITS)));
+    for (int step = 0; step < 12; step++) {
+      doubling =
+          doubling.then(
+              new PlanStep.Projection(
+                  List.of(
+                      new Call(
+                          ScalarFunction.CONCAT,
+                          Collections.nCopies(8, string),
+                          DataType.STRING))));
+    }
+
+    List<Response> responses = table.run(plan(doubling), 30).await(Integer.MAX_VALUE);
+
+    assertThat(responses).hasSize(1);
+    assertThat(responses.get(0).hasRegionError()).isFalse();
+    assertThat(responses.get(0).getOtherError()).startsWith("MEMORY_LIMIT_EXCEEDED");
+    assertThat(reservedBytes()).isEqualTo(before);
+  }
+
+  /** One row alone takes 10<sup>12</sup> steps, so only a check inside the kernel can stop it. */
+  @Test
+  void freesBothThreadsWhenPathologicalLikePlansPassTheirDeadline() {
+    table.load();
+    long before = reservedBytes();
+    PlanRequest endless =
+        countWhere(
+            predicate(
+                ScalarFunction.LIKE,
+                Literal.of("a".repeat(2_000_000)),
+                Literal.of("%" + "a".repeat(1_000_000) + "b"),
+                Literal.of("!")));
+    List<RecordingStream<Response>> streams =
+        List.of(new RecordingStream<>(10), new RecordingStream<>(10));
+    for (RecordingStream<Response> stream : streams) {
+      table.open(
+          request(endless, 30),
+          stream,
+          new TestCall().withDeadline(Deadline.after(Duration.ofSeconds(1), SystemTime.INSTANCE)));
+    }
+
+    for (RecordingStream<Response> stream : streams) {
+      awaitFailure(stream);
+      assertThat(stream.failure().status()).isEqualTo(RpcStatus.DEADLINE_EXCEEDED);
+    }
+    assertThat(reservedBytes()).isEqualTo(before);
+    assertThat(values(table.run(plan(scan(false)), 30).await(Integer.MAX_VALUE))).hasSize(ROWS);
+  }
+}
