@@ -71,6 +71,7 @@ final class GcRoutes {
           services
               .addObject()
               .put("service_id", hold.service().toStringUtf8())
+              .put("owner", hold.owner())
               .put("expired_at", hold.expiresAt())
               .put("safe_point", Json.unsigned(hold.safePoint()));
       if (hold.expiresAt() != Long.MAX_VALUE) {

@@ -14,8 +14,11 @@ import io.arrowraft.proto.pdpb.UpdateGCSafePointResponse;
 import io.arrowraft.proto.pdpb.UpdateServiceGCSafePointRequest;
 import io.arrowraft.proto.pdpb.UpdateServiceGCSafePointResponse;
 import io.arrowraft.runtime.TimeSource;
+import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.runtime.security.Role;
+import io.arrowraft.runtime.security.RoleTable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -49,7 +52,7 @@ final class SafePointHandlers {
         PDGrpc.getUpdateServiceGCSafePointMethod(),
         UpdateServiceGCSafePointRequest::getHeader,
         header -> UpdateServiceGCSafePointResponse.newBuilder().setHeader(header).build(),
-        (request, ok, call) -> claim(request, ok));
+        (request, ok, call) -> claim(request, ok, call));
   }
 
   private CompletionStage<UpdateGCSafePointResponse> advance(long safePoint, ResponseHeader ok) {
@@ -81,14 +84,17 @@ final class SafePointHandlers {
   }
 
   private CompletionStage<UpdateServiceGCSafePointResponse> claim(
-      UpdateServiceGCSafePointRequest request, ResponseHeader ok) {
+      UpdateServiceGCSafePointRequest request, ResponseHeader ok, RpcCall call) {
     if (request.getServiceId().isEmpty()) {
       throw new RpcException(RpcStatus.INVALID_ARGUMENT, "a safe point is held by a named service");
     }
     if (!request.getServiceId().equals(ServiceHold.GC_WORKER)) {
-      return hold(request, ok);
+      return hold(request, ok, call);
     }
     // The garbage collector's claim is where it wants to go; all others only hold it back.
+    call.authorize(
+        "UpdateServiceGCSafePoint for the service gc_worker",
+        RoleTable.instance().ofRpc(PDGrpc.getUpdateGCSafePointMethod().getFullMethodName()));
     return leader
         .timestamps()
         .next(1)
@@ -99,11 +105,11 @@ final class SafePointHandlers {
                         UpdateServiceGCSafePointResponse.newBuilder()
                             .setHeader(ahead(ok, request.getSafePoint(), now))
                             .build())
-                    : hold(request, ok));
+                    : hold(request, ok, call));
   }
 
   private CompletionStage<UpdateServiceGCSafePointResponse> hold(
-      UpdateServiceGCSafePointRequest request, ResponseHeader ok) {
+      UpdateServiceGCSafePointRequest request, ResponseHeader ok, RpcCall call) {
     long now = time.wallMillis() / 1000;
     long ttl = request.getTTL();
     long expiresAt = ttl <= 0 ? 0 : ttl > Long.MAX_VALUE - now ? Long.MAX_VALUE : now + ttl;
@@ -111,9 +117,23 @@ final class SafePointHandlers {
         .log()
         .propose(
             new PdCommand.HoldSafePoint(
-                request.getServiceId(), request.getSafePoint(), expiresAt, now))
+                request.getServiceId(),
+                request.getSafePoint(),
+                expiresAt,
+                now,
+                call.caller().identity(),
+                !call.caller().may(Role.ADMINISTRATOR)))
         .thenApply(
             result -> {
+              if (result instanceof PdResult.NotOwner other) {
+                throw new RpcException(
+                    RpcStatus.PERMISSION_DENIED,
+                    "The service safe point '%s' belongs to %s, and the caller is %s. Use another service id, or ask an administrator to remove it."
+                        .formatted(
+                            other.hold().service().toStringUtf8(),
+                            other.hold().owner(),
+                            call.caller().identity()));
+              }
               if (!(result instanceof PdResult.LowestHold lowest)) {
                 throw new IllegalStateException("unexpected result " + result);
               }

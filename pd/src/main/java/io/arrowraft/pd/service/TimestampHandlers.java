@@ -14,6 +14,8 @@ import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 
 /** Timestamps. */
 final class TimestampHandlers {
@@ -54,13 +56,17 @@ final class TimestampHandlers {
         .build();
   }
 
-  /** One stream. The service answers waiters in order, so responses keep the order of requests. */
+  /**
+   * One stream. It has one request at the service at a time: this keeps its responses and
+   * timestamps in order, and lets throttled streams take turns.
+   */
   private final class Requests implements RpcReceiver<TsoRequest> {
     private final RpcStream<TsoResponse> responses;
     private final RpcCall call;
     private final EventLoop loop;
     private boolean asked;
-    private int unanswered;
+    private final ArrayDeque<TsoRequest> queued = new ArrayDeque<>();
+    private boolean waiting;
     private boolean callerDone;
     private boolean ended;
 
@@ -73,7 +79,21 @@ final class TimestampHandlers {
 
     @Override
     public void onMessage(TsoRequest request) {
-      loop.execute(() -> answer(request));
+      loop.execute(
+          () -> {
+            queued.add(request);
+            proceed();
+          });
+    }
+
+    private void proceed() {
+      while (!ended && !waiting && !queued.isEmpty()) {
+        answer(queued.remove());
+      }
+      if (callerDone && !waiting && !ended) {
+        ended = true;
+        responses.complete();
+      }
     }
 
     @Override
@@ -81,7 +101,7 @@ final class TimestampHandlers {
       loop.execute(
           () -> {
             callerDone = true;
-            completeIfDone();
+            proceed();
           });
     }
 
@@ -91,9 +111,6 @@ final class TimestampHandlers {
     }
 
     private void answer(TsoRequest request) {
-      if (ended) {
-        return;
-      }
       int count = request.getCount();
       try {
         Headers.requireForTimestamps(leader, request.getHeader());
@@ -114,39 +131,40 @@ final class TimestampHandlers {
         asked = true;
         clients.onTimestamp(call);
       }
-      unanswered++;
-      leader
-          .timestamps()
-          .next(count)
-          .whenComplete(
-              (last, failure) -> {
-                unanswered--;
-                if (failure != null) {
-                  fail(Headers.wire(failure));
-                } else if (!ended) {
-                  responses.send(
-                      TsoResponse.newBuilder()
-                          .setHeader(Headers.ok(leader.state().clusterId()))
-                          .setCount(count)
-                          .setTimestamp(timestamp(last))
-                          .build());
-                  responses.request(1);
-                  completeIfDone();
-                }
-              });
+      CompletableFuture<Long> allocated = leader.timestamps().next(count);
+      waiting = !allocated.isDone();
+      allocated.whenComplete(
+          (last, failure) -> {
+            respond(count, last, failure);
+            if (waiting) {
+              // In a task of its own, because the service is still serving its queue.
+              loop.execute(
+                  () -> {
+                    waiting = false;
+                    proceed();
+                  });
+            }
+          });
+    }
+
+    private void respond(int count, Long last, Throwable failure) {
+      if (failure != null) {
+        fail(Headers.wire(failure));
+      } else if (!ended) {
+        responses.send(
+            TsoResponse.newBuilder()
+                .setHeader(Headers.ok(leader.state().clusterId()))
+                .setCount(count)
+                .setTimestamp(timestamp(last))
+                .build());
+        responses.request(1);
+      }
     }
 
     private void fail(RpcException failure) {
       if (!ended) {
         ended = true;
         responses.fail(failure);
-      }
-    }
-
-    private void completeIfDone() {
-      if (callerDone && unanswered == 0 && !ended) {
-        ended = true;
-        responses.complete();
       }
     }
   }

@@ -77,9 +77,17 @@ public sealed interface PdCommand {
    *
    * @param expiresAt seconds since the epoch; 0 lets go, {@link Long#MAX_VALUE} never expires
    * @param now seconds since the epoch at which the command was made
+   * @param owner the identity of the caller; empty without TLS
+   * @param ownOnly whether to reject the command if another identity owns the safe point
    */
-  record HoldSafePoint(ByteString service, long safePoint, long expiresAt, long now)
-      implements PdCommand {}
+  record HoldSafePoint(
+      ByteString service, long safePoint, long expiresAt, long now, String owner, boolean ownOnly)
+      implements PdCommand {
+    /** Creates a command of the placement driver itself, which may change any safe point. */
+    public HoldSafePoint(ByteString service, long safePoint, long expiresAt, long now) {
+      this(service, safePoint, expiresAt, now, "", false);
+    }
+  }
 
   /** All nodes of the cluster speak {@code version} at least, and always will. */
   record RaiseClusterVersion(ProtocolVersion version) implements PdCommand {}

@@ -49,6 +49,8 @@ public final class PdCommandCodec {
     } else if (command instanceof PdCommand.HoldSafePoint c) {
       message
           .getHoldSafePointBuilder()
+          .setOwner(c.owner())
+          .setOwnOnly(c.ownOnly())
           .setService(c.service())
           .setSafePoint(c.safePoint())
           .setExpiresAt(c.expiresAt())
@@ -118,7 +120,9 @@ public final class PdCommandCodec {
               m.getHoldSafePoint().getService(),
               m.getHoldSafePoint().getSafePoint(),
               m.getHoldSafePoint().getExpiresAt(),
-              m.getHoldSafePoint().getNow());
+              m.getHoldSafePoint().getNow(),
+              m.getHoldSafePoint().getOwner(),
+              m.getHoldSafePoint().getOwnOnly());
       case CHANGE_SETTINGS -> settings(m.getChangeSettings());
       case CHANGE_STORE -> store(m.getChangeStore());
       case MOVE_MEMBER ->

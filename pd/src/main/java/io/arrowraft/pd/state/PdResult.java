@@ -29,6 +29,9 @@ public sealed interface PdResult {
   /** The service that holds the lowest safe point. */
   record LowestHold(ServiceHold hold) implements PdResult {}
 
+  /** The service safe point was not changed because another identity owns it. */
+  record NotOwner(ServiceHold hold) implements PdResult {}
+
   /** etcd's keys or leases have changed; a transaction's answer, or one with a header alone. */
   record EtcdChanged(TxnResponse response) implements PdResult {}
 

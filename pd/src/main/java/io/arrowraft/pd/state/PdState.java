@@ -376,7 +376,11 @@ public final class PdState {
               return expired;
             });
     if (!holds.containsKey(ServiceHold.GC_WORKER)) {
-      keep(new ServiceHold(ServiceHold.GC_WORKER, 0, Long.MAX_VALUE), writes);
+      keep(new ServiceHold(ServiceHold.GC_WORKER, 0, Long.MAX_VALUE, ""), writes);
+    }
+    ServiceHold known = holds.get(c.service());
+    if (c.ownOnly() && known != null && known.isOwnedByAnother(c.owner())) {
+      return new Applied(new PdResult.NotOwner(known), writes);
     }
     if (c.expiresAt() <= c.now()) {
       if (!c.service().equals(ServiceHold.GC_WORKER) && holds.remove(c.service()) != null) {
@@ -385,7 +389,11 @@ public final class PdState {
     } else if (Long.compareUnsigned(c.safePoint(), lowest().safePoint()) >= 0) {
       boolean forEver = c.service().equals(ServiceHold.GC_WORKER);
       keep(
-          new ServiceHold(c.service(), c.safePoint(), forEver ? Long.MAX_VALUE : c.expiresAt()),
+          new ServiceHold(
+              c.service(),
+              c.safePoint(),
+              forEver ? Long.MAX_VALUE : c.expiresAt(),
+              forEver ? "" : c.owner()),
           writes);
     }
     return new Applied(new PdResult.LowestHold(lowest()), writes);

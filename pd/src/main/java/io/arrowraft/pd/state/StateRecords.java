@@ -68,6 +68,7 @@ final class StateRecords {
                 .setService(hold.service())
                 .setSafePoint(hold.safePoint())
                 .setExpiresAt(hold.expiresAt())
+                .setOwner(hold.owner())
                 .build()));
   }
 
@@ -104,7 +105,8 @@ final class StateRecords {
       case HOLD -> {
         ServiceSafePoint m =
             Versioned.decode(value, ServiceSafePoint.parser(), "a service safe point");
-        state.hold(new ServiceHold(m.getService(), m.getSafePoint(), m.getExpiresAt()));
+        state.hold(
+            new ServiceHold(m.getService(), m.getSafePoint(), m.getExpiresAt(), m.getOwner()));
       }
       case SETTING -> {
         Setting m = Versioned.decode(value, Setting.parser(), "a setting");

@@ -13,11 +13,21 @@ public final class TimestampOracle {
   /** How many times slower than the ticks time goes on while the clock is behind it. */
   private static final int SLOWNESS = 2;
 
+  /** Requests up to this count may use the capacity that larger requests must leave. */
+  static final int SMALL_COUNT_MAX = 1_024;
+
   private final TimestampWindow window;
   private boolean serving;
   // The next timestamp is (physical, logical); everything below it may have been given out.
   private long physical;
   private int logical;
+
+  /**
+   * The physical part as ticks alone would have advanced it. Allocation can move {@link #physical}
+   * at most one tick ahead of it, so demand cannot speed up cluster time.
+   */
+  private long paced;
+
   private long durableLimit;
   private long requestedLimit;
 
@@ -38,6 +48,7 @@ public final class TimestampOracle {
     physical = Math.max(now, foundLimit);
     logical = 0;
     durableLimit = foundLimit;
+    paced = physical;
     requestedLimit = physical + window.ahead().toMillis();
     return requestedLimit;
   }
@@ -74,11 +85,13 @@ public final class TimestampOracle {
     if (!serving) {
       return OptionalLong.empty();
     }
-    if (now > physical && now < durableLimit) {
-      physical = now;
-      logical = 0;
-    } else if (now < physical && physical + slowTick() < durableLimit) {
-      physical += slowTick();
+    if (now > paced && now < durableLimit) {
+      paced = now;
+    } else if (now < paced && paced + slowTick() < durableLimit) {
+      paced += slowTick();
+    }
+    if (paced > physical) {
+      physical = paced;
       logical = 0;
     }
     long ahead = Math.max(now, physical);
@@ -97,7 +110,7 @@ public final class TimestampOracle {
   /**
    * Gives out {@code count} timestamps that follow one another in their logical part.
    *
-   * @return the last of them, or empty if they have to wait for the window
+   * @return the last of them, or empty if they have to wait for the window or for the next tick
    * @throws IllegalArgumentException if {@code count} is not between 1 and {@link
    *     Timestamps#LOGICAL_COUNT}
    * @throws IllegalStateException if this member does not lead
@@ -112,6 +125,12 @@ public final class TimestampOracle {
     }
     if (!serving) {
       throw new IllegalStateException("timestamps were asked of a member that does not lead");
+    }
+    long lead = window.tick().toMillis();
+    long physicalMax = paced + (count <= SMALL_COUNT_MAX ? lead : lead / 2);
+    boolean exhausted = logical + count > Timestamps.LOGICAL_COUNT;
+    if (physical + (exhausted ? 1 : 0) > physicalMax) {
+      return OptionalLong.empty();
     }
     if (logical + count > Timestamps.LOGICAL_COUNT && physical + 1 < durableLimit) {
       physical++;

@@ -8,6 +8,7 @@ import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.Timer;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,7 +23,11 @@ public final class TimestampService {
   private final TimeSource time;
   private final int waitersMax;
   private final TimestampMeters meters;
-  private final ArrayDeque<Waiter> waiting = new ArrayDeque<>();
+
+  // Separate queues, so that throttled large requests do not delay or displace ordinary ones.
+  private final ArrayDeque<Waiter> small = new ArrayDeque<>();
+  private final ArrayDeque<Waiter> large = new ArrayDeque<>();
+
   private Timer timer = () -> {};
   private long leadership;
 
@@ -83,8 +88,13 @@ public final class TimestampService {
     leadership++;
     oracle.resign();
     timer.cancel();
-    while (!waiting.isEmpty()) {
-      waiting.pollFirst().last().completeExceptionally(new NotLeaderException("leadership ended"));
+    for (ArrayDeque<Waiter> waiting : List.of(small, large)) {
+      while (!waiting.isEmpty()) {
+        waiting
+            .pollFirst()
+            .last()
+            .completeExceptionally(new NotLeaderException("leadership ended"));
+      }
     }
   }
 
@@ -106,6 +116,7 @@ public final class TimestampService {
     if (!oracle.serving()) {
       return CompletableFuture.failedFuture(new NotLeaderException("this member does not lead"));
     }
+    ArrayDeque<Waiter> waiting = count <= TimestampOracle.SMALL_COUNT_MAX ? small : large;
     if (waiting.isEmpty() && log.leads()) {
       OptionalLong last = oracle.allocate(count);
       if (last.isPresent()) {
@@ -155,6 +166,11 @@ public final class TimestampService {
   }
 
   private void serve() {
+    serve(small);
+    serve(large);
+  }
+
+  private void serve(ArrayDeque<Waiter> waiting) {
     while (!waiting.isEmpty() && log.leads()) {
       OptionalLong last = oracle.allocate(waiting.peekFirst().count());
       if (last.isEmpty()) {

@@ -291,19 +291,43 @@ class PdStateTest {
   void theLowestHoldIsAnsweredAndExpires() {
     assertThat(state.apply(new PdCommand.HoldSafePoint(service("backup"), 50, 100, 10)).result())
         .isEqualTo(
-            new PdResult.LowestHold(new ServiceHold(ServiceHold.GC_WORKER, 0, Long.MAX_VALUE)));
+            new PdResult.LowestHold(new ServiceHold(ServiceHold.GC_WORKER, 0, Long.MAX_VALUE, "")));
     state.apply(new PdCommand.HoldSafePoint(ServiceHold.GC_WORKER, 80, Long.MAX_VALUE, 11));
     assertThat(
             state
                 .apply(new PdCommand.HoldSafePoint(ServiceHold.GC_WORKER, 80, Long.MAX_VALUE, 12))
                 .result())
-        .isEqualTo(new PdResult.LowestHold(new ServiceHold(service("backup"), 50, 100)));
+        .isEqualTo(new PdResult.LowestHold(new ServiceHold(service("backup"), 50, 100, "")));
     assertThat(
             state
                 .apply(new PdCommand.HoldSafePoint(ServiceHold.GC_WORKER, 80, Long.MAX_VALUE, 101))
                 .result())
         .isEqualTo(
-            new PdResult.LowestHold(new ServiceHold(ServiceHold.GC_WORKER, 80, Long.MAX_VALUE)));
+            new PdResult.LowestHold(
+                new ServiceHold(ServiceHold.GC_WORKER, 80, Long.MAX_VALUE, "")));
+  }
+
+  @Test
+  void ownerOfAServiceSafePointSurvivesTheLogAndARestart() {
+    state.apply(logged(new PdCommand.HoldSafePoint(service("backup"), 50, 100, 10, "CN=a", true)));
+    PdState restarted = new PdState();
+    state.records().forEach(record -> restarted.load(record.key(), record.value()));
+
+    assertThat(
+            restarted
+                .apply(
+                    logged(new PdCommand.HoldSafePoint(service("backup"), 0, 0, 99, "CN=b", true)))
+                .result())
+        .isEqualTo(new PdResult.NotOwner(new ServiceHold(service("backup"), 50, 100, "CN=a")));
+    restarted.apply(
+        logged(new PdCommand.HoldSafePoint(service("backup"), 60, 200, 100, "CN=b", true)));
+    assertThat(restarted.holds())
+        .as("after it has expired")
+        .contains(new ServiceHold(service("backup"), 60, 200, "CN=b"));
+  }
+
+  private static PdCommand logged(PdCommand command) {
+    return PdCommandCodec.decode(PdCommandCodec.encode(command));
   }
 
   @Test

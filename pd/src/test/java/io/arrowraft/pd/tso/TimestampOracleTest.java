@@ -102,8 +102,11 @@ class TimestampOracleTest {
     TimestampOracle oracle = new TimestampOracle(WINDOW);
     oracle.saved(oracle.lead(0, 1000));
     int given = 0;
-    while (oracle.allocate(Timestamps.LOGICAL_COUNT).isPresent()) {
-      given++;
+    for (long now = 1000; now < 10_000; now += WINDOW.tick().toMillis() / 2) {
+      oracle.tick(now);
+      while (oracle.allocate(Timestamps.LOGICAL_COUNT).isPresent()) {
+        given++;
+      }
     }
     assertThat(given).isEqualTo(WINDOW.ahead().toMillis());
   }

@@ -28,6 +28,9 @@ record BatchKind(FieldDescriptor request, FieldDescriptor response, FieldDescrip
   private static final Set<String> LONG_ANSWERS =
       Set.of("KvScan", "RawScan", "RawBatchScan", "Coprocessor", "KvScanLock");
 
+  /** A store can deny these, and only a call of its own carries the status PERMISSION_DENIED. */
+  private static final Set<String> DESTRUCTIVE = Set.of("KvDeleteRange", "RawDeleteRange");
+
   private static final Map<String, BatchKind> BY_METHOD = byMethod();
 
   /** The kind of a method; empty if its requests travel alone. */
@@ -50,7 +53,10 @@ record BatchKind(FieldDescriptor request, FieldDescriptor response, FieldDescrip
         BatchCommandsRequest.Request.getDescriptor().getOneofs().get(0).getFields()) {
       String name = names.get(request.getMessageType());
       FieldDescriptor response = answers.findFieldByNumber(request.getNumber());
-      if (name != null && response != null && !LONG_ANSWERS.contains(name)) {
+      if (name != null
+          && response != null
+          && !LONG_ANSWERS.contains(name)
+          && !DESTRUCTIVE.contains(name)) {
         FieldDescriptor error = response.getMessageType().findFieldByName("region_error");
         if (error != null) {
           kinds.put(name, new BatchKind(request, response, error));

@@ -201,6 +201,9 @@ final class RegionImport<Q, R> {
       case INVALID_ARGUMENT, UNIMPLEMENTED, FAILED_PRECONDITION, OUT_OF_RANGE ->
           CompletableFuture.failedFuture(
               new InvalidRequestException(ErrorCode.REQUEST_REFUSED, reason, failed));
+      case PERMISSION_DENIED ->
+          CompletableFuture.failedFuture(
+              new InvalidRequestException(ErrorCode.PERMISSION_DENIED, reason, failed));
       case RESOURCE_EXHAUSTED ->
           backoff.pause(BackoffKind.SERVER_BUSY, reason).thenApply(paused -> batch.items());
       default -> {

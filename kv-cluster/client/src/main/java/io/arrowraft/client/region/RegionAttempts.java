@@ -257,6 +257,9 @@ final class RegionAttempts<Q, R> {
         outcome.completeExceptionally(
             new OutcomeUnknownException(ErrorCode.OUTCOME_UNKNOWN, reason, rpc));
       }
+    } else if (rpc.status() == RpcStatus.PERMISSION_DENIED) {
+      outcome.completeExceptionally(
+          new InvalidRequestException(ErrorCode.PERMISSION_DENIED, reason, rpc));
     } else if (rpc.status() == RpcStatus.RESOURCE_EXHAUSTED) {
       outcome.completeExceptionally(
           new OverloadedException(ErrorCode.RESPONSE_TOO_LARGE, reason, rpc));

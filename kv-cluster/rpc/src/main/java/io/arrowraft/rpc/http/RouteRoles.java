@@ -19,12 +19,12 @@ public final class RouteRoles {
     table
         .all()
         .forEach(
-            (call, role) -> {
+            (call, rule) -> {
               int space = call.indexOf(' ');
               if (space > 0) {
                 String method = call.substring(0, space);
                 HttpRequest pattern = HttpRequest.of(method, call.substring(space + 1), "");
-                routes.add(new Route(method, pattern.segments(), role));
+                routes.add(new Route(method, pattern.segments(), rule.role()));
               }
             });
   }

@@ -1,6 +1,6 @@
 package io.arrowraft.runtime.rpc;
 
-import io.arrowraft.runtime.security.Role;
+import io.arrowraft.runtime.security.AccessRule;
 import io.arrowraft.runtime.security.RoleTable;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +87,7 @@ public final class ClusterIdentity {
     boolean closed = service.name().startsWith(AMONG_NODES) && !open.contains(service.name());
     for (RpcService.Binding<?, ?> binding : service.bindings().values()) {
       String method = binding.method().fullName();
-      Role needed = RoleTable.instance().ofRpc(method);
+      AccessRule needed = RoleTable.instance().ofRpc(method);
       add(guarded, binding, new Admission(method, needed, closed && !open.contains(method)));
     }
     return guarded.build();
@@ -98,7 +98,7 @@ public final class ClusterIdentity {
    *
    * @param closed to those who name no cluster
    */
-  private record Admission(String method, Role needed, boolean closed) {}
+  private record Admission(String method, AccessRule needed, boolean closed) {}
 
   private <Q, R> void add(
       RpcService.Builder guarded, RpcService.Binding<Q, R> binding, Admission admission) {
@@ -121,11 +121,7 @@ public final class ClusterIdentity {
   }
 
   private void admit(Admission admission, RpcCall call) {
-    if (!call.caller().may(admission.needed())) {
-      throw new RpcException(
-          RpcStatus.PERMISSION_DENIED,
-          call.caller().refusal(admission.method(), admission.needed()));
-    }
+    call.authorize(admission.method(), admission.needed());
     long ours = clusterId;
     if (ours == 0) {
       return;

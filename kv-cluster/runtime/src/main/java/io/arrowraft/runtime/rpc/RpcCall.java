@@ -1,6 +1,7 @@
 package io.arrowraft.runtime.rpc;
 
 import io.arrowraft.runtime.Deadline;
+import io.arrowraft.runtime.security.AccessRule;
 import io.arrowraft.runtime.security.Caller;
 import java.util.Optional;
 
@@ -15,6 +16,18 @@ public interface RpcCall {
   /** Who calls, by certificate; {@link Caller#UNCHECKED} where there is no TLS. */
   default Caller caller() {
     return Caller.UNCHECKED;
+  }
+
+  /**
+   * Checks that the caller may do what the rule protects.
+   *
+   * @param what the call or action, for the error message
+   * @throws RpcException with status {@code PERMISSION_DENIED} otherwise
+   */
+  default void authorize(String what, AccessRule rule) {
+    if (!caller().may(rule)) {
+      throw new RpcException(RpcStatus.PERMISSION_DENIED, caller().refusal(what, rule));
+    }
   }
 
   /** The value of a request header, such as {@code pd-forwarded-host}. */

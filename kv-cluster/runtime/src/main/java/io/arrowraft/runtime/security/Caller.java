@@ -1,23 +1,51 @@
 package io.arrowraft.runtime.security;
 
+import java.util.List;
 import java.util.Objects;
 
 /**
  * Caller, as the transport knows it.
  *
  * @param certificate common name of the certificate that was shown; empty: none was
+ * @param permissions destructive effects that this node grants to the role client
  */
-public record Caller(String certificate, Role role) {
+public record Caller(String certificate, Role role, List<Effect> permissions) {
   /** Somebody without TLS, where nobody can be told apart, or a part of the node itself. */
-  public static final Caller UNCHECKED = new Caller("", Role.MEMBER);
+  public static final Caller UNCHECKED = new Caller("", Role.MEMBER, List.of());
 
   public Caller {
     Objects.requireNonNull(certificate, "certificate");
     Objects.requireNonNull(role, "role");
+    permissions = List.copyOf(permissions);
   }
 
   public boolean may(Role needed) {
     return role.compareTo(needed) >= 0;
+  }
+
+  /** Returns whether the caller has the rule's role, or is a client with its permission. */
+  public boolean may(AccessRule rule) {
+    return may(rule.role())
+        || (may(Role.CLIENT) && rule.effect().filter(permissions::contains).isPresent());
+  }
+
+  /**
+   * Returns the name under which this caller owns something, such as a service safe point. It is
+   * empty without TLS. All callers without a certificate share one identity.
+   */
+  public String identity() {
+    return equals(UNCHECKED) ? "" : "CN=" + certificate;
+  }
+
+  /** Returns the error message for a call that the rule denies to this caller. */
+  public String refusal(Object what, AccessRule rule) {
+    String grant =
+        rule.effect()
+            .filter(effect -> effect.isDestructive() && may(Role.CLIENT))
+            .map(
+                "; to allow it for all clients, add '%s' to security.client-permissions"::formatted)
+            .orElse("");
+    return refusal(what, rule.role()) + grant;
   }
 
   /**

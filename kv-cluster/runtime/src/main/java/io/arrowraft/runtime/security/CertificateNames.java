@@ -10,13 +10,25 @@ import java.util.List;
  * @param members nodes of the cluster; empty: those with the name of this node's own certificate
  * @param administrators may change how the cluster works
  * @param required whether callers without a certificate are refused; else they are clients
+ * @param clientPermissions destructive effects that are granted to the role client
  */
 public record CertificateNames(
-    List<String> allowed, List<String> members, List<String> administrators, boolean required) {
+    List<String> allowed,
+    List<String> members,
+    List<String> administrators,
+    boolean required,
+    List<Effect> clientPermissions) {
+  /** Creates names that grant no destructive call to clients. */
+  public CertificateNames(
+      List<String> allowed, List<String> members, List<String> administrators, boolean required) {
+    this(allowed, members, administrators, required, List.of());
+  }
+
   public CertificateNames {
     allowed = List.copyOf(allowed);
     members = List.copyOf(members);
     administrators = List.copyOf(administrators);
+    clientPermissions = List.copyOf(clientPermissions);
     if (!required && !allowed.isEmpty()) {
       throw new IllegalArgumentException(
           "security.cert-allowed-cn names who may connect, so that nobody may without a"
@@ -36,7 +48,7 @@ public record CertificateNames(
    * @param own that of this node's certificate
    */
   public Caller caller(String name, String own) {
-    return new Caller(name, role(name, own));
+    return new Caller(name, role(name, own), clientPermissions);
   }
 
   private Role role(String name, String own) {

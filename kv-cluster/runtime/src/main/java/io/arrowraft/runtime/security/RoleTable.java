@@ -1,14 +1,16 @@
 package io.arrowraft.runtime.security;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The role that each call needs, whether over gRPC or HTTP: {@code roles.txt}. What is not there is
@@ -16,12 +18,39 @@ import java.util.Map;
  */
 public final class RoleTable {
   private static final String FILE = "roles.txt";
+
+  /** A role, an optional effect, and a gRPC method or an HTTP route. */
+  private static final Pattern LINE = Pattern.compile("([a-z]+)\\s+(?:([a-z-]+)\\s+)?(\\S.*)");
+
   private static final RoleTable INSTANCE = read();
 
-  private final Map<String, Role> roles;
+  private final Map<String, AccessRule> rules = new LinkedHashMap<>();
 
-  private RoleTable(Map<String, Role> roles) {
-    this.roles = Collections.unmodifiableMap(roles);
+  /**
+   * @throws IllegalStateException if a line is malformed or gives a call too weak a role
+   */
+  RoleTable(List<String> lines) {
+    for (String line : lines) {
+      if (!line.isBlank() && !line.startsWith("#")) {
+        try {
+          add(line.strip());
+        } catch (IllegalArgumentException invalid) {
+          throw new IllegalStateException(
+              "invalid line '%s' in %s: %s".formatted(line, FILE, invalid.getMessage()), invalid);
+        }
+      }
+    }
+  }
+
+  private void add(String line) {
+    Matcher words = LINE.matcher(line);
+    if (!words.matches()) {
+      throw new IllegalArgumentException("expected a role, an optional effect and a call");
+    }
+    Optional<Effect> effect = Optional.ofNullable(words.group(2)).map(Effect::parse);
+    if (rules.put(words.group(3), new AccessRule(Role.parse(words.group(1)), effect)) != null) {
+      throw new IllegalArgumentException("the call is listed twice");
+    }
   }
 
   public static RoleTable instance() {
@@ -29,40 +58,30 @@ public final class RoleTable {
   }
 
   /**
-   * The role that a method of a service needs.
+   * Returns the rule for a method of a service.
    *
    * @param method such as {@code tikvpb.Tikv/KvGet}
    * @throws IllegalStateException if it has none
    */
-  public Role ofRpc(String method) {
-    Role role = roles.get(method);
-    if (role == null) {
+  public AccessRule ofRpc(String method) {
+    AccessRule rule = rules.get(method);
+    if (rule == null) {
       throw new IllegalStateException(method + " has no role; give it one in " + FILE);
     }
-    return role;
+    return rule;
   }
 
   /** All calls in the order of the file, routes as {@code GET /pd/api/v1/store/{id}}. */
-  public Map<String, Role> all() {
-    return roles;
+  public Map<String, AccessRule> all() {
+    return Collections.unmodifiableMap(rules);
   }
 
   private static RoleTable read() {
-    Map<String, Role> roles = new LinkedHashMap<>();
-    try (InputStream file = RoleTable.class.getResourceAsStream(FILE);
-        BufferedReader lines =
-            new BufferedReader(new InputStreamReader(file, StandardCharsets.UTF_8))) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (!line.isBlank() && !line.startsWith("#")) {
-          String[] words = line.split("\\s+", 2);
-          if (roles.put(words[1].strip(), Role.parse(words[0])) != null) {
-            throw new IllegalStateException(FILE + " has two lines for " + words[1]);
-          }
-        }
-      }
+    try (InputStream file = RoleTable.class.getResourceAsStream(FILE)) {
+      return new RoleTable(
+          new String(file.readAllBytes(), StandardCharsets.UTF_8).lines().toList());
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }
-    return new RoleTable(roles);
   }
 }

@@ -11,6 +11,8 @@ import io.arrowraft.runtime.Invariant;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcService;
+import io.arrowraft.runtime.security.AccessRule;
+import io.arrowraft.runtime.security.RoleTable;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.util.LinkedHashMap;
@@ -57,9 +59,21 @@ final class BatchedMethods {
         RpcService.Binding<?, ?> binding = method == null ? null : unary.bindings().get(method);
         Invariant.check(
             binding != null, "a kind of batched request has no method", "kind", kind.getName());
-        handlers.put(kind.getNumber(), untyped(binding.unary()));
+        handlers.put(kind.getNumber(), authorized(binding));
       }
     }
+  }
+
+  /** A request in a batch needs the same role as a call of its own. */
+  private static RpcService.UnaryHandler<Message, Message> authorized(
+      RpcService.Binding<?, ?> binding) {
+    String method = binding.method().fullName();
+    AccessRule rule = RoleTable.instance().ofRpc(method);
+    RpcService.UnaryHandler<Message, Message> handler = untyped(binding.unary());
+    return (request, call) -> {
+      call.authorize(method, rule);
+      return handler.handle(request, call);
+    };
   }
 
   private static Descriptor requestType(MethodDescriptor<?, ?> method) {

@@ -30,6 +30,7 @@ import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
+import io.arrowraft.runtime.security.Role;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.InvalidCommandException;
@@ -152,10 +153,10 @@ public final class ImportServices {
                             .build()))
             .stream(
                 RpcMethods.of(ImportSSTGrpc.getWriteMethod()),
-                (responses, call) -> stream(new TransactionalForm(), responses))
+                (responses, call) -> stream(new TransactionalForm(), responses, call))
             .stream(
                 RpcMethods.of(ImportSSTGrpc.getRawWriteMethod()),
-                (responses, call) -> stream(new RawForm(), responses))
+                (responses, call) -> stream(new RawForm(), responses, call))
             .unary(
                 RpcMethods.of(ImportSSTGrpc.getIngestMethod()),
                 (request, call) ->
@@ -186,7 +187,8 @@ public final class ImportServices {
 
   // Streams.
 
-  private <Q, R> RpcReceiver<Q> stream(UploadStream.Form<Q, R> form, RpcStream<R> responses) {
+  private <Q, R> RpcReceiver<Q> stream(
+      UploadStream.Form<Q, R> form, RpcStream<R> responses, RpcCall call) {
     if (streams.incrementAndGet() > config.streamsMax()) {
       streams.decrementAndGet();
       responses.fail(
@@ -198,14 +200,22 @@ public final class ImportServices {
     return new UploadStream<>(
         form,
         responses,
-        new UploadStream.Surroundings(workers, this::begin, times::of, this::told, flow.memory()),
+        new UploadStream.Surroundings(
+            workers, meta -> begin(meta, call), times::of, this::told, flow.memory()),
         streams::decrementAndGet);
   }
 
-  private Upload begin(SSTMeta meta) {
+  private Upload begin(SSTMeta meta, RpcCall call) {
     FileNames.check(meta);
     requireRoom();
-    return new Upload(engine, staged, config, this::requireImportable, meters, meta);
+    return new Upload(
+        engine,
+        staged,
+        config,
+        this::requireImportable,
+        meters,
+        meta,
+        call.caller().may(Role.ADMINISTRATOR));
   }
 
   private void requireImportable(long commitTimestamp) {

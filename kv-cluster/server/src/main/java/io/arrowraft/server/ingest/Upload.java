@@ -18,6 +18,7 @@ import io.arrowraft.storage.mvcc.Write;
 import io.arrowraft.storage.mvcc.WriteType;
 import io.arrowraft.storage.txn.RawValue;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -27,6 +28,8 @@ import java.util.OptionalLong;
  */
 final class Upload implements AutoCloseable {
 
+  private final Engine engine;
+  private final boolean mayReplaceVersions;
   private final StagedFiles staged;
   private final IngestConfig config;
   private final Bounds timestamps;
@@ -56,7 +59,10 @@ final class Upload implements AutoCloseable {
       IngestConfig config,
       Bounds timestamps,
       ImportMeters meters,
-      SSTMeta meta) {
+      SSTMeta meta,
+      boolean mayReplaceVersions) {
+    this.engine = engine;
+    this.mayReplaceVersions = mayReplaceVersions;
     this.staged = staged;
     this.config = config;
     this.timestamps = timestamps;
@@ -90,6 +96,7 @@ final class Upload implements AutoCloseable {
       Bytes value = Bytes.wrap(pair.getValue().toByteArray());
       boolean inline = !delete && value.length() <= Lock.SHORT_VALUE_BYTES_MAX;
       if (!delete && !inline) {
+        requireNoOtherValue(ColumnFamily.DEFAULT, version, value.unsafeArray());
         put(values, version, value.unsafeArray(), key, false);
       }
       Write write =
@@ -101,9 +108,25 @@ final class Upload implements AutoCloseable {
               OptionalLong.empty(),
               0,
               Bytes.EMPTY);
-      put(writes, version, write.encode(), key, delete);
+      byte[] record = write.encode();
+      requireNoOtherValue(ColumnFamily.WRITE, version, record);
+      put(writes, version, record, key, delete);
     }
     requireRoom();
+  }
+
+  /**
+   * Importing a key at the timestamp of a stored version would erase that version. A retry sends
+   * identical pairs and passes.
+   */
+  private void requireNoOtherValue(ColumnFamily family, byte[] version, byte[] value) {
+    byte[] stored = mayReplaceVersions ? null : engine.get(family, version);
+    if (stored != null && !Arrays.equals(stored, value)) {
+      throw new RpcException(
+          RpcStatus.PERMISSION_DENIED,
+          "The import would replace the stored version of a key at timestamp %s, which needs the role administrator. Import at a new timestamp."
+              .formatted(Long.toUnsignedString(MvccKeys.timestamp(version))));
+    }
   }
 
   SSTMeta meta() {

@@ -7,8 +7,10 @@ import static io.arrowraft.server.fakes.TikvFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.proto.kvrpcpb.BatchRollbackRequest;
+import io.arrowraft.proto.kvrpcpb.DeleteRangeRequest;
 import io.arrowraft.proto.kvrpcpb.GetRequest;
 import io.arrowraft.proto.kvrpcpb.PessimisticLockRequest;
+import io.arrowraft.proto.kvrpcpb.RawDeleteRangeRequest;
 import io.arrowraft.proto.kvrpcpb.RawGetRequest;
 import io.arrowraft.proto.kvrpcpb.RawPutRequest;
 import io.arrowraft.proto.tikvpb.BatchCommandsEmptyRequest;
@@ -20,6 +22,7 @@ import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.runtime.security.Role;
 import io.arrowraft.server.fakes.RecordingStream;
 import io.arrowraft.server.fakes.TestCall;
 import io.arrowraft.server.fakes.TikvFixture;
@@ -62,6 +65,23 @@ class BatchCommandsTest {
     assertThat(byId.get(8L).hasPrewrite()).isTrue();
     assertThat(byId.get(8L).getPrewrite().getErrorsList()).isEmpty();
     assertThat(byId.get(9L).getEmpty().getTestId()).isEqualTo(42);
+  }
+
+  @Test
+  void requestInABatchNeedsTheRoleOfItsMethodAndIsNotRetryable() {
+    call.by(Role.CLIENT);
+    send(1, request().setRawPut(rawPut("a", "1")));
+    awaitAnswers(1);
+
+    send(2, request().setRawDeleteRange(RawDeleteRangeRequest.newBuilder().setContext(context())));
+    send(3, request().setDeleteRange(DeleteRangeRequest.newBuilder().setContext(context())));
+
+    Map<Long, Response> byId = awaitAnswers(3);
+    assertThat(byId.get(2L).getRawDeleteRange().getError()).contains("add 'raw-delete-range'");
+    assertThat(byId.get(3L).getDeleteRange().getError()).contains("needs the role administrator");
+    assertThat(byId.get(3L).getDeleteRange().hasRegionError()).isFalse();
+    RawGetRequest get = RawGetRequest.newBuilder().setContext(context()).setKey(utf8("a")).build();
+    assertThat(store.call(TikvGrpc.getRawGetMethod(), get).getValue()).isEqualTo(utf8("1"));
   }
 
   @Test

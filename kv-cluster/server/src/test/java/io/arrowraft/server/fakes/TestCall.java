@@ -3,7 +3,10 @@ package io.arrowraft.server.fakes;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.rpc.CallbackLatch;
 import io.arrowraft.runtime.rpc.RpcCall;
+import io.arrowraft.runtime.security.Caller;
+import io.arrowraft.runtime.security.Role;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,10 +17,21 @@ public final class TestCall implements RpcCall {
   private final CallbackLatch ended = new CallbackLatch();
   private Optional<Deadline> deadline = Optional.empty();
   private volatile boolean broken;
+  private Caller caller = Caller.UNCHECKED;
 
   public TestCall withHeader(String name, String value) {
     headers.put(name, value);
     return this;
+  }
+
+  public TestCall by(Role role) {
+    caller = new Caller("test", role, List.of());
+    return this;
+  }
+
+  @Override
+  public Caller caller() {
+    return caller;
   }
 
   public TestCall withDeadline(Deadline at) {

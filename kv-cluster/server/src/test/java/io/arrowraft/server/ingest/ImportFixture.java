@@ -17,6 +17,7 @@ import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcService;
+import io.arrowraft.runtime.security.Role;
 import io.arrowraft.server.fakes.RecordingStream;
 import io.arrowraft.server.fakes.TestCall;
 import io.grpc.MethodDescriptor;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 /** Calls a store's import services as a client would. */
 public final class ImportFixture {
   private final List<RpcService> services;
+  private Role role = Role.MEMBER;
 
   public ImportFixture(ImportServices imports) {
     this.services = imports.services();
@@ -88,7 +90,12 @@ public final class ImportFixture {
   public <Q, R extends MessageLite> RpcReceiver<Q> open(
       MethodDescriptor<Q, R> method, RecordingStream<R> answers) {
     RpcService.Binding<Q, R> binding = (RpcService.Binding<Q, R>) find(method);
-    return binding.stream().accept(answers, new TestCall());
+    return binding.stream().accept(answers, new TestCall().by(role));
+  }
+
+  /** Opens all further streams with this role. */
+  void useRole(Role changed) {
+    role = changed;
   }
 
   public CompletableFuture<IngestResponse> ingest(Context context, List<SSTMeta> metas) {

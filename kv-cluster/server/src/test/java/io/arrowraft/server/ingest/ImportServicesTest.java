@@ -21,6 +21,7 @@ import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.runtime.security.Role;
 import io.arrowraft.runtime.threads.SystemRandom;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.runtime.threads.ThreadLoopFactory;
@@ -262,6 +263,25 @@ class ImportServicesTest {
 
   private long counted(String what) {
     return (long) environment.meters().get("arrowraft_import_" + what + "_total").counter().count();
+  }
+
+  @Test
+  void clientCanRepeatAnImportButCannotReplaceAStoredVersion() {
+    imports.useRole(Role.CLIENT);
+    String large = "x".repeat(1_000);
+    WriteRequest original = versions(TS, "large", large, "small", "v");
+    assertThat(ingest(imports.write(meta("a", region()), original).await(1).get(0).getMetasList()))
+        .isEmpty();
+
+    assertThat(imports.write(meta("b", region()), original).await(1)).hasSize(1);
+    for (String key : List.of("large", "small")) {
+      RecordingStream<WriteResponse> other =
+          imports.write(meta(key, region()), versions(TS, key, large + "y"));
+      assertThat(other.await(1)).isEmpty();
+      assertThat(other.failure().status()).isEqualTo(RpcStatus.PERMISSION_DENIED);
+    }
+    imports.useRole(Role.ADMINISTRATOR);
+    assertThat(imports.write(meta("c", region()), versions(TS, "small", "w")).await(1)).hasSize(1);
   }
 
   @Test

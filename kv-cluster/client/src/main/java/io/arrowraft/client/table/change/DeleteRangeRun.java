@@ -3,6 +3,7 @@ package io.arrowraft.client.table.change;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.keyvalue.KeyValue;
+import io.arrowraft.client.keyvalue.ScanRange;
 import io.arrowraft.client.table.schema.MetaKeys;
 import io.arrowraft.client.table.schema.SchemaRecords;
 import io.arrowraft.client.table.schema.StreamMarkers;
@@ -12,6 +13,7 @@ import io.arrowraft.client.txn.Transactions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
@@ -32,12 +34,15 @@ final class DeleteRangeRun {
   private static final Duration OWNERSHIP = Duration.ofMinutes(1);
   private static final int REGIONS_AT_ONCE = 16;
   private static final int TABLES_AT_ONCE = 200;
+  private static final int KEYS_AT_ONCE = 2_048;
 
   private final Transactions transactions;
   private final long id;
 
   /** The start of the transaction that made the record this run's, so unique. */
   private long owner;
+
+  private boolean deleteRangeDenied;
 
   DeleteRangeRun(Transactions transactions, long id) {
     this.transactions = transactions;
@@ -82,8 +87,7 @@ final class DeleteRangeRun {
   }
 
   private CompletableFuture<Boolean> destroy(DeleteRangeTask reclaim, Bytes from) {
-    return transactions
-        .destroy(from, reclaim.end(), REGIONS_AT_ONCE)
+    return removeSome(from, reclaim.end())
         .thenCompose(
             next ->
                 next.isEmpty()
@@ -94,6 +98,40 @@ final class DeleteRangeRun {
                                 after.isPresent() && after.get().owner() == owner
                                     ? destroy(after.get(), next.get())
                                     : CompletableFuture.completedFuture(after.isEmpty())));
+  }
+
+  /** Removes the first part of a range and returns where the rest begins; empty if none is left. */
+  private CompletableFuture<Optional<Bytes>> removeSome(Bytes from, Bytes end) {
+    if (deleteRangeDenied) {
+      return deleteKeys(from, end);
+    }
+    return transactions
+        .destroy(from, end, REGIONS_AT_ONCE)
+        .exceptionallyCompose(
+            failure -> {
+              if (Async.cause(failure) instanceof InvalidRequestException denied
+                  && denied.code() == ErrorCode.PERMISSION_DENIED) {
+                LOG.info(
+                    "range deletion is not permitted; deleting keys in transactions: reclaim={}",
+                    id);
+                deleteRangeDenied = true;
+                return deleteKeys(from, end);
+              }
+              return CompletableFuture.failedFuture(failure);
+            });
+  }
+
+  /** Deletes keys as any client may. Garbage collection frees their space later. */
+  private CompletableFuture<Optional<Bytes>> deleteKeys(Bytes from, Bytes end) {
+    return transactions.retrying(
+        transaction ->
+            transaction
+                .scan(ScanRange.of(from, end).withoutValues(), KEYS_AT_ONCE)
+                .thenApply(
+                    page -> {
+                      page.pairs().forEach(pair -> transaction.delete(pair.key()));
+                      return page.continuation();
+                    }));
   }
 
   private DeleteRangeTask goneOn(DeleteRangeTask found, Bytes next, Transaction transaction) {

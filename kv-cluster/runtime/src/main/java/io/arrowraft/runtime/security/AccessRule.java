@@ -1,0 +1,24 @@
+package io.arrowraft.runtime.security;
+
+import java.util.Optional;
+
+/**
+ * The authorization that a call requires: one line of {@code roles.txt}.
+ *
+ * @param effect required for the role client. For the role administrator, it is the permission that
+ *     grants the call to clients; if it is empty, no setting does
+ */
+public record AccessRule(Role role, Optional<Effect> effect) {
+  public AccessRule {
+    Role implied =
+        effect
+            .map(known -> known.isDestructive() ? Role.ADMINISTRATOR : Role.CLIENT)
+            .orElse(role.compareTo(Role.CLIENT) > 0 ? role : null);
+    if (role != implied) {
+      throw new IllegalArgumentException(
+          effect
+              .map(known -> "the effect " + known + " requires the role " + implied)
+              .orElse("a call for the role " + role + " must name its effect"));
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.arrowraft.runtime.security;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/** The worst effect of a call that clients can use. It decides the role that the call requires. */
+public enum Effect {
+  /** Changes no stored data. */
+  READ(false),
+  /** Adds versions or locks, or replaces raw values, for keys that a client has named. */
+  WRITE(false),
+  /** Changes where or how data is stored, but not the data. */
+  ADVISE(false),
+  /** Takes timestamps or a service safe point. The handler limits it to the caller's own. */
+  RESERVE(false),
+  /** Erases all versions in a key range. */
+  DELETE_RANGE(true),
+  /** Erases all raw values in a key range. */
+  RAW_DELETE_RANGE(true),
+  /** Advances the GC safe point, after which older versions cannot be read. */
+  GC(true),
+  /** Changes or erases keys and leases of the etcd API, which all applications share. */
+  ETCD_WRITE(true);
+
+  private final boolean destructive;
+
+  Effect(boolean destructive) {
+    this.destructive = destructive;
+  }
+
+  /** Returns whether clients need a permission for calls with this effect. */
+  public boolean isDestructive() {
+    return destructive;
+  }
+
+  /**
+   * Returns the effect that a value of {@code security.client-permissions} names.
+   *
+   * @throws IllegalArgumentException if it names no destructive effect
+   */
+  public static Effect permission(String name) {
+    List<Effect> known = Arrays.stream(values()).filter(Effect::isDestructive).toList();
+    return known.stream()
+        .filter(effect -> effect.toString().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "security.client-permissions has the unknown value '%s'; use any of %s"
+                        .formatted(name, known)));
+  }
+
+  static Effect parse(String name) {
+    return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,133 @@
+package io.arrowraft.runtime.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Classifies every call that a client can reach. A call that is added to {@code roles.txt} for
+ * clients fails here until its worst effect has been reviewed and recorded in this class too.
+ */
+class CallEffectsTest {
+  private static final Caller CLIENT = CertificateNames.defaults().caller("spark", "node");
+
+  private final Map<String, AccessRule> rules = RoleTable.instance().all();
+
+  private static String reviewed(Effect effect) {
+    return switch (effect) {
+      case READ ->
+          """
+      Tikv/KvGet Tikv/KvScan Tikv/KvBatchGet Tikv/KvScanLock Tikv/KvBufferBatchGet
+      Tikv/GetLockWaitInfo Tikv/MvccGetByKey Tikv/MvccGetByStartTs Tikv/RawGet Tikv/RawBatchGet
+      Tikv/RawScan Tikv/RawBatchScan Tikv/RawGetKeyTTL Tikv/RawChecksum Tikv/RawCoprocessor
+      Tikv/Coprocessor Tikv/BatchCoprocessor Tikv/CoprocessorStream History/ScanChanges
+      Tikv/ReadIndex Tikv/GetStoreSafeTS Tikv/GetHealthFeedback ImportSST/GetMode PD/GetMembers
+      PD/IsBootstrapped PD/GetClusterConfig PD/GetStore PD/GetAllStores PD/GetRegion
+      PD/GetPrevRegion PD/GetRegionByID PD/ScanRegions PD/BatchScanRegions PD/QueryRegion
+      PD/GetOperator PD/GetGCSafePoint Keyspace/LoadKeyspace Keyspace/WatchKeyspaces
+      Keyspace/GetAllKeyspaces MetaStorage/Get MetaStorage/Watch KV/Range Watch/Watch
+      Lease/LeaseTimeToLive Lease/LeaseLeases Cluster/MemberList Maintenance/Status
+      Auth/AuthStatus Auth/Authenticate Auth/UserList Auth/RoleList Statistics/RangeStatistics
+      """;
+      case WRITE ->
+          """
+      Tikv/KvPrewrite Tikv/KvCommit Tikv/KvCleanup Tikv/KvBatchRollback Tikv/KvResolveLock
+      Tikv/KvCheckTxnStatus Tikv/KvCheckSecondaryLocks Tikv/KvPessimisticLock
+      Tikv/KVPessimisticRollback Tikv/KvFlush Tikv/KvTxnHeartBeat Tikv/RawPut Tikv/RawBatchPut
+      Tikv/RawDelete Tikv/RawBatchDelete Tikv/RawCompareAndSwap Tikv/BatchCommands
+      ImportSST/Write ImportSST/RawWrite ImportSST/Ingest ImportSST/MultiIngest
+      """;
+      case ADVISE ->
+          """
+      Tikv/BroadcastTxnStatus Tikv/SplitRegion ImportSST/SwitchMode PD/ScatterRegion
+      PD/SplitRegions
+      """;
+      case RESERVE ->
+          """
+      PD/Tso PD/GetMinTS PD/UpdateServiceGCSafePoint
+      """;
+      case DELETE_RANGE ->
+          """
+      Tikv/KvDeleteRange Tikv/UnsafeDestroyRange
+      """;
+      case RAW_DELETE_RANGE ->
+          """
+      Tikv/RawDeleteRange
+      """;
+      case GC ->
+          """
+      Tikv/KvGC PD/UpdateGCSafePoint
+      """;
+      case ETCD_WRITE ->
+          """
+      MetaStorage/Put MetaStorage/Delete KV/Put KV/DeleteRange KV/Txn Lease/LeaseGrant
+      Lease/LeaseRevoke Lease/LeaseKeepAlive
+      """;
+    };
+  }
+
+  @Test
+  void everyMethodThatClientsCanReachHasItsReviewedEffect() {
+    for (Effect effect : Effect.values()) {
+      List<String> listed =
+          rules.keySet().stream()
+              .filter(
+                  call ->
+                      !call.contains(" ") && rules.get(call).effect().equals(Optional.of(effect)))
+              .map(call -> call.substring(call.lastIndexOf('.') + 1))
+              .toList();
+
+      assertThat(listed)
+          .as("%s", effect)
+          .containsExactlyInAnyOrder(reviewed(effect).strip().split("\\s+"));
+    }
+  }
+
+  @Test
+  void clientsMayOnlyReadOverHttp() {
+    assertThat(rules.keySet())
+        .filteredOn(call -> call.contains(" ") && rules.get(call).effect().isPresent())
+        .isNotEmpty()
+        .allMatch(call -> call.startsWith("GET ") && rules.get(call).effect().get() == Effect.READ);
+  }
+
+  @Test
+  void clientsHaveNoDestructiveCallByDefault() {
+    rules.forEach(
+        (call, rule) ->
+            assertThat(CLIENT.may(rule))
+                .as(call)
+                .isEqualTo(rule.effect().filter(effect -> !effect.isDestructive()).isPresent()));
+  }
+
+  @Test
+  void permissionGrantsOnlyItsOwnCallsAndOnlyToClients() {
+    CertificateNames names =
+        new CertificateNames(
+            List.of("spark"),
+            List.of(),
+            List.of(),
+            true,
+            List.of(Effect.permission("delete-range")));
+    Caller permitted = names.caller("spark", "node");
+
+    assertThat(rules.keySet())
+        .filteredOn(call -> permitted.may(rules.get(call)) && !CLIENT.may(rules.get(call)))
+        .containsExactly("tikvpb.Tikv/KvDeleteRange", "tikvpb.Tikv/UnsafeDestroyRange");
+    assertThat(rules.values()).noneMatch(names.caller("stranger", "node")::may);
+    assertThatThrownBy(() -> Effect.permission("write"))
+        .hasMessageContaining("use any of [delete-range, raw-delete-range, gc, etcd-write]");
+  }
+
+  @Test
+  void lineCannotGiveClientsAnUnclassifiedOrDestructiveCall() {
+    assertThatThrownBy(() -> new RoleTable(List.of("client tikvpb.Tikv/New")))
+        .hasMessageContaining("must name its effect");
+    assertThatThrownBy(() -> new RoleTable(List.of("client delete-range tikvpb.Tikv/New")))
+        .hasMessageContaining("requires the role administrator");
+  }
+}
