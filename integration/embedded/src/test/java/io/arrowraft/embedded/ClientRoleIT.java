@@ -22,17 +22,13 @@ import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.rpc.grpc.GrpcRpcClient;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;
-import io.arrowraft.runtime.security.CertificateNames;
-import io.arrowraft.runtime.security.Effect;
 import io.arrowraft.runtime.security.Role;
-import io.arrowraft.runtime.security.SecurityOptions;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
@@ -56,7 +52,7 @@ class ClientRoleIT {
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {
     certificates = LocalCertificates.in(Files.createDirectory(directory.resolve("tls")));
-    cluster = start(directory, List.of());
+    cluster = EmbeddedCluster.start(options(directory));
     client = connect(cluster, Role.CLIENT);
     administrator = connect(cluster, Role.ADMINISTRATOR);
   }
@@ -166,7 +162,9 @@ class ClientRoleIT {
 
   @Test
   void settingGrantsDestructiveCallsToClients(@TempDir Path directory) {
-    try (EmbeddedCluster permissive = start(directory, List.of(Effect.DELETE_RANGE, Effect.GC));
+    try (EmbeddedCluster permissive =
+            EmbeddedCluster.start(
+                options(directory).withSetting("security.client-permissions", "delete-range,gc"));
         ArrowraftClient permitted = connect(permissive, Role.CLIENT)) {
       put(permitted);
 
@@ -183,17 +181,10 @@ class ClientRoleIT {
     }
   }
 
-  private EmbeddedCluster start(Path directory, List<Effect> permissions) {
-    SecurityOptions member = certificates.options(Role.MEMBER);
-    CertificateNames names =
-        new CertificateNames(
-            List.of(),
-            member.names().members(),
-            member.names().administrators(),
-            true,
-            permissions);
-    return EmbeddedCluster.start(
-        EmbeddedOptions.defaults(directory).withStores(1).withSecurity(member.withNames(names)));
+  private EmbeddedOptions options(Path directory) {
+    return EmbeddedOptions.defaults(directory)
+        .withStores(1)
+        .withSecurity(certificates.options(Role.MEMBER));
   }
 
   private ArrowraftClient connect(EmbeddedCluster to, Role role) {

@@ -1,6 +1,7 @@
 package io.arrowraft.config;
 
 import io.arrowraft.runtime.security.CertificateNames;
+import io.arrowraft.runtime.security.Effect;
 import io.arrowraft.runtime.security.SecurityOptions;
 import java.util.List;
 
@@ -37,6 +38,14 @@ public final class TlsSettings {
       Setting.flag("security.cert-optional", false)
           .description("Accept connections without a client certificate, with the role client.");
 
+  public static final Setting<List<String>> CLIENT_PERMISSIONS =
+      Setting.list("security.client-permissions")
+          .matching(
+              "any of " + Effect.permissions(), names -> Effect.permissions().containsAll(names))
+          .description(
+              "Destructive calls that the role client may use. By default they require the role"
+                  + " administrator. Has no effect without TLS.");
+
   public static final Setting<Boolean> INSECURE =
       Setting.flag("security.insecure", false)
           .description(
@@ -67,7 +76,8 @@ public final class TlsSettings {
             values.get(ALLOWED_NAMES),
             values.get(MEMBER_NAMES),
             values.get(ADMINISTRATOR_NAMES),
-            !values.get(CERT_OPTIONAL)),
+            !values.get(CERT_OPTIONAL),
+            values.get(CLIENT_PERMISSIONS).stream().map(Effect::parse).toList()),
         values.get(INSECURE));
   }
 
@@ -77,6 +87,9 @@ public final class TlsSettings {
     if (read(values, caPath).equals(options)) {
       return values;
     }
+    // Options that only supply certificates keep the configured permissions.
+    List<String> permissions =
+        options.names().clientPermissions().stream().map(Effect::toString).toList();
     return values
         .with(caPath, options.caPath())
         .with(CERT_PATH, options.certPath())
@@ -85,6 +98,9 @@ public final class TlsSettings {
         .with(MEMBER_NAMES, options.names().members())
         .with(ADMINISTRATOR_NAMES, options.names().administrators())
         .with(CERT_OPTIONAL, !options.names().required())
+        .with(
+            CLIENT_PERMISSIONS,
+            permissions.isEmpty() ? values.get(CLIENT_PERMISSIONS) : permissions)
         .with(INSECURE, options.insecure());
   }
 }

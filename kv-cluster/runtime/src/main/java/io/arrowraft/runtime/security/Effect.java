@@ -34,24 +34,13 @@ public enum Effect {
     return destructive;
   }
 
-  /**
-   * Returns the effect that a value of {@code security.client-permissions} names.
-   *
-   * @throws IllegalArgumentException if it names no destructive effect
-   */
-  public static Effect permission(String name) {
-    List<Effect> known = Arrays.stream(values()).filter(Effect::isDestructive).toList();
-    return known.stream()
-        .filter(effect -> effect.toString().equals(name))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "security.client-permissions has the unknown value '%s'; use any of %s"
-                        .formatted(name, known)));
+  /** Returns the values that {@code security.client-permissions} accepts. */
+  public static List<String> permissions() {
+    return Arrays.stream(values()).filter(Effect::isDestructive).map(Effect::toString).toList();
   }
 
-  static Effect parse(String name) {
+  /** The inverse of {@link #toString}. */
+  public static Effect parse(String name) {
     return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
   }
 

@@ -112,15 +112,14 @@ class CallEffectsTest {
             List.of(),
             List.of(),
             true,
-            List.of(Effect.permission("delete-range")));
+            List.of(Effect.DELETE_RANGE));
     Caller permitted = names.caller("spark", "node");
 
     assertThat(rules.keySet())
         .filteredOn(call -> permitted.may(rules.get(call)) && !CLIENT.may(rules.get(call)))
         .containsExactly("tikvpb.Tikv/KvDeleteRange", "tikvpb.Tikv/UnsafeDestroyRange");
     assertThat(rules.values()).noneMatch(names.caller("stranger", "node")::may);
-    assertThatThrownBy(() -> Effect.permission("write"))
-        .hasMessageContaining("use any of [delete-range, raw-delete-range, gc, etcd-write]");
+    assertThat(Effect.permissions()).containsExactly("delete-range", "raw-delete-range", "gc", "etcd-write");
   }
 
   @Test

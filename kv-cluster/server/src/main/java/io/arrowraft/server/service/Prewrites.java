@@ -9,6 +9,8 @@ import io.arrowraft.proto.kvrpcpb.Op;
 import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
 import io.arrowraft.proto.kvrpcpb.PrewriteRequest.ForUpdateTSConstraint;
 import io.arrowraft.proto.kvrpcpb.PrewriteRequest.PessimisticAction;
+import io.arrowraft.runtime.rpc.RpcCall;
+import io.arrowraft.runtime.security.Role;
 import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.txn.CommitMode;
 import io.arrowraft.storage.txn.Flush;
@@ -36,7 +38,7 @@ final class Prewrites {
   }
 
   /** The command that {@code request} asks for. */
-  static Prewrite command(PrewriteRequest request, RequestGate gate) {
+  static Prewrite command(PrewriteRequest request, RequestGate gate, RpcCall call) {
     requireSound(request);
     gate.api().requireOwn(request.getContext(), request.getMutationsList());
     List<PrewriteMutation> mutations = new ArrayList<>(request.getMutationsCount());
@@ -50,7 +52,8 @@ final class Prewrites {
         request.getLockTtl(),
         request.getTxnSize(),
         request.getMinCommitTs(),
-        request.getSkipConstraintCheck(),
+        // Without the check, a prewrite can replace a stored version.
+        request.getSkipConstraintCheck() && call.caller().may(Role.ADMINISTRATOR),
         assertionLevel(request.getAssertionLevel()),
         new CommitMode(
             request.getTryOnePc(),

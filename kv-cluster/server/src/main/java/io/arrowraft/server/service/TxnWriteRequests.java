@@ -74,7 +74,7 @@ final class TxnWriteRequests {
         ResponseForm.transactional(
             error -> PrewriteResponse.newBuilder().setRegionError(error).build(),
             error -> PrewriteResponse.newBuilder().addErrors(error).build()),
-        () -> Prewrites.command(request, gate),
+        () -> Prewrites.command(request, gate, call),
         result ->
             PrewriteResponse.newBuilder()
                 .setMinCommitTs(result.minCommitTs())

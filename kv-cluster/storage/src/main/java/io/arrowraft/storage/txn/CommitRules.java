@@ -3,9 +3,12 @@ package io.arrowraft.storage.txn;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.storage.mvcc.CommitRecord;
+import io.arrowraft.storage.mvcc.CommittedWrite;
 import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.MvccReader;
 import io.arrowraft.storage.mvcc.Write;
+import io.arrowraft.storage.mvcc.WriteType;
+import java.util.Optional;
 
 /** The rules by which one key of a transaction is committed. */
 final class CommitRules {
@@ -27,17 +30,19 @@ final class CommitRules {
       checkCommitted(reader, key, startTs, commitTs);
       return false;
     }
-    commitLock(changes, key, lock, commitTs);
+    commitLock(reader, changes, key, lock, commitTs);
     return key.equals(lock.primary());
   }
 
   /** Commits the lock that a key has. */
-  static void commitLock(Changes changes, Bytes key, Lock lock, long commitTs) throws Abort {
+  static void commitLock(MvccReader reader, Changes changes, Bytes key, Lock lock, long commitTs)
+      throws Abort {
     if (Timestamps.isAfter(lock.minCommitTs(), commitTs)) {
       throw new Abort(
           new TxnError.CommitTsExpired(lock.startTs(), commitTs, key, lock.minCommitTs()));
     }
     if (!lock.isPessimistic()) {
+      checkNoVersionAt(reader, key, lock, commitTs);
       boolean overlaps = lock.rollbackTs().contains(commitTs);
       changes.putWrite(key, commitTs, Write.committing(lock, overlaps));
     }
@@ -54,6 +59,43 @@ final class CommitRules {
             && !found.isRollback();
     if (!committed) {
       throw new Abort(new TxnError.TxnLockNotFound(key, startTs, commitTs));
+    }
+  }
+
+  /**
+   * Returns the version that the transaction has already committed for the key. Such a key must not
+   * be locked again: the lock's value would replace the committed one, which is stored under the
+   * same start timestamp, and the lock could never be rolled back.
+   *
+   * @param newest the newest record that changed the key, or null
+   */
+  static Optional<CommittedWrite> ownVersion(
+      MvccReader reader, Bytes key, long startTs, CommittedWrite newest) {
+    if (newest == null || Timestamps.isAfter(startTs, newest.commitTs())) {
+      return Optional.empty();
+    }
+    return reader.commitRecord(key, startTs) instanceof CommitRecord.Found found
+            && !found.isRollback()
+        ? Optional.of(found.record())
+        : Optional.empty();
+  }
+
+  /**
+   * A pessimistic transaction can lock a key with versions up to its {@code for_update_ts}. A
+   * commit at the timestamp of one of them would replace it. Correct clients commit later and skip
+   * the read.
+   */
+  private static void checkNoVersionAt(MvccReader reader, Bytes key, Lock lock, long commitTs)
+      throws Abort {
+    if (Timestamps.isAfter(commitTs, lock.forUpdateTs())) {
+      return;
+    }
+    CommittedWrite found = reader.newestWrite(key, commitTs);
+    if (found != null
+        && found.commitTs() == commitTs
+        && found.write().type() != WriteType.ROLLBACK) {
+      throw new Abort(
+          new TxnError.CommitTsExpired(lock.startTs(), commitTs, key, lock.forUpdateTs() + 1));
     }
   }
 }

@@ -8,6 +8,7 @@ import io.arrowraft.storage.mvcc.LockedKey;
 import io.arrowraft.storage.mvcc.MvccReader;
 import io.arrowraft.storage.mvcc.Write;
 import io.arrowraft.storage.mvcc.WriteType;
+import java.util.Optional;
 
 /** The rules by which a pessimistic transaction locks one key. */
 final class PessimisticLockRules {
@@ -40,6 +41,11 @@ final class PessimisticLockRules {
     CommittedWrite newest = newestChange(key.key());
     checkRolledBack(key.key(), newest);
     long conflictTs = conflictTs(key.key(), newest);
+    Optional<CommittedWrite> own =
+        CommitRules.ownVersion(reader, key.key(), request.startTs(), newest);
+    if (own.isPresent()) {
+      throw new Abort(new TxnError.Committed(request.startTs(), own.get().commitTs(), key.key()));
+    }
     long readTs = conflictTs == 0 ? request.forUpdateTs() : conflictTs;
     CommittedWrite existing = newest == null ? null : reader.put(key.key(), readTs, Timestamps.MAX);
     if (key.mustNotExist() && existing != null) {

@@ -8,6 +8,7 @@ import io.arrowraft.storage.mvcc.LockType;
 import io.arrowraft.storage.mvcc.LockedKey;
 import io.arrowraft.storage.mvcc.MvccReader;
 import io.arrowraft.storage.mvcc.WriteType;
+import java.util.Optional;
 
 /** The rules by which one key of a transaction is prewritten. */
 final class PrewriteRules {
@@ -47,6 +48,11 @@ final class PrewriteRules {
       amend(mutation);
     }
     CommittedWrite newest = unchecked ? null : checkForNewerVersion(mutation);
+    Optional<CommittedWrite> committed =
+        CommitRules.ownVersion(reader, mutation.key(), prewrite.startTs(), newest);
+    if (committed.isPresent()) {
+      throw conflict(mutation.key(), committed.get(), TxnError.ConflictReason.OPTIMISTIC);
+    }
     checkAssertion(mutation, newest, !unchecked);
     if (mutation.operation() == PrewriteMutation.Operation.CHECK_NOT_EXISTS) {
       locks.checked();
