@@ -69,7 +69,9 @@ class TimestampFloodTest {
     flood(Duration.ofMillis(100));
 
     assertThat(mixed.responses.sent).extracting(TsoResponse::getCount).containsExactly(20_000, 1);
-    assertThat(flooders).as("one response per tick").allMatch(each -> each.responses.sent.size() >= 20);
+    assertThat(flooders)
+        .as("one response per tick")
+        .allMatch(each -> each.responses.sent.size() >= 20);
   }
 
   /** The ordinary client gets each timestamp without waiting for a tick. */

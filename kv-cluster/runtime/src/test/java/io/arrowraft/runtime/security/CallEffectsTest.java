@@ -108,18 +108,15 @@ class CallEffectsTest {
   void permissionGrantsOnlyItsOwnCallsAndOnlyToClients() {
     CertificateNames names =
         new CertificateNames(
-            List.of("spark"),
-            List.of(),
-            List.of(),
-            true,
-            List.of(Effect.DELETE_RANGE));
+            List.of("spark"), List.of(), List.of(), true, List.of(Effect.DELETE_RANGE));
     Caller permitted = names.caller("spark", "node");
 
     assertThat(rules.keySet())
         .filteredOn(call -> permitted.may(rules.get(call)) && !CLIENT.may(rules.get(call)))
         .containsExactly("tikvpb.Tikv/KvDeleteRange", "tikvpb.Tikv/UnsafeDestroyRange");
     assertThat(rules.values()).noneMatch(names.caller("stranger", "node")::may);
-    assertThat(Effect.permissions()).containsExactly("delete-range", "raw-delete-range", "gc", "etcd-write");
+    assertThat(Effect.permissions())
+        .containsExactly("delete-range", "raw-delete-range", "gc", "etcd-write");
   }
 
   @Test
