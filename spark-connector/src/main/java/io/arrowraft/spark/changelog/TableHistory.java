@@ -149,7 +149,7 @@ final class TableHistory {
             + name
             + " was emptied, replaced or made again at "
             + Timestamps.describe(commit)
-            + ", and no change says what became of its rows; read it as of that version, ask for the changes from version "
+            + ", which the change feed does not record; read it as of that version, ask for the changes from version "
             + (commit + 1)
             + " on, and start a stream with a new checkpoint");
   }

@@ -129,7 +129,11 @@ public record StreamUpserts(
   }
 
   private static InternalRow values(List<BoundReference> columns, InternalRow row) {
-    return new GenericInternalRow(columns.stream().map(column -> column.eval(row)).toArray());
+    Object[] values = new Object[columns.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = columns.get(i).eval(row);
+    }
+    return new GenericInternalRow(values);
   }
 
   private boolean needsGeneratedKey(InternalRow rowKey) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.client.table.TableDefinition.ColumnDefinition;
 import io.arrowraft.client.table.TableHandle;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.DefinitionEdit;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.spark.api.java.function.VoidFunction2;
 import org.apache.spark.sql.Dataset;
@@ -74,6 +76,37 @@ class SparkChangeStreamsIT extends SparkOverStreams {
     assertThat(resume(withoutOptions(table))).containsExactly("2 20 insert");
     forgetLastCommit();
     assertThat(resume(withoutOptions(table))).containsExactly("2 20 insert");
+  }
+
+  @Test
+  @Tag("nightly")
+  void statefulQueryOverStreamWithoutOptionsStarts() throws Exception {
+    String table = keyedTable();
+    put(table, 1L, 10L);
+    Dataset<Row> changes = withoutOptions(table);
+    Dataset<Row> counts = changes.union(changes).groupBy("id").count();
+    StreamingQuery query = collect(writer(counts).outputMode("update"));
+    put(table, 2L, 20L);
+    query.processAllAvailable();
+    assertThat(received).containsExactly("2 2");
+  }
+
+  @Test
+  void batchSecondsLimitsChangesOfOneMicroBatch() throws Exception {
+    String table = keyedTable();
+    long before = now();
+    put(table, 1L, 10L);
+    Timestamp later = Timestamp.of(new Timestamp(now()).physicalMillis() + 1_100, 0);
+    client.await(client.transactions().after(later));
+    put(table, 2L, 20L);
+    Dataset<Row> changes =
+        spark()
+            .readStream()
+            .option("startingVersion", before)
+            .option("changes.batch.seconds", 1)
+            .changes("c." + table);
+    assertThat(resume(changes)).containsExactly("1 10 insert", "2 20 insert");
+    assertThat(lastBatch()).isPositive();
   }
 
   @Test
@@ -280,7 +313,7 @@ class SparkChangeStreamsIT extends SparkOverStreams {
         right,
         () -> {
           StreamingQuery query = writer(signed).foreachBatch(sum).start();
-          enough.get(2, java.util.concurrent.TimeUnit.MINUTES);
+          enough.get(2, TimeUnit.MINUTES);
           query.stop();
         });
     assertThat(sums).containsOnly(0L);

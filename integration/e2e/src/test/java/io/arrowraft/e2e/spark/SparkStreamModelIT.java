@@ -1,0 +1,332 @@
+package io.arrowraft.e2e.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.client.table.TableDefinition.ColumnDefinition;
+import io.arrowraft.table.DataType;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.streaming.StreamingQuery;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Model-based test of a change stream into a table. Random DML, DDL, restarts, crashes and restores
+ * are interleaved with the running stream. At each check the sink must equal the model, or the
+ * stream must fail with a documented error that an earlier step justifies; the test then applies
+ * the documented remedy and checks again.
+ *
+ * <p>Even seeds append every change to a log, which exposes repeated and skipped batches. Odd seeds
+ * keep a copy in update mode, which exposes versions that are applied out of order. Properties:
+ * {@code stream.seed} (the first), {@code stream.seeds} and {@code stream.steps}.
+ */
+class SparkStreamModelIT extends SparkOverStreams {
+  private static final long FIRST_SEED = Long.getLong("stream.seed", 2);
+  private static final int KEYS = 4;
+  private static final Pattern REWIND = Pattern.compile("delete the entries after batch (\\d+)");
+
+  private interface Action {
+    void run() throws Exception;
+  }
+
+  private record Step(String name, Action action) {}
+
+  /** A backup of the sink and a copy of the checkpoint, taken while the stream was stopped. */
+  private record RecoveryPoint(Path backup, Path checkpoint) {}
+
+  private final List<String> trace = new ArrayList<>();
+  private Random random;
+  private boolean isLog;
+  private long nextValue;
+  private int nextColumn;
+
+  private String source;
+  private String valueColumn = "n";
+  private String sink;
+  private StreamingQuery query;
+  private int checkpoints;
+  private final List<Path> checkpointCopies = new ArrayList<>();
+  private final List<Path> sinkBackups = new ArrayList<>();
+  private final List<RecoveryPoint> recoveryPoints = new ArrayList<>();
+
+  /** The model: the source's rows, and what the sink must contain. */
+  private final Map<Long, Long> sourceRows = new TreeMap<>();
+
+  private final List<String> expectedLog = new ArrayList<>();
+  private final Map<Long, String> expectedCopy = new TreeMap<>();
+
+  /** Which failures the steps since the last check justify. */
+  private boolean needsRestart;
+
+  private boolean mayMismatch;
+  private boolean sourceIsLost;
+
+  static LongStream shortSeeds() {
+    return LongStream.range(FIRST_SEED, FIRST_SEED + Long.getLong("stream.seeds", 2));
+  }
+
+  static LongStream nightlySeeds() {
+    return LongStream.range(FIRST_SEED, FIRST_SEED + Long.getLong("stream.seeds", 20));
+  }
+
+  @ParameterizedTest
+  @MethodSource("shortSeeds")
+  void sinkEqualsSourceOrStreamFails(long seed) {
+    explore(seed, Integer.getInteger("stream.steps", 7));
+  }
+
+  @ParameterizedTest
+  @MethodSource("nightlySeeds")
+  @Tag("nightly")
+  void sinkEqualsSourceOrStreamFailsInLongRuns(long seed) {
+    explore(seed, Integer.getInteger("stream.steps", 60));
+  }
+
+  private void explore(long seed, int count) {
+    random = new Random(seed * 0x9E3779B97F4A7C15L);
+    isLog = seed % 2 == 0;
+    try {
+      source = keyedTable();
+      startOver();
+      List<Step> steps = steps();
+      for (int i = 0; i < count; i++) {
+        changeRows();
+        Step step = steps.get(random.nextInt(steps.size()));
+        trace.add(step.name());
+        step.action().run();
+        if (random.nextInt(3) == 0) {
+          check();
+        }
+      }
+      check();
+    } catch (Exception | AssertionError failure) {
+      throw new AssertionError(
+          "-Dstream.seed=%d -Dstream.seeds=1 -Dstream.steps=%d failed after %s"
+              .formatted(seed, count, trace),
+          failure);
+    }
+  }
+
+  private List<Step> steps() {
+    return List.of(
+        new Step("restart", this::restart),
+        new Step("crash before the sink commits", this::crashBeforeSink),
+        new Step("crash before the commit log", this::crashAfterSink),
+        new Step("add or drop a column", this::addOrDropColumn),
+        new Step("rename a column", this::renameColumn),
+        new Step("rename the source", () -> source = rename(source)),
+        new Step("rename the sink", this::renameSink),
+        new Step("lose the source", this::loseSource),
+        new Step("back up the sink", () -> sinkBackups.add(backUp(client, sink))),
+        new Step("restore the sink", this::restoreSink),
+        new Step("restore the checkpoint", this::restoreEarlierCheckpoint),
+        new Step("take a recovery point", this::takeRecoveryPoint),
+        new Step("restore a recovery point", this::restoreRecoveryPoint));
+  }
+
+  private void changeRows() {
+    for (int left = 1 + random.nextInt(6); left > 0; left--) {
+      long id = random.nextInt(KEYS);
+      Long before = sourceRows.get(id);
+      if (before != null && random.nextInt(4) == 0) {
+        delete(source, id);
+        sourceRows.remove(id);
+        expect(id, before, "delete");
+      } else {
+        put(source, id, ++nextValue);
+        sourceRows.put(id, nextValue);
+        if (before != null) {
+          expect(id, before, "update_preimage");
+        }
+        expect(id, nextValue, before == null ? "insert" : "update_postimage");
+      }
+    }
+  }
+
+  private void expect(long id, long value, String type) {
+    expectedLog.add(id + " " + value + " " + type);
+    expectedCopy.put(id, id + " " + value + " " + type.equals("delete"));
+  }
+
+  private Dataset<Row> changes() {
+    String kind = isLog ? "_change_type" : "string(_change_type = 'delete')";
+    return feed(source).selectExpr("id", valueColumn + " AS n", kind + " AS kind");
+  }
+
+  private void start() throws Exception {
+    query = writer(changes()).outputMode(isLog ? "append" : "update").toTable("c." + sink);
+  }
+
+  /** Stops the stream wherever it is. A failure that it has had recurs in the next run. */
+  private void stop() throws Exception {
+    query.stop();
+    needsRestart = false;
+  }
+
+  private void restart() throws Exception {
+    stop();
+    start();
+  }
+
+  /** The last remedy: a new checkpoint and a new sink, filled from the current rows. */
+  private void startOver() throws Exception {
+    checkpoint = directory.resolve("checkpoint" + checkpoints++);
+    sink = newName();
+    var table = counters(sink).column("kind", DataType.STRING);
+    create(isLog ? table : table.primaryKey("id"));
+    expectedLog.clear();
+    expectedCopy.clear();
+    sourceRows.forEach((id, value) -> expect(id, value, "insert"));
+    List.of(checkpointCopies, sinkBackups, recoveryPoints).forEach(List::clear);
+    mayMismatch = false;
+    sourceIsLost = false;
+    start();
+    query.processAllAvailable();
+    takeRecoveryPoint();
+  }
+
+  private void crashBeforeSink() throws Exception {
+    stop();
+    if (!sourceIsLost) {
+      logBatchAndCrash(changes());
+    }
+    start();
+  }
+
+  private void crashAfterSink() throws Exception {
+    stop();
+    forgetLastCommit();
+    start();
+  }
+
+  private void addOrDropColumn() {
+    var columns = open(source).schema().columns();
+    if (columns.size() > 2 && random.nextBoolean()) {
+      alter(client.tables().dropColumn(source, columns.get(2).name()));
+      needsRestart = true;
+    } else {
+      alter(
+          client
+              .tables()
+              .addColumn(source, new ColumnDefinition("c" + nextColumn++, DataType.STRING, true)));
+    }
+  }
+
+  private void renameColumn() {
+    String renamed = "n" + nextColumn++;
+    alter(client.tables().renameColumn(source, valueColumn, renamed));
+    valueColumn = renamed;
+  }
+
+  private void renameSink() {
+    sink = rename(sink);
+    needsRestart = true;
+  }
+
+  private void loseSource() throws Exception {
+    int way = random.nextInt(3);
+    if (way == 0) {
+      // Truncating an empty table would lose nothing.
+      sourceIsLost |= !sourceRows.isEmpty();
+      alter(client.tables().truncate(source));
+      sourceRows.clear();
+      return;
+    }
+    Path backup = backUp(client, source);
+    drop(source);
+    sourceIsLost = true;
+    source = restoreAs(backup, way == 1 ? source : newName());
+  }
+
+  private <T> T anyOf(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  private void restoreSink() throws Exception {
+    drop(sink);
+    sink = restoreAs(anyOf(sinkBackups), random.nextBoolean() ? sink : newName());
+    needsRestart = true;
+    mayMismatch = true;
+  }
+
+  private void restoreEarlierCheckpoint() throws Exception {
+    stop();
+    Path earlier = anyOf(checkpointCopies);
+    checkpointCopies.add(copyCheckpoint());
+    restoreCheckpoint(earlier);
+    mayMismatch = true;
+    start();
+  }
+
+  private void takeRecoveryPoint() throws Exception {
+    stop();
+    RecoveryPoint point = new RecoveryPoint(backUp(client, sink), copyCheckpoint());
+    sinkBackups.add(point.backup());
+    checkpointCopies.add(point.checkpoint());
+    if (!mayMismatch) {
+      recoveryPoints.add(point);
+    }
+    start();
+  }
+
+  /** A sink and a checkpoint that belong together must resume without an error. */
+  private void restoreRecoveryPoint() throws Exception {
+    stop();
+    RecoveryPoint point = anyOf(recoveryPoints);
+    sink = restoreAs(point.backup(), newName());
+    restoreCheckpoint(point.checkpoint());
+    mayMismatch = false;
+    start();
+  }
+
+  private void check() throws Exception {
+    trace.add("check");
+    // The sink notices a mismatch only when it receives a batch.
+    changeRows();
+    while (!catchUp()) {
+      trace.add("remedy");
+    }
+    assertThat(sourceIsLost).as("the stream continued although its table is lost").isFalse();
+    assertThat(rows(sink))
+        .containsExactlyInAnyOrderElementsOf(isLog ? expectedLog : expectedCopy.values());
+    mayMismatch = false;
+  }
+
+  /** Returns false if the stream has failed and a remedy has been applied. */
+  private boolean catchUp() throws Exception {
+    try {
+      query.processAllAvailable();
+      return true;
+    } catch (Exception failure) {
+      String message = failure.getMessage();
+      Matcher rewind = REWIND.matcher(message);
+      boolean wasStale = needsRestart;
+      stop();
+      if (!isConnectorError(failure)) {
+        throw failure;
+      } else if (wasStale) {
+        start();
+      } else if (mayMismatch && rewind.find()) {
+        deleteEntriesAfter("offsets", Long.parseLong(rewind.group(1)));
+        deleteEntriesAfter("commits", Long.parseLong(rewind.group(1)));
+        start();
+      } else if ((mayMismatch && message.contains("cannot be written to table"))
+          || (sourceIsLost && message.contains("new checkpoint"))) {
+        startOver();
+      } else {
+        throw failure;
+      }
+      return false;
+    }
+  }
+}
