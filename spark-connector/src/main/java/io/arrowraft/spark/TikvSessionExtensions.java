@@ -22,6 +22,7 @@ public final class TikvSessionExtensions
     // Hints are resolved before a transaction loads its tables again.
     extensions.injectHintResolutionRule(session -> new PastRelationsRule());
     extensions.injectHintResolutionRule(session -> new StreamStartRule());
+    extensions.injectCheckRule(StreamResumeCheck::new);
     // After Spark has rewritten UPDATE, DELETE and MERGE, and before it validates the result.
     extensions.injectPostHocResolutionRule(session -> new GroupFilterRule());
     extensions.injectPostHocResolutionRule(session -> new MergeValuesRule());

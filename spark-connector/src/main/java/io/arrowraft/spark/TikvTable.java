@@ -230,7 +230,7 @@ class TikvTable
         : builder;
   }
 
-  private CaseInsensitiveStringMap options(CaseInsensitiveStringMap relationOptions) {
+  CaseInsensitiveStringMap options(CaseInsensitiveStringMap relationOptions) {
     return options(catalogOptions, relationOptions);
   }
 

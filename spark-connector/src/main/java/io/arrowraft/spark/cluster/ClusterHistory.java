@@ -1,5 +1,6 @@
 package io.arrowraft.spark.cluster;
 
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.changes.ChangeSource;
 import io.arrowraft.table.TableSchema;
@@ -23,6 +24,9 @@ public interface ClusterHistory {
 
   /** Finds a table by its id at a timestamp. Scans the catalog. */
   Optional<TableSchema> tableWithId(long tableId, long timestamp);
+
+  /** A table's marker of a stream at a timestamp, or else the marker of an earlier release. */
+  Optional<Bytes> streamMarker(long tableId, String stream, long timestamp);
 
   /** What tasks read changes with. */
   ChangeSource changes();

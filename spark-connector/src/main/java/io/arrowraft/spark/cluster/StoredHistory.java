@@ -7,6 +7,7 @@ import io.arrowraft.client.keyvalue.CommittedChange;
 import io.arrowraft.client.table.schema.MetaKeys;
 import io.arrowraft.client.table.schema.SchemaRecords;
 import io.arrowraft.client.txn.Snapshot;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
@@ -65,6 +66,16 @@ record StoredHistory(ClusterLocation location) implements ClusterHistory {
                   change.previous().map(bytes -> SchemaRecords.decode(name, bytes)),
                   change.value().map(bytes -> SchemaRecords.decode(name, bytes)));
             });
+  }
+
+  @Override
+  public Optional<Bytes> streamMarker(long tableId, String stream, long timestamp) {
+    Snapshot then = client().snapshotAt(new Timestamp(timestamp));
+    return ClusterFailures.translated(
+        () ->
+            client()
+                .await(then.get(MetaKeys.streamMarker(tableId, stream)))
+                .or(() -> client().await(then.get(MetaKeys.legacyStreamMarker(stream)))));
   }
 
   @Override

@@ -20,7 +20,6 @@ import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.TableSchemaCodec;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,13 +87,9 @@ final class StoredRows implements RowTransaction {
     ArrowraftClient client = SharedClients.instance().to(location).client();
     Bytes key = MetaKeys.streamMarker(table.tableId(), batch.stream());
     Bytes legacyKey = MetaKeys.legacyStreamMarker(batch.stream());
-    Map<Bytes, Bytes> markers =
-        ClusterFailures.translated(
-            () ->
-                client.await(
-                    client.snapshotAt(new Timestamp(timestamp)).batchGet(List.of(key, legacyKey))));
-    Bytes marker = markers.getOrDefault(key, markers.get(legacyKey));
-    if (batch.isCommitted(table.tableName(), Optional.ofNullable(marker))) {
+    Optional<Bytes> marker =
+        new StoredHistory(location).streamMarker(table.tableId(), batch.stream(), timestamp);
+    if (batch.isCommitted(table.tableName(), marker)) {
       return Optional.empty();
     }
     StoredRows rows =
@@ -111,7 +106,7 @@ final class StoredRows implements RowTransaction {
       DistributedShare share = client.await(rows.transaction.share(shares, 0));
       Transaction part = share.part();
       part.put(key, batch.marker());
-      if (markers.containsKey(legacyKey)) {
+      if (marker.filter(StreamBatch::isLegacy).isPresent()) {
         part.delete(legacyKey);
       }
       client.await(share.prewrite(part));

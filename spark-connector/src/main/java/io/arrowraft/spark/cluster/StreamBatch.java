@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param fingerprint hash of the batch's entry in the offset log
  * @param previousFingerprint the same for the preceding batch; 0 for the first batch
  * @param replacesAllRows whether the result is independent of earlier batches (complete mode)
- * @param accepted the {@link #name} of a batch that the user wants written out of sequence
+ * @param accepted the token of a mismatch that the user has accepted
  */
 public record StreamBatch(
     String stream,
@@ -35,11 +35,6 @@ public record StreamBatch(
     boolean is(long otherNumber, long otherFingerprint) {
       return number == otherNumber && fingerprint.map(own -> own == otherFingerprint).orElse(true);
     }
-  }
-
-  /** Names this batch and no other of the same number. */
-  String name() {
-    return number + "-" + HexFormat.of().toHexDigits(fingerprint);
   }
 
   /** The marker that commits with this batch. */
@@ -62,21 +57,57 @@ public record StreamBatch(
     if (marker.filter(last -> last.is(number, fingerprint)).isPresent()) {
       return true;
     }
-    boolean isNext =
-        marker.map(last -> last.is(number - 1, previousFingerprint)).orElse(number == 0);
-    if (isNext || replacesAllRows || accepted.equals(Optional.of(name()))) {
+    if (replacesAllRows) {
       return false;
     }
-    throw TikvException.of(
-        TikvException.Code.INVALID_REQUEST,
-        "Batch %d of stream %s cannot be written to table %s: %s To write this batch anyway and continue from it, set option '%s' to '%s'."
-            .formatted(
-                number,
-                stream,
-                table,
-                mismatch(marker.map(Marker::number).orElse(-1L)),
-                TikvReadOptions.ACCEPT_BATCH,
-                name()));
+    if (lastNumber(marker) >= number) {
+      requireAccepted(table, marker, token(number, fingerprint), "option '");
+    } else {
+      requirePredecessor(table, marker, "option '");
+    }
+    return false;
+  }
+
+  /**
+   * Checks that the table has the preceding batch, or a later one. Does not use the fingerprint, so
+   * it can be called before this batch is planned.
+   */
+  public void requirePredecessor(TableName table, Optional<Bytes> stored) {
+    Optional<Marker> marker = stored.map(bytes -> decode(table, bytes));
+    if (lastNumber(marker) < number) {
+      requirePredecessor(table, marker, "the session's '" + TikvReadOptions.SESSION_PREFIX);
+    }
+  }
+
+  private void requirePredecessor(TableName table, Optional<Marker> marker, String setting) {
+    if (!marker.map(last -> last.is(number - 1, previousFingerprint)).orElse(number == 0)) {
+      requireAccepted(table, marker, "after-" + token(number - 1, previousFingerprint), setting);
+    }
+  }
+
+  private static long lastNumber(Optional<Marker> marker) {
+    return marker.map(Marker::number).orElse(-1L);
+  }
+
+  private static String token(long batch, long hash) {
+    return batch + "-" + HexFormat.of().toHexDigits(hash);
+  }
+
+  private void requireAccepted(
+      TableName table, Optional<Marker> marker, String token, String setting) {
+    if (!accepted.equals(Optional.of(token))) {
+      throw TikvException.of(
+          TikvException.Code.INVALID_REQUEST,
+          "Batch %d of stream %s cannot be written to table %s: %s To continue anyway, set %s%s' to '%s'."
+              .formatted(
+                  number,
+                  stream,
+                  table,
+                  mismatch(lastNumber(marker)),
+                  setting,
+                  TikvReadOptions.ACCEPT_BATCH,
+                  token));
+    }
   }
 
   private String mismatch(long last) {
@@ -97,9 +128,14 @@ public record StreamBatch(
         + " missing. Restore a checkpoint and a table that belong together.";
   }
 
+  /** Whether an earlier release wrote this marker. */
+  static boolean isLegacy(Bytes marker) {
+    return marker.length() == Long.BYTES;
+  }
+
   private Marker decode(TableName table, Bytes stored) {
     ByteBuffer bytes = ByteBuffer.wrap(stored.unsafeArray());
-    if (stored.length() == Long.BYTES) {
+    if (isLegacy(stored)) {
       return new Marker(bytes.getLong(), Optional.empty());
     }
     if (stored.length() != MARKER_BYTES || bytes.get() != VERSION) {

@@ -127,7 +127,8 @@ public record TikvReadOptions(
   /** The name of this source in {@code format(...)} and in the keys of settings. */
   public static final String FORMAT = "tikv";
 
-  private static final String SESSION_PREFIX = "spark.datasource." + FORMAT + ".";
+  /** Precedes the name of an option that is set for a whole session. */
+  public static final String SESSION_PREFIX = "spark.datasource." + FORMAT + ".";
 
   static final List<String> NAMES =
       List.of(

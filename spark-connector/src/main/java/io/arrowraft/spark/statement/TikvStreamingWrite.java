@@ -91,8 +91,8 @@ final class TikvStreamingWrite implements StreamingWrite {
   }
 
   private StreamBatch identify(long number) {
-    OffsetLog log =
-        new OffsetLog(
+    StreamCheckpoint log =
+        new StreamCheckpoint(
             query.resolvedCheckpointRoot(), SparkSession.active().sessionState().newHadoopConf());
     return new StreamBatch(
         query.id().toString(),

@@ -54,13 +54,22 @@ class StreamBatchTest {
 
   @Test
   void acceptsOnlyNamedBatchAndStillSkipsItsReplay() {
-    Optional<String> accepted = Optional.of(FIFTH.name());
+    Optional<String> accepted = Optional.of("5-0000000000000032");
     StreamBatch named = new StreamBatch("q", 5, 50, 40, false, accepted);
     assertThat(named.isCommitted(TABLE, marker(9, 90))).isFalse();
     assertThat(named.isCommitted(TABLE, marker(5, 50))).isTrue();
     StreamBatch replanned = new StreamBatch("q", 5, 51, 40, false, accepted);
     assertThatThrownBy(() -> replanned.isCommitted(TABLE, marker(9, 90)))
-        .hasMessageContaining(replanned.name());
+        .hasMessageContaining("'5-0000000000000033'");
+  }
+
+  @Test
+  void acceptingMissingBatchesDoesNotAcceptRepeatedOnes() {
+    StreamBatch named =
+        new StreamBatch("q", 5, 50, 40, false, Optional.of("after-4-0000000000000028"));
+    assertThat(named.isCommitted(TABLE, marker(2, 20))).isFalse();
+    assertThatThrownBy(() -> named.isCommitted(TABLE, marker(5, 51)))
+        .hasMessageContaining("is not a replay");
   }
 
   @Test

@@ -54,6 +54,10 @@ class SparkStreamModelIT extends SparkOverStreams {
   private String valueColumn = "n";
   private String sink;
   private StreamingQuery query;
+
+  /** Null unless the last start was rejected. */
+  private RuntimeException rejection;
+
   private int checkpoints;
   private final List<Path> checkpointCopies = new ArrayList<>();
   private final List<Path> sinkBackups = new ArrayList<>();
@@ -164,7 +168,12 @@ class SparkStreamModelIT extends SparkOverStreams {
   }
 
   private void start() throws Exception {
-    query = writer(changes()).outputMode(isLog ? "append" : "update").toTable("c." + sink);
+    try {
+      query = writer(changes()).outputMode(isLog ? "append" : "update").toTable("c." + sink);
+      rejection = null;
+    } catch (IllegalArgumentException rejected) {
+      rejection = rejected;
+    }
   }
 
   /** Stops the stream wherever it is. A failure that it has had recurs in the next run. */
@@ -291,7 +300,7 @@ class SparkStreamModelIT extends SparkOverStreams {
 
   private void check() throws Exception {
     trace.add("check");
-    // The sink notices a mismatch only when it receives a batch.
+    // A running stream notices a mismatch only when it receives a batch.
     changeRows();
     while (!catchUp()) {
       trace.add("remedy");
@@ -305,6 +314,9 @@ class SparkStreamModelIT extends SparkOverStreams {
   /** Returns false if the stream has failed and a remedy has been applied. */
   private boolean catchUp() throws Exception {
     try {
+      if (rejection != null) {
+        throw rejection;
+      }
       query.processAllAvailable();
       return true;
     } catch (Exception failure) {

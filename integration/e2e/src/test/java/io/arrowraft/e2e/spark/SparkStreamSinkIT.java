@@ -94,12 +94,30 @@ class SparkStreamSinkIT extends SparkOverStreams {
     drop(table);
     restoreAs(backup, table);
 
+    assertFails(() -> append(table), MISSING);
     assertFails(() -> append(table, "3,3"), MISSING).hasMessageContaining("after batch 0");
     assertThat(rows(table)).containsExactly("1 1");
     deleteEntriesAfter("offsets", 0);
     deleteEntriesAfter("commits", 0);
     append(table);
     assertThat(rows(table)).containsExactly("1 1", "2 2", "3 3");
+  }
+
+  @Test
+  void checkpointContinuesIntoAnotherTableOnlyIfMissingBatchesAreAccepted() throws Exception {
+    append(log(), "1,1");
+    String other = log();
+    String message = assertFails(() -> append(other, "2,2"), MISSING).actual().getMessage();
+    Matcher remedy = Pattern.compile("session's '([^']+)' to '([^']+)'").matcher(message);
+    assertThat(remedy.find()).as(message).isTrue();
+    spark().conf().set(remedy.group(1), remedy.group(2));
+    try {
+      append(other);
+    } finally {
+      spark().conf().unset(remedy.group(1));
+    }
+    append(other, "3,3");
+    assertThat(rows(other)).containsExactly("2 2", "3 3");
   }
 
   @Test
