@@ -8,12 +8,16 @@ import io.arrowraft.raft.core.Ready;
 import io.arrowraft.runtime.TimeSource;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The linearizable reads of one replica, by read index and by lease. Owned by the group's loop, but
  * for what is marked otherwise.
  */
 final class GroupReads {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupReads.class);
+
   private final RaftGroupConfig config;
   private final RaftNode node;
   private final GroupLog log;
@@ -89,7 +93,17 @@ final class GroupReads {
    */
   Optional<Message> ask(
       Message.ReadIndexRequest asked, long self, StateMachine<?> owner, Outbox mail) {
-    Optional<byte[]> answer = owner.blocksRead(PendingReads.restOf(asked.context()));
+    Optional<byte[]> answer;
+    try {
+      answer = owner.blocksRead(PendingReads.restOf(asked.context()));
+    } catch (IllegalArgumentException malformed) {
+      // The sender's fault must not stop this replica. Raft tolerates a lost message.
+      LOG.atWarn()
+          .addKeyValue("from", asked.from())
+          .addKeyValue("reason", malformed.getMessage())
+          .log("dropped a read index request");
+      return Optional.empty();
+    }
     byte[] context = PendingReads.withRest(asked.context(), answer.orElseGet(() -> new byte[0]));
     if (answer.isEmpty()) {
       return Optional.of(

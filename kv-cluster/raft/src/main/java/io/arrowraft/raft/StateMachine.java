@@ -61,6 +61,7 @@ public interface StateMachine<P> {
    * stands in the way, if anything does.
    *
    * @param question as passed to {@link RaftGroup#readIndex(byte[], java.util.function.Consumer)}
+   * @throws IllegalArgumentException if {@code question} is malformed; the request is dropped
    */
   default Optional<byte[]> blocksRead(byte[] question) {
     return Optional.empty();

@@ -85,7 +85,8 @@ final class StoreJson {
 
   private void addTimes(ObjectNode node, StoreStatus store) {
     long startSeconds = store.meta().getStartTimestamp();
-    if (startSeconds > 0) {
+    // The store reports this number, and one that is out of range must not break the whole list.
+    if (startSeconds > 0 && startSeconds <= Instant.MAX.getEpochSecond()) {
       node.put("start_ts", Instant.ofEpochSecond(startSeconds).toString());
     }
     if (wasHeard(store)) {

@@ -41,6 +41,11 @@ public final class Keyspaces {
     this.time = time;
   }
 
+  /** Whether a record of the replicated settings holds a keyspace. */
+  public static boolean isKeyspace(String record) {
+    return record.startsWith(SETTING);
+  }
+
   /** All of them, by id. */
   public List<KeyspaceMeta> all() {
     return all(state);

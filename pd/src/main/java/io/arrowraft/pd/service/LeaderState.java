@@ -3,11 +3,13 @@ package io.arrowraft.pd.service;
 import io.arrowraft.pd.gc.GarbageCollection;
 import io.arrowraft.pd.keyspace.Keyspaces;
 import io.arrowraft.pd.operator.OperatorController;
+import io.arrowraft.pd.quota.QuotaLog;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.region.RegionRecorder;
 import io.arrowraft.pd.region.RegionTree;
 import io.arrowraft.pd.schedule.balance.Scatterer;
 import io.arrowraft.pd.schedule.round.Scheduling;
+import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.pd.settings.Settings;
 import io.arrowraft.pd.state.IdPool;
 import io.arrowraft.pd.state.PdState;
@@ -46,12 +48,13 @@ public record LeaderState(
    */
   public static LeaderState of(
       PdState state,
-      StateLog log,
+      StateLog replicated,
       TimestampService timestamps,
       IdPool ids,
       Settings settings,
       TimeSource time,
       RandomGenerator random) {
+    StateLog log = new QuotaLog(replicated, state, settings);
     RegionTree regions = new RegionTree();
     StoreRegistry stores = new StoreRegistry(state, time);
     return new LeaderState(
@@ -66,6 +69,11 @@ public record LeaderState(
         new GarbageCollection(state, log, settings, time, () -> timestamps.next(1)),
         new HeartbeatStreams(),
         new Keyspaces(state, log, time));
+  }
+
+  /** The effective cluster settings. */
+  public ScheduleConfig config() {
+    return scheduling.settings().config();
   }
 
   /** The operators that run. */

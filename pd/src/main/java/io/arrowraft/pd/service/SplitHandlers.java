@@ -3,8 +3,10 @@ package io.arrowraft.pd.service;
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.operator.Operator;
 import io.arrowraft.pd.operator.Step;
+import io.arrowraft.pd.quota.Quota;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.region.ReportOutcome;
+import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.pdpb.AskBatchSplitRequest;
 import io.arrowraft.proto.pdpb.AskBatchSplitResponse;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -83,6 +86,13 @@ final class SplitHandlers {
           RpcStatus.INVALID_ARGUMENT,
           "a split needs at least one new region and one peer, but the request has %d and %d"
               .formatted(splits, peers));
+    }
+    for (Peer peer : request.getRegion().getPeersList()) {
+      long total = (long) leader.regions().storePeers(peer.getStoreId()).regions() + splits;
+      Optional<String> exceeded = Quota.REGIONS_PER_STORE.check(total, leader.config());
+      if (exceeded.isPresent()) {
+        throw new RpcException(RpcStatus.INVALID_ARGUMENT, exceeded.get());
+      }
     }
     RegionInfo known = leader.regions().find(request.getRegion().getId()).orElse(null);
     if (known != null

@@ -2,6 +2,8 @@ package io.arrowraft.pd.settings;
 
 import io.arrowraft.config.Relation;
 import io.arrowraft.config.Setting;
+import io.arrowraft.proto.limits.NumberKind;
+import io.arrowraft.rpc.limits.Limit;
 import java.time.Duration;
 import java.util.List;
 
@@ -10,7 +12,7 @@ import java.util.List;
  * replicated. Read the effective values from {@link Settings#config}.
  */
 public final class ClusterSettings {
-  static final int REPLICAS_MAX = 1_000;
+  static final int REPLICAS_MAX = Limit.of(NumberKind.REPLICA_COUNT).max();
 
   public static final Setting<Integer> LEADER_SCHEDULE_LIMIT =
       Setting.integer("schedule.leader-schedule-limit", 8)

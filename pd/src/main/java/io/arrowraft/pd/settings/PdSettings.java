@@ -157,7 +157,11 @@ public final class PdSettings {
 
   public static final SettingCatalog CATALOG =
       SettingCatalog.of(
-          "the placement driver", PdSettings.class, TlsSettings.class, ClusterSettings.class);
+          "the placement driver",
+          PdSettings.class,
+          TlsSettings.class,
+          ClusterSettings.class,
+          QuotaSettings.class);
 
   private PdSettings() {}
 

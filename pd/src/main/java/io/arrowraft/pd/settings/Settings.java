@@ -192,6 +192,16 @@ public final class Settings {
     return new PdCommand.ChangeSettings(Map.of(), List.of(WEIGHT + id, LIMIT + id));
   }
 
+  /** Whether a record of the replicated settings holds a placement rule or a rule group. */
+  public static boolean isRuleOrGroup(String record) {
+    return record.startsWith(RULE) || record.startsWith(GROUP);
+  }
+
+  /** Whether a record of the replicated settings holds the settings of a scheduler. */
+  public static boolean isScheduler(String record) {
+    return record.startsWith(SCHEDULER);
+  }
+
   private static String nameOf(Rule rule) {
     return rule.groupId() + "/" + rule.id();
   }

@@ -150,7 +150,8 @@ public final class GrpcRpcServers implements RpcServers {
         RpcMethods.descriptor(binding.method()),
         binding.unary() != null
             ? new UnaryServerCall<>(binding.unary(), time, ioThreads)
-            : new StreamServerCall<>(binding.stream(), time, ioThreads));
+            : new StreamServerCall<>(
+                new StreamQuota<>(binding.stream(), StreamQuota.STREAMS_MAX), time, ioThreads));
   }
 
   private static String rootMessage(Throwable failure) {

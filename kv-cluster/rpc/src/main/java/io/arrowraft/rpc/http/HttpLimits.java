@@ -41,11 +41,8 @@ final class HttpLimits {
           "label_constraints", ItemsLimit.LABELS,
           "location_labels", ItemsLimit.LABELS);
 
-  private static final Map<String, NumberKind> NUMBERS =
-      Map.of(
-          "count", NumberKind.REPLICA_COUNT,
-          "max-replicas", NumberKind.REPLICA_COUNT,
-          "replication.max-replicas", NumberKind.REPLICA_COUNT);
+  /** Routes parse all other numbers as ids, or as settings, which declare their range. */
+  private static final Map<String, NumberKind> NUMBERS = Map.of("count", NumberKind.REPLICA_COUNT);
 
   private static final ObjectMapper JSON = new ObjectMapper();
 

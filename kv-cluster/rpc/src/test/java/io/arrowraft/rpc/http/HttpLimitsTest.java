@@ -58,7 +58,7 @@ class HttpLimitsTest {
     assertThat(body("{\"" + "n".repeat(513) + "\":1}").body()).contains("name of a body field");
     assertThat(body("{\"count\":100}").status()).isEqualTo(200);
     assertThat(body("{\"count\":101}").body()).contains("REPLICA_COUNT");
-    assertThat(body("{\"max-replicas\":\"4294967299\"}").body()).contains("4294967299");
+    assertThat(body("{\"count\":\"4294967299\"}").body()).contains("4294967299");
   }
 
   @Test

@@ -208,6 +208,7 @@ public final class ImportServices {
   private Upload begin(SSTMeta meta, RpcCall call) {
     FileNames.check(meta);
     requireRoom();
+    staged.checkCount();
     return new Upload(
         engine,
         staged,

@@ -25,6 +25,11 @@ import org.slf4j.LoggerFactory;
 public final class StagedFiles {
   private static final Logger LOG = LoggerFactory.getLogger(StagedFiles.class);
 
+  /** The quota on files is one for so many bytes of the quota on their size. */
+  private static final long BYTES_PER_FILE = 512 << 10;
+
+  private static final long FILES_MIN = 1024;
+
   private final Engine engine;
   private final IngestConfig config;
   private final TimeSource time;
@@ -82,6 +87,18 @@ public final class StagedFiles {
 
   void end(List<String> names) {
     names.forEach(underWay::remove);
+  }
+
+  /** Limits the number of files, which their total size does not. */
+  void checkCount() {
+    long max = Math.max(FILES_MIN, config.stagedBytesMax() / BYTES_PER_FILE);
+    int files = engine.sortedFiles().names().size();
+    if (files >= max) {
+      throw new RpcException(
+          RpcStatus.RESOURCE_EXHAUSTED,
+          "Quota exceeded: %d imported files are waiting on this store, and the limit is %d. Ingest them, wait until they expire, or raise import.max-staged-size."
+              .formatted(files, max));
+    }
   }
 
   long byteSize() {

@@ -144,6 +144,11 @@ final class Upload implements AutoCloseable {
 
   /** Raw pairs. */
   void put(RawWriteBatch batch) {
+    if (Long.compareUnsigned(batch.getTtl(), RawValue.TTL_SECONDS_MAX) > 0) {
+      throw FileNames.invalid(
+          "The ttl is %s seconds, and the limit is %d. Use 0 for pairs that never expire."
+              .formatted(Long.toUnsignedString(batch.getTtl()), RawValue.TTL_SECONDS_MAX));
+    }
     long expiry = 0;
     if (batch.getTtl() != 0) {
       // By the stores' clocks the replicas would expire at different times.

@@ -6,6 +6,7 @@ import io.arrowraft.proto.kvrpcpb.KeyError;
 import io.arrowraft.proto.kvrpcpb.SafePointPassed;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.FaultHandler;
+import io.arrowraft.runtime.InvariantViolation;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.region.BusyCause;
@@ -20,6 +21,7 @@ import io.arrowraft.server.txn.ReadCancelledException;
 import io.arrowraft.server.txn.ReplicaReads;
 import io.arrowraft.server.txn.ResponseTooLargeException;
 import io.arrowraft.storage.engine.EngineException;
+import io.arrowraft.storage.txn.CommandTooLargeException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -98,7 +100,9 @@ final class Answers {
     if (failure instanceof UndeterminedResultException unknown) {
       return form.regionError().apply(undetermined(unknown));
     }
-    if (failure instanceof InvalidRequestException || failure instanceof InvalidCommandException) {
+    if (failure instanceof InvalidRequestException
+        || failure instanceof InvalidCommandException
+        || failure instanceof CommandTooLargeException) {
       return form.invalid().apply(failure.getMessage());
     }
     if (failure instanceof ResponseTooLargeException tooLarge) {
@@ -120,6 +124,9 @@ final class Answers {
     if (failure instanceof EngineException) {
       // What cannot be read must not be served from.
       faults.fatal("request", failure);
+    } else if (failure instanceof InvariantViolation) {
+      // Evaluating a request changes no durable state, so no request may stop the store this way.
+      faults.contained("request", failure);
     } else {
       // Only this request fails. The failure is logged and counted.
       faults.report("request", failure);

@@ -20,7 +20,11 @@ import io.arrowraft.storage.txn.PrewriteMutation;
 import io.arrowraft.storage.txn.PrewriteMutation.Operation;
 import io.arrowraft.storage.txn.Rollback;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** Reads prewrite requests. */
 final class Prewrites {
@@ -42,8 +46,12 @@ final class Prewrites {
     requireSound(request);
     gate.api().requireOwn(request.getContext(), request.getMutationsList());
     List<PrewriteMutation> mutations = new ArrayList<>(request.getMutationsCount());
+    Map<Integer, Long> lockedAt = new HashMap<>();
+    for (ForUpdateTSConstraint each : request.getForUpdateTsConstraintsList()) {
+      lockedAt.putIfAbsent(each.getIndex(), each.getExpectedForUpdateTs());
+    }
     for (int i = 0; i < request.getMutationsCount(); i++) {
-      mutations.add(mutation(request.getMutations(i), gate).guardedBy(guard(request, i)));
+      mutations.add(mutation(request.getMutations(i), gate).guardedBy(guard(request, i, lockedAt)));
     }
     return new Prewrite(
         mutations,
@@ -97,6 +105,17 @@ final class Prewrites {
               + actions
               + " pessimistic actions; send one for each, or none");
     }
+    if (wantsEarlyCommit(request) && request.getMutationsCount() > 1) {
+      // Each key is locked in memory before anything is written, which is possible only once.
+      Set<ByteString> keys = new HashSet<>();
+      for (int i = 0; i < request.getMutationsCount(); i++) {
+        if (!keys.add(request.getMutations(i).getKey())) {
+          throw new InvalidRequestException(
+              "mutations[%d] repeats the key of an earlier mutation. Send each key once in an async or one-phase commit."
+                  .formatted(i));
+        }
+      }
+    }
     boolean anyPessimistic =
         request.getPessimisticActionsList().stream()
             .anyMatch(action -> action != PessimisticAction.SKIP_PESSIMISTIC_CHECK);
@@ -112,28 +131,19 @@ final class Prewrites {
     }
   }
 
-  private static PessimisticGuard guard(PrewriteRequest request, int index) {
+  private static PessimisticGuard guard(
+      PrewriteRequest request, int index, Map<Integer, Long> lockedAt) {
     if (request.getPessimisticActionsCount() == 0) {
       return PessimisticGuard.NONE;
     }
     return switch (request.getPessimisticActions(index)) {
       case SKIP_PESSIMISTIC_CHECK -> PessimisticGuard.NONE;
-      case DO_PESSIMISTIC_CHECK ->
-          PessimisticGuard.LOCK.takenAt(expectedForUpdateTs(request, index));
+      case DO_PESSIMISTIC_CHECK -> PessimisticGuard.LOCK.takenAt(lockedAt.getOrDefault(index, 0L));
       case DO_CONSTRAINT_CHECK -> PessimisticGuard.DEFERRED;
       case UNRECOGNIZED ->
           throw new InvalidRequestException(
               "unknown pessimistic action " + request.getPessimisticActionsValue(index));
     };
-  }
-
-  private static long expectedForUpdateTs(PrewriteRequest request, int index) {
-    for (ForUpdateTSConstraint constraint : request.getForUpdateTsConstraintsList()) {
-      if (constraint.getIndex() == index) {
-        return constraint.getExpectedForUpdateTs();
-      }
-    }
-    return 0;
   }
 
   private static PrewriteMutation mutation(Mutation mutation, RequestGate gate) {

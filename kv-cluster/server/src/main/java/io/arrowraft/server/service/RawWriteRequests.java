@@ -35,8 +35,6 @@ import java.util.function.Function;
 
 /** Answers writes of raw keys. */
 final class RawWriteRequests {
-  /** A thousand years. */
-  private static final long TTL_SECONDS_MAX = 1_000L * 365 * 24 * 3_600;
 
   private final RequestGate gate;
   private final Answers answers;
@@ -181,12 +179,12 @@ final class RawWriteRequests {
 
   private RawWrite.Change change(
       ColumnFamily family, ByteString key, ByteString value, long ttlSeconds) {
-    if (ttlSeconds < 0 || ttlSeconds > TTL_SECONDS_MAX) {
+    if (ttlSeconds < 0 || ttlSeconds > RawValue.TTL_SECONDS_MAX) {
       throw new InvalidRequestException(
           "ttl is too long: "
               + Long.toUnsignedString(ttlSeconds)
               + " seconds, the most is "
-              + TTL_SECONDS_MAX);
+              + RawValue.TTL_SECONDS_MAX);
     }
     return new RawWrite.Change(
         family,

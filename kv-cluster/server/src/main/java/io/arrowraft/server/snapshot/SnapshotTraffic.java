@@ -10,6 +10,7 @@ import io.arrowraft.raft.transport.RaftEnvelope;
 import io.arrowraft.raft.transport.SnapshotSink;
 import io.arrowraft.raft.transport.SnapshotSource;
 import io.arrowraft.runtime.Invariant;
+import io.arrowraft.runtime.InvariantViolation;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.region.RegionErrors;
@@ -163,7 +164,16 @@ public final class SnapshotTraffic {
         || host.damaged().contains(peer.regionId())) {
       return Optional.empty();
     }
-    SnapshotManifest manifest = FrozenRegion.manifestOf(install.snapshot());
+    SnapshotManifest manifest;
+    try {
+      manifest = FrozenRegion.manifestOf(install.snapshot());
+    } catch (InvariantViolation malformed) {
+      // The bytes come from the network, so they say nothing about the state of this store.
+      throw new RpcException(
+          RpcStatus.INVALID_ARGUMENT,
+          "The snapshot's manifest is malformed: " + malformed.getMessage(),
+          malformed);
+    }
     if (manifest.getRegion().getId() != peer.regionId()) {
       return Optional.empty();
     }

@@ -6,6 +6,7 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.proto.store.ReadQuestion;
+import io.arrowraft.runtime.InvariantViolation;
 import io.arrowraft.server.region.ReadGuard;
 import io.arrowraft.server.state.Versioned;
 import io.arrowraft.storage.mvcc.LockedKey;
@@ -58,7 +59,12 @@ public final class ReplicaReads implements ReadGuard {
 
   @Override
   public Optional<byte[]> check(byte[] asked) {
-    ReadQuestion question = Versioned.decode(asked, ReadQuestion.parser());
+    ReadQuestion question;
+    try {
+      question = Versioned.decode(asked, ReadQuestion.parser());
+    } catch (InvariantViolation malformed) {
+      throw new IllegalArgumentException("the read context is malformed", malformed);
+    }
     ReadView view =
         new ReadView(
             question.getReadTs(),

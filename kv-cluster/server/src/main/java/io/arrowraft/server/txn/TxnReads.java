@@ -69,6 +69,10 @@ public final class TxnReads {
           }
           entries.add(new ScanEntry.Row(key, found.value(), found.commitTs()));
         } else if (result instanceof GetResult.Locked locked) {
+          bytes += key.length() + locked.locked().lock().keyBytes();
+          if (bytes > bytesMax) {
+            throw new ResponseTooLargeException("batch get", bytesMax);
+          }
           entries.add(new ScanEntry.Blocked(locked.locked()));
         }
       }

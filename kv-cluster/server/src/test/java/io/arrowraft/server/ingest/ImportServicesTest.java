@@ -124,6 +124,23 @@ class ImportServicesTest {
   }
 
   @Test
+  void rejectsUploadWhenTooManySmallFilesAreStaged() {
+    imports = serving(IngestConfig.defaults().withBytes(512L << 20, 1 << 20));
+    for (int i = 0; i < 1024; i++) {
+      SSTMeta meta =
+          meta("a", region()).toBuilder()
+              .setUuid(ByteString.copyFromUtf8("%016d".formatted(i)))
+              .build();
+      assertThat(imports.rawWrite(meta, raw(0, 0, "k", "v")).await(1)).hasSize(1);
+    }
+
+    var rejected = imports.rawWrite(meta("b", region()), raw(0, 0, "k", "v"));
+
+    assertThat(rejected.await(1)).isEmpty();
+    assertThat(rejected.failure()).hasMessageContaining("1024 imported files are waiting");
+  }
+
+  @Test
   void rawPairsThatExpireDoSoByTheTimestampOfTheirBatch() {
     List<SSTMeta> metas =
         imports.rawWrite(meta("a", region()), raw(60, TS, "k", "v")).await(1).get(0).getMetasList();

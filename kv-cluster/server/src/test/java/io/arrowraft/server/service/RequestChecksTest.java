@@ -168,6 +168,19 @@ class RequestChecksTest {
   }
 
   @Test
+  void rejectsDuplicateKeysInAsyncAndOnePhasePrewrites() {
+    var twice = prewrite(10, "k", put("k", "1"), put("k", "2"));
+
+    for (var request :
+        List.of(twice.clone().setTryOnePc(true), twice.clone().setUseAsyncCommit(true))) {
+      assertThat(
+              store.call(TikvGrpc.getKvPrewriteMethod(), request.build()).getErrors(0).getAbort())
+          .contains("mutations[1] repeats the key");
+    }
+    assertThat(store.get("k", 20).getNotFound()).isTrue();
+  }
+
+  @Test
   void theEpochIsCheckedBeforeTheRange() {
     store.regions().addRegion(2, encoded("m"), encoded("p"));
     GetRequest.Builder outside =

@@ -353,4 +353,13 @@ public record Lock(
           unknownTail);
     }
   }
+
+  /** The approximate size of the keys that this lock names: its primary and its secondaries. */
+  public long keyBytes() {
+    long bytes = primary.length();
+    for (Bytes secondary : secondaries) {
+      bytes += secondary.length() + Long.BYTES;
+    }
+    return bytes;
+  }
 }

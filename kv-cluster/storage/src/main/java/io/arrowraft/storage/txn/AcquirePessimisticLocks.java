@@ -82,8 +82,12 @@ public record AcquirePessimisticLocks(
     PessimisticLockRules rules = new PessimisticLockRules(this, reader, changes);
     List<Acquired> acquired = new ArrayList<>(keys.size());
     try {
+      long bytes = 0;
       for (Key key : keys) {
-        acquired.add(rules.lock(key));
+        Acquired one = rules.lock(key);
+        bytes += one.value() == null ? 0 : one.value().length();
+        CommandTooLargeException.check("values", bytes);
+        acquired.add(one);
       }
       return CommandOutcome.success(List.copyOf(acquired), changes, rules.observedTs());
     } catch (Abort abort) {

@@ -59,6 +59,7 @@ final class Changes {
   private void put(ColumnFamily family, byte[] key, byte[] value) {
     modifications.add(new Modification.Put(family, key, value));
     byteSize += key.length + (long) value.length;
+    CommandTooLargeException.check("changes", byteSize);
   }
 
   private void delete(ColumnFamily family, byte[] key) {

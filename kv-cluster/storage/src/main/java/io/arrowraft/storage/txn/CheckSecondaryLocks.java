@@ -41,9 +41,12 @@ public record CheckSecondaryLocks(List<Bytes> keys, long startTs)
     Changes changes = new Changes();
     RollbackRules rollbacks = new RollbackRules(reader, changes);
     List<LockedKey> locks = new ArrayList<>();
+    long bytes = 0;
     for (Bytes key : keys) {
       Lock lock = reader.lock(key);
       if (lock != null && lock.startTs() == startTs && !lock.isPessimistic()) {
+        bytes += lock.keyBytes();
+        CommandTooLargeException.check("locks", bytes);
         locks.add(new LockedKey(key, lock));
         continue;
       }

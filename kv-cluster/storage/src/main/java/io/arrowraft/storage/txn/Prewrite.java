@@ -39,6 +39,9 @@ public record Prewrite(
     long forUpdateTs)
     implements Command<Prewrite.Result> {
 
+  /** The client resolves the locks that are reported, and finds the rest when it retries. */
+  private static final long REPORTED_LOCK_BYTES_MAX = 1 << 20;
+
   /** What a client claims about a key before its change. */
   public enum Assertion {
     NONE,
@@ -150,6 +153,7 @@ public record Prewrite(
   CommandOutcome<Result> evaluate(MvccReader reader, PrewriteLocks locks) {
     Changes changes = new Changes();
     List<TxnError> locked = new ArrayList<>();
+    long lockedBytes = 0;
     TxnError assertionFailure = null;
     PrewriteRules rules = new PrewriteRules(this, reader, changes, locks);
     for (PrewriteMutation mutation : mutations) {
@@ -164,8 +168,11 @@ public record Prewrite(
           return CommandOutcome.success(
               locks.committedBefore(committedTs), new Changes(), observedTs());
         }
-        if (error instanceof TxnError.KeyLocked) {
-          locked.add(error);
+        if (error instanceof TxnError.KeyLocked keyLocked) {
+          if (lockedBytes < REPORTED_LOCK_BYTES_MAX) {
+            locked.add(error);
+            lockedBytes += keyLocked.locked().lock().keyBytes();
+          }
         } else if (error instanceof TxnError.AssertionFailed) {
           // Any other failure explains more than a failed assertion does.
           assertionFailure = assertionFailure == null ? error : assertionFailure;

@@ -13,6 +13,9 @@ import java.util.Objects;
  * @param expiresAtSeconds the first second since the epoch at which the value is gone; 0 for never
  */
 public record RawValue(Bytes value, long expiresAtSeconds) {
+  /** The longest time to live that a request may set: a thousand years. */
+  public static final long TTL_SECONDS_MAX = 1_000L * 365 * 24 * 3_600;
+
   private static final byte LASTING = 0x10;
   private static final byte EXPIRING = 0x11;
 

@@ -3,6 +3,8 @@ package io.arrowraft.pd.etcd.rpc;
 import io.arrowraft.pd.etcd.EtcdState;
 import io.arrowraft.pd.etcd.Refusal;
 import io.arrowraft.pd.service.Members;
+import io.arrowraft.pd.settings.QuotaSettings;
+import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.proto.etcdserverpb.AlarmRequest;
 import io.arrowraft.proto.etcdserverpb.AlarmResponse;
 import io.arrowraft.proto.etcdserverpb.AuthGrpc;
@@ -21,6 +23,7 @@ import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Handlers of etcd's calls about members: what each member tells of itself and the others. */
 final class EtcdMemberHandlers {
@@ -30,13 +33,14 @@ final class EtcdMemberHandlers {
   private final Members members;
   private final EtcdState state;
   private final EtcdHeaders headers;
-  private final EtcdLimits limits;
+  private final Supplier<ScheduleConfig> config;
 
-  EtcdMemberHandlers(Members members, EtcdState state, EtcdHeaders headers, EtcdLimits limits) {
+  EtcdMemberHandlers(
+      Members members, EtcdState state, EtcdHeaders headers, Supplier<ScheduleConfig> config) {
     this.members = members;
     this.state = state;
     this.headers = headers;
-    this.limits = limits;
+    this.config = config;
   }
 
   List<RpcService> services(LeaderCalls calls) {
@@ -118,7 +122,7 @@ final class EtcdMemberHandlers {
             .setStorageVersion(VERSION)
             .setDbSize(state.bytes())
             .setDbSizeInUse(state.liveBytes())
-            .setDbSizeQuota(limits.bytesMax())
+            .setDbSizeQuota(config.get().get(QuotaSettings.ETCD_SIZE))
             .setIsLearner(!members.self().voter());
     headers
         .status()

@@ -60,9 +60,8 @@ public final class EtcdService {
     this.headers = new EtcdHeaders(log);
     this.calls = new LeaderCalls(members, leader, loop, ports.client(), ports.time());
     this.proposals = new Proposals(leader, limits);
-    this.leases =
-        new LeaseHandlers(state, headers, proposals, limits, ports.time(), ports.random());
-    this.watches = new Watches(state, headers, loop, ports.time(), limits.watchersMax());
+    this.leases = new LeaseHandlers(state, headers, proposals, ports.time(), ports.random());
+    this.watches = new Watches(state, headers, loop, ports.time(), leader::config);
   }
 
   /** All services, those among members included. */
@@ -84,7 +83,7 @@ public final class EtcdService {
                 watch.build(),
                 metaStorage.build(),
                 calls.service()));
-    all.addAll(new EtcdMemberHandlers(members, state, headers, limits).services(calls));
+    all.addAll(new EtcdMemberHandlers(members, state, headers, leader::config).services(calls));
     return all;
   }
 

@@ -37,7 +37,7 @@ final class LeaseHandlers {
   private final EtcdState state;
   private final EtcdHeaders headers;
   private final Proposals proposals;
-  private final EtcdLimits limits;
+
   private final TimeSource time;
   private final RandomGenerator random;
   private final LeaseClock clock;
@@ -46,13 +46,12 @@ final class LeaseHandlers {
       EtcdState state,
       EtcdHeaders headers,
       Proposals proposals,
-      EtcdLimits limits,
       TimeSource time,
       RandomGenerator random) {
     this.state = state;
     this.headers = headers;
     this.proposals = proposals;
-    this.limits = limits;
+
     this.time = time;
     this.random = random;
     this.clock = new LeaseClock(state);
@@ -78,9 +77,6 @@ final class LeaseHandlers {
   private CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
     if (request.getTTL() > TIME_TO_LIVE_MAX) {
       throw Refusal.LEASE_TOO_LONG.exception();
-    }
-    if (state.leases().size() >= limits.leasesMax()) {
-      throw Refusal.TOO_MANY_REQUESTS.exception();
     }
     EtcdLease lease =
         EtcdLease.newBuilder()

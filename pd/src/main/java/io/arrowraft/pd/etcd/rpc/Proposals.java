@@ -3,6 +3,7 @@ package io.arrowraft.pd.etcd.rpc;
 import io.arrowraft.pd.etcd.EtcdState;
 import io.arrowraft.pd.etcd.Refusal;
 import io.arrowraft.pd.service.LeaderState;
+import io.arrowraft.pd.settings.QuotaSettings;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
 import io.arrowraft.proto.etcdserverpb.RequestOp;
@@ -31,7 +32,8 @@ final class Proposals {
       return CompletableFuture.failedFuture(Refusal.TOO_MANY_REQUESTS.exception());
     }
     EtcdState state = leader.state().etcd();
-    if (puts(command.getTxn()) && state.bytes() + bytesUnderWay + bytes > limits.bytesMax()) {
+    if (puts(command.getTxn())
+        && state.bytes() + bytesUnderWay + bytes > leader.config().get(QuotaSettings.ETCD_SIZE)) {
       return CompletableFuture.failedFuture(Refusal.NO_SPACE.exception());
     }
     underWay++;

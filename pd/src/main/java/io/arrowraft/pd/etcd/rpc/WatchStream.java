@@ -112,7 +112,7 @@ final class WatchStream implements RpcReceiver<WatchRequest> {
     String refusal =
         watchers.containsKey(id)
             ? "mvcc: duplicate watch ID provided on the WatchStream"
-            : watches.hasRoom() ? "" : Refusal.TOO_MANY_REQUESTS.text();
+            : watches.quotaError().orElse("");
     if (!refusal.isEmpty()) {
       send(answer(ALL).setCreated(true).setCanceled(true).setCancelReason(refusal));
       return;

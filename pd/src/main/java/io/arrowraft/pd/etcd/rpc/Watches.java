@@ -2,6 +2,8 @@ package io.arrowraft.pd.etcd.rpc;
 
 import io.arrowraft.pd.etcd.EtcdState;
 import io.arrowraft.pd.etcd.Refusal;
+import io.arrowraft.pd.quota.Quota;
+import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.proto.etcdserverpb.ResponseHeader;
 import io.arrowraft.proto.etcdserverpb.WatchGrpc;
 import io.arrowraft.proto.etcdserverpb.WatchRequest;
@@ -15,6 +17,8 @@ import io.arrowraft.runtime.rpc.RpcStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * All watchers of this member. It tells them what it has applied itself, so that watching costs the
@@ -25,17 +29,22 @@ final class Watches {
   private final EtcdHeaders headers;
   private final EventLoop loop;
   private final TimeSource time;
-  private final int watchersMax;
+  private final Supplier<ScheduleConfig> config;
 
   /** With whether the client wants to know when there is no leader. */
   private final Map<WatchStream, Boolean> streams = new LinkedHashMap<>();
 
-  Watches(EtcdState state, EtcdHeaders headers, EventLoop loop, TimeSource time, int watchersMax) {
+  Watches(
+      EtcdState state,
+      EtcdHeaders headers,
+      EventLoop loop,
+      TimeSource time,
+      Supplier<ScheduleConfig> config) {
     this.state = state;
     this.headers = headers;
     this.loop = loop;
     this.time = time;
-    this.watchersMax = watchersMax;
+    this.config = config;
   }
 
   void bind(RpcService.Builder service) {
@@ -76,8 +85,10 @@ final class Watches {
     }
   }
 
-  boolean hasRoom() {
-    return streams.keySet().stream().mapToInt(WatchStream::size).sum() < watchersMax;
+  /** The error message if another watch would exceed the quota. */
+  Optional<String> quotaError() {
+    long watches = streams.keySet().stream().mapToLong(WatchStream::size).sum();
+    return Quota.ETCD_WATCHES.check(watches + 1, config.get());
   }
 
   EtcdState state() {

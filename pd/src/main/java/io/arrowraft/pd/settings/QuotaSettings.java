@@ -1,0 +1,57 @@
+package io.arrowraft.pd.settings;
+
+import io.arrowraft.config.Setting;
+
+/**
+ * Quotas on what clients can create. A lowered quota removes nothing; it rejects new objects only.
+ * Read the effective values from {@link Settings#config}.
+ */
+public final class QuotaSettings {
+  public static final Setting<Integer> SERVICE_SAFE_POINTS =
+      count("quota.max-service-safe-points", 10_000)
+          .description(
+              "Service safe points that have not expired. Each running Spark query, stream and backup holds one.");
+
+  public static final Setting<Integer> STORES =
+      count("quota.max-stores", 2_000).description("Registered stores, including tombstones.");
+
+  public static final Setting<Integer> REGIONS_PER_STORE =
+      count("quota.max-regions-per-store", 50_000)
+          .description(
+              "A region is not split if one of its stores would then hold more replicas than this.");
+
+  public static final Setting<Integer> KEYSPACES =
+      count("quota.max-keyspaces", 4_096)
+          .description("Keyspaces in any state, except the default keyspace.");
+
+  public static final Setting<Integer> PLACEMENT_RULES =
+      count("quota.max-placement-rules", 4_096)
+          .description("Placement rules and rule groups together.");
+
+  public static final Setting<Long> METADATA_SIZE =
+      Setting.size("quota.max-metadata-size", "16MiB")
+          .range("1KiB", "1GiB")
+          .online()
+          .description(
+              "Total size of placement rules, rule groups, keyspaces and scheduler settings.");
+
+  public static final Setting<Long> ETCD_SIZE =
+      Setting.size("quota.max-etcd-size", "32MiB")
+          .range("16MiB", "1GiB")
+          .online()
+          .description(
+              "Total size of the keys of the etcd API and the meta storage API, including old versions. They are held in the heap.");
+
+  public static final Setting<Integer> ETCD_LEASES =
+      count("quota.max-etcd-leases", 10_000).description("Leases of the etcd API.");
+
+  public static final Setting<Integer> ETCD_WATCHES =
+      count("quota.max-etcd-watches", 10_000)
+          .description("Watches of the etcd API and the meta storage API on each member.");
+
+  private QuotaSettings() {}
+
+  private static Setting.Builder<Integer> count(String key, int byDefault) {
+    return Setting.integer(key, byDefault).range(1, 10_000_000).online();
+  }
+}
