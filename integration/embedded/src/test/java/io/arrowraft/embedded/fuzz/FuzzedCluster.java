@@ -1,9 +1,13 @@
 package io.arrowraft.embedded.fuzz;
 
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.pd.main.PdProcess;
 import io.arrowraft.pd.settings.PdConfig;
+import io.arrowraft.proto.metapb.PeerRole;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.FaultHandler;
+import io.arrowraft.runtime.rpc.ClusterIdentity;
 import io.arrowraft.runtime.threads.OpenResources;
 import io.arrowraft.server.main.StoreProcess;
 import io.arrowraft.server.settings.MemorySettings;
@@ -11,11 +15,15 @@ import io.arrowraft.server.settings.ServerSettings;
 import io.arrowraft.server.settings.StoreSettings;
 import io.arrowraft.server.settings.ThreadSettings;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /** The nodes under attack, wired as in a process each, which tell what they could not handle. */
 final class FuzzedCluster implements AutoCloseable {
@@ -24,21 +32,16 @@ final class FuzzedCluster implements AutoCloseable {
 
   private final OpenResources opened = new OpenResources();
   private final List<StoreProcess> stores = new ArrayList<>();
-  private final Collection<String> stopped = new ConcurrentLinkedQueue<>();
-  private final Collection<String> contained = new ConcurrentLinkedQueue<>();
+  private final Queue<String> faults = new ConcurrentLinkedQueue<>();
   private final PdProcess pd;
+  private final PdProcess spare;
 
   /** Starts on new or used directories, and waits until all nodes serve. */
   FuzzedCluster(Path directory) {
 
     try {
-      pd =
-          opened.add(
-              PdProcess.start(
-                  directory.resolve("pd"),
-                  PdConfig.defaults(HOST, 0),
-                  faults("pd"),
-                  Telemetry.unexposed(new SimpleMeterRegistry())));
+      pd = startPd(directory, "pd");
+      spare = startPd(directory, "spare");
       for (int i = 1; i <= STORES; i++) {
 
         stores.add(
@@ -60,16 +63,31 @@ final class FuzzedCluster implements AutoCloseable {
     }
   }
 
+  private PdProcess startPd(Path directory, String name) {
+    return opened.add(
+        PdProcess.start(
+            directory.resolve(name),
+            PdConfig.defaults(HOST, 0),
+            faults(name),
+            Telemetry.unexposed(new SimpleMeterRegistry())));
+  }
+
+  private static String trace(Throwable failure) {
+    StringWriter text = new StringWriter();
+    failure.printStackTrace(new PrintWriter(text));
+    return text.toString().lines().limit(20).collect(Collectors.joining("\n"));
+  }
+
   private FaultHandler faults(String node) {
     return new FaultHandler() {
       @Override
       public void fatal(String component, Throwable cause) {
-        stopped.add(node + ": " + component + ": " + FuzzLog.shortTrace(cause));
+        faults.add(node + " would stop: " + component + ": " + trace(cause));
       }
 
       @Override
       public void contained(String component, Throwable cause) {
-        contained.add(node + ": " + component + ": " + FuzzLog.shortTrace(cause));
+        faults.add(node + ": " + component + ": " + trace(cause));
       }
     };
   }
@@ -78,30 +96,56 @@ final class FuzzedCluster implements AutoCloseable {
     return pd.address();
   }
 
-  /** Where services may be: of all nodes. */
-  List<String> addresses() {
-    List<String> addresses = new ArrayList<>();
-    addresses.add(pd.address());
-    stores.forEach(store -> addresses.add(store.node().address()));
-    return addresses;
+  /**
+   * A second placement driver, without real stores, for requests that change topology or settings.
+   */
+  PdProcess spare() {
+    return spare;
   }
 
-  /** Where routes over HTTP are. */
-  List<String> httpAddresses() {
-    List<String> addresses = new ArrayList<>();
-    addresses.add(pd.address());
-    stores.forEach(store -> addresses.add(store.statusAddress()));
-    return addresses;
+  long clusterId() {
+    return pd.clusterId();
   }
 
-  /** Nodes that have met a fault after which their processes would have ended. */
-  Collection<String> stopped() {
-    return stopped;
+  /** The identity that the node at {@code address} expects of other nodes. */
+  ClusterIdentity identityAt(String address) {
+    return ClusterIdentity.of((address.equals(spare.address()) ? spare : pd).clusterId());
   }
 
-  /** Failures that ended what they were met in: none of them should have come so far. */
-  Collection<String> contained() {
-    return contained;
+  String storeAddress(long id) {
+    return stores.stream()
+        .map(StoreProcess::node)
+        .filter(node -> node.storeId() == id)
+        .findFirst()
+        .orElseThrow()
+        .address();
+  }
+
+  String statusAddress() {
+    return stores.get(0).statusAddress();
+  }
+
+  /** Waits until the first region has a voter on every store. */
+  void awaitReplicas(ArrowraftClient client) {
+    long deadline = System.nanoTime() + Fuzzer.PATIENCE.toNanos();
+    while (client.await(client.placement().region(Bytes.EMPTY)).orElseThrow().peers().stream()
+            .filter(peer -> peer.getRole() == PeerRole.Voter)
+            .count()
+        < STORES) {
+      if (System.nanoTime() > deadline) {
+        throw new AssertionError("The first region was not replicated");
+      }
+      LockSupport.parkNanos(20_000_000);
+    }
+  }
+
+  /** Removes and returns the faults that the nodes have reported. The nodes keep running. */
+  List<String> takeFaults() {
+    List<String> taken = new ArrayList<>();
+    for (String each = faults.poll(); each != null; each = faults.poll()) {
+      taken.add(each);
+    }
+    return taken;
   }
 
   @Override

@@ -1,15 +1,15 @@
 /**
- * Sends a live cluster whatever can be sent: every method of every service and every route over
- * HTTP, with absent, huge, negative, contradictory and random values, while others are served.
- * Afterwards the cluster must be whole, also after a restart.
+ * Fuzzes a running cluster through every RPC method and HTTP route, then restarts it.
  *
  * <ol>
- *   <li>What there is to call is found, not listed: services in the generated stubs, routes by
- *       asking {@code GET /}. Whatever is added is walked.
- *   <li>Request number {@code n} of a run depends on its seed, on {@code n} and on what the cluster
- *       looks like at that moment; nothing else is random.
- *   <li>What would do harm though it is allowed is kept away from what others need, by {@link
- *       io.arrowraft.embedded.fuzz.Restraints} and nowhere else.
+ *   <li>Every request starts as a valid one, from {@code rpc-seeds.txt} or {@code http-seeds.txt}.
+ *       Random requests would fail the first check and never reach the code that stores them.
+ *   <li>Every method and route has a seed, and each seed succeeds before and after its mutations
+ *       and after the restart.
+ *   <li>Mutations are derived from the descriptors and the declared limits, so a new field is
+ *       fuzzed without a change here.
+ *   <li>Requests that are allowed to destroy data are kept away from the test's own data by {@link
+ *       io.arrowraft.embedded.fuzz.Restraints}, or go to a spare placement driver.
  * </ol>
  */
 package io.arrowraft.embedded.fuzz;

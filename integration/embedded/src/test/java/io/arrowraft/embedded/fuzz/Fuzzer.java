@@ -1,0 +1,173 @@
+package io.arrowraft.embedded.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.client.ArrowraftClient;
+import io.arrowraft.embedded.fuzz.Mutation.Cost;
+import io.arrowraft.runtime.rpc.RpcClient;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+
+/** Sends seeds and their mutations to a cluster, one at a time, and collects the faults. */
+final class Fuzzer {
+  /** How long a valid request may fail, for example during an election on a busy machine. */
+  static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("fuzz.patience", 30));
+
+  static final Duration RETRY_PAUSE = Duration.ofMillis(20);
+
+  /**
+   * The size of a run.
+   *
+   * @param sample one in so many expensive mutations is applied; 1 applies the extreme ones too
+   * @param pairs random combinations of two mutations for each RPC seed
+   */
+  record Scope(long seed, int sample, int pairs) {}
+
+  private final List<Seed> seeds = Seed.all();
+  private final FuzzedCluster cluster;
+  private final ArrowraftClient client;
+  private final RpcProtocol rpc;
+  private final HttpProtocol http = new HttpProtocol();
+  private final List<String> faults = new ArrayList<>();
+  private long number;
+  private int sent;
+  private int accepted;
+
+  /**
+   * @param firstNumber makes keys and ids that an earlier fuzzer on the same data has not used
+   */
+  Fuzzer(FuzzedCluster cluster, ArrowraftClient client, RpcClient transport, long firstNumber) {
+    this.cluster = cluster;
+    this.client = client;
+    this.rpc = new RpcProtocol(address -> cluster.identityAt(address).speakFor(transport));
+    this.number = firstNumber;
+  }
+
+  /** Sends the valid request until it succeeds; a fault if it never does. */
+  void checkValid(Seed seed) {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    String expected = seed.options().get("expect");
+    while (true) {
+      String error = send(protocol(seed), seed, variables(), null).error();
+      if (expected == null ? error.isEmpty() : error.contains(expected)) {
+        return;
+      }
+      if (System.nanoTime() > deadline) {
+        report(seed.call() + " fails although it is valid: " + error);
+        return;
+      }
+      LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+    }
+  }
+
+  void mutate(Seed seed, Scope scope) {
+    mutate(protocol(seed), seed, scope);
+  }
+
+  private <T> void mutate(Protocol<T> protocol, Seed seed, Scope scope) {
+    SplittableRandom random = new SplittableRandom(scope.seed() * 31 + seeds.indexOf(seed));
+    List<Mutation<T>> all = protocol.mutations(prepare(protocol, seed, variables()));
+    for (Mutation<T> mutation : all) {
+      boolean sampled = mutation.cost() == Cost.HIGH && random.nextInt(scope.sample()) == 0;
+      if (mutation.cost() == Cost.LOW || sampled || scope.sample() == 1) {
+        apply(protocol, seed, mutation.toString(), mutation.function());
+      }
+    }
+    List<Mutation<T>> cheap = all.stream().filter(each -> each.cost() == Cost.LOW).toList();
+    for (int i = 0; i < scope.pairs() && !seed.isHttp() && !cheap.isEmpty(); i++) {
+      Mutation<T> first = cheap.get(random.nextInt(cheap.size()));
+      Mutation<T> second = cheap.get(random.nextInt(cheap.size()));
+      apply(
+          protocol,
+          seed,
+          first + " and " + second,
+          request -> second.function().apply(first.function().apply(request)));
+    }
+  }
+
+  private <T> void apply(
+      Protocol<T> protocol, Seed seed, String change, UnaryOperator<T> function) {
+    Outcome outcome = send(protocol, seed, variables(), function);
+    sent++;
+    accepted += outcome.error().isEmpty() ? 1 : 0;
+    String request = seed.call() + " with " + change;
+    if (!outcome.fault().isEmpty()) {
+      report(request + ": " + outcome.fault());
+    }
+    cluster.takeFaults().forEach(each -> report("During or before " + request + ": " + each));
+  }
+
+  /**
+   * @param mutation null for the valid request
+   */
+  private <T> Outcome send(
+      Protocol<T> protocol, Seed seed, Variables variables, UnaryOperator<T> mutation) {
+    T valid = prepare(protocol, seed, variables);
+    String address = variables.address(seed.options().get("at"));
+    return protocol.send(
+        seed, address, mutation == null ? valid : mutation.apply(valid), mutation != null);
+  }
+
+  private <T> T prepare(Protocol<T> protocol, Seed seed, Variables variables) {
+    if (seed.options().containsKey("after")) {
+      Seed before = seed(seed.options().get("after"));
+      send(protocol(before), before, variables, null);
+    }
+    return protocol.parse(seed, seed.messages().stream().map(variables::expand).toList());
+  }
+
+  private void report(String fault) {
+    System.out.println("FAULT " + fault);
+    faults.add(fault);
+  }
+
+  private Protocol<?> protocol(Seed seed) {
+    return seed.isHttp() ? http : rpc;
+  }
+
+  Variables variables() {
+    return new Variables(this, cluster, client, number++);
+  }
+
+  Seed seed(String name) {
+    return seeds.stream().filter(seed -> seed.name().equals(name)).findFirst().orElseThrow();
+  }
+
+  String get(String address, String uri) {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    HttpResponse<String> response = http.exchange("GET", address, uri, "");
+    while (response.statusCode() == 503 && System.nanoTime() < deadline) {
+      LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+      response = http.exchange("GET", address, uri, "");
+    }
+    assertThat(response.statusCode()).as("%s: %s", uri, response.body()).isEqualTo(200);
+    return response.body();
+  }
+
+  RpcProtocol rpc() {
+    return rpc;
+  }
+
+  HttpProtocol http() {
+    return http;
+  }
+
+  List<String> faults() {
+    return faults;
+  }
+
+  /** Mutated requests so far. */
+  int sent() {
+    return sent;
+  }
+
+  /** Mutated requests that succeeded, and so passed every check. */
+  int accepted() {
+    return accepted;
+  }
+}
