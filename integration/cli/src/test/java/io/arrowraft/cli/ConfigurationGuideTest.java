@@ -116,6 +116,7 @@ class ConfigurationGuideTest {
           1 | pd --ca-path=a --cert-path=b --key-path=c --config-check    | Cannot read the TLS file a
           1 | pd --set=coprocessor.region-split-size=1GiB --config-check  | not a setting of the placement driver
           1 | pd --config=missing.toml                                    | missing.toml does not exist
+          1 | up --set=schedule.store-disconnect-time=5s --config-check   | tick-interval (10s) must be less than
           1 | up --memory=much                                            | 'much' for --memory
           1 | up --memory=1GiB                                            | need at least 1536MiB
           1 | ctl config set log.level debug                              | Add --store ID or --store all

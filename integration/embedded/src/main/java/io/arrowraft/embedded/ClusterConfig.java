@@ -7,8 +7,10 @@ import io.arrowraft.config.Setting;
 import io.arrowraft.config.SettingCatalog;
 import io.arrowraft.config.SettingSource;
 import io.arrowraft.config.TlsSettings;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.PdSettings;
 import io.arrowraft.server.settings.MemorySettings;
+import io.arrowraft.server.settings.RaftSettings;
 import io.arrowraft.server.settings.ServerSettings;
 import io.arrowraft.server.settings.StorageSettings;
 import io.arrowraft.server.settings.StoreSettings;
@@ -130,6 +132,16 @@ public record ClusterConfig(Configuration store, Configuration pd) {
   public ClusterConfig validate(int stores, int placementDrivers) {
     store.validate();
     pd.validate();
+    if (store
+            .get(RaftSettings.STORE_HEARTBEAT)
+            .compareTo(pd.get(ClusterSettings.STORE_DISCONNECT_TIME))
+        >= 0) {
+      throw new IllegalArgumentException(
+          "%s must be less than %s. Change one of them."
+              .formatted(
+                  store.describe(RaftSettings.STORE_HEARTBEAT),
+                  pd.describe(ClusterSettings.STORE_DISCONNECT_TIME)));
+    }
     long storeBytes =
         store.get(MemorySettings.HEAP)
             + store.get(MemorySettings.DIRECT)

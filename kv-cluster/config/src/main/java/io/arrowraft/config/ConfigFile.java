@@ -30,8 +30,9 @@ public final class ConfigFile {
    */
   public static Map<String, String> read(SettingCatalog catalog, Path file) {
     try {
-      if (Files.size(file) > FILE_BYTES_MAX) {
-        throw new IllegalArgumentException("A configuration file must not exceed 1MiB.");
+      // The launcher reads the file before the server does, which would find a pipe empty.
+      if (Files.size(file) > FILE_BYTES_MAX || !Files.isRegularFile(file)) {
+        throw new IllegalArgumentException("Expected a regular file of at most 1MiB.");
       }
       return parse(catalog, Files.readString(file));
     } catch (NoSuchFileException missing) {

@@ -150,7 +150,7 @@ public final class Configuration {
   }
 
   /** Returns the key, the value and its source, for error messages. */
-  String describe(Setting<?> setting) {
+  public String describe(Setting<?> setting) {
     SettingSource source = source(setting);
     String value = text(setting).isEmpty() ? "empty" : text(setting);
     return source == SettingSource.DEFAULT

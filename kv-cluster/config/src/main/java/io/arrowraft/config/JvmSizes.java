@@ -6,6 +6,8 @@ import java.util.List;
 
 /** The limits of a JVM's heap and direct memory. */
 public record JvmSizes(long heapBytes, long directBytes) {
+  /** The JVM rounds its heap up to a multiple of the region size, which is at most this. */
+  private static final long HEAP_ALIGNMENT_MAX = 32L << 20;
 
   /** Returns the limits of this JVM. Without an explicit limit, direct memory equals the heap. */
   public static JvmSizes current() {
@@ -31,7 +33,8 @@ public record JvmSizes(long heapBytes, long directBytes) {
    */
   public Configuration override(Configuration settings, Setting<Long> heap, Setting<Long> direct) {
     Configuration actual = settings;
-    if (actual.get(heap) != heapBytes) {
+    long rounding = heapBytes - actual.get(heap);
+    if (rounding < 0 || rounding >= HEAP_ALIGNMENT_MAX) {
       actual = actual.withUnchecked(SettingSource.JVM, heap, heapBytes);
     }
     if (actual.get(direct) != directBytes) {

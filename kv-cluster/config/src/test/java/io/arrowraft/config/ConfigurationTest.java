@@ -124,6 +124,9 @@ class ConfigurationTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ConfigFile.read(CATALOG, directory.resolve("b.toml")))
         .withMessageContaining("b.toml does not exist");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ConfigFile.read(CATALOG, directory))
+        .withMessageContaining("Expected a regular file");
   }
 
   @Test

@@ -41,8 +41,8 @@ public record PdConfig(GroupConfig group, SecurityOptions security, Configuratio
             initial.isEmpty() ? List.of() : InitialMember.parse(initial),
             settings.get(PdSettings.JOIN),
             RaftGroupConfig.withElection(
-                settings.get(PdSettings.TICK_INTERVAL),
-                PdSettings.electionTicks(settings),
+                raft.tickInterval(),
+                (int) settings.get(PdSettings.ELECTION_INTERVAL).dividedBy(raft.tickInterval()),
                 raft.raft().heartbeatTicks())),
         TlsSettings.read(settings, PdSettings.CA_PATH),
         settings);

@@ -65,17 +65,15 @@ public final class PdSettings {
   public static final Setting<String> LOG_LEVEL =
       Setting.string("log.level", "info")
           .oneOf("trace", "debug", "info", "warn", "error")
-          .description("Minimum severity of the messages that are logged.");
+          .description(
+              "Minimum severity of the messages that are logged. If this is not set, a server"
+                  + " that logs to the terminal shows only warnings and errors.");
 
-  public static final Setting<Duration> TICK_INTERVAL =
-      Setting.duration("tick-interval", RAFT.tickInterval())
-          .range("10ms", "10s")
-          .description("Duration of a tick of the members' Raft group.");
-
+  /** The tick is fixed: timestamps depend on the lease, which the heartbeats must renew in time. */
   public static final Setting<Duration> ELECTION_INTERVAL =
       Setting.duration(
               "election-interval", RAFT.tickInterval().multipliedBy(RAFT.raft().electionTicks()))
-          .range("1s", "1m")
+          .range("1s", "10s")
           .description(
               "A member starts an election after one to two times this time without a message from"
                   + " the leader.");
@@ -144,17 +142,6 @@ public final class PdSettings {
           PdSettings::partsFit,
           "%s, %s and %s together exceed %s. Reduce one of them, or raise the limit.");
 
-  /** See {@link RaftGroupConfig#withElection}. */
-  public static final Relation ELECTION_OUTLASTS_LEASE =
-      new Relation(
-          List.of(ELECTION_INTERVAL, TICK_INTERVAL),
-          values ->
-              electionTicks(values) > RAFT.raft().heartbeatTicks()
-                  && RaftGroupConfig.isSafeElection(
-                      values.get(TICK_INTERVAL), electionTicks(values)),
-          "%s is too short for %s: it must be at least 3 ticks, and at least 900ms plus one tick."
-              + " Increase the election interval.");
-
   public static final SettingCatalog CATALOG =
       SettingCatalog.of(
           "the placement driver",
@@ -178,10 +165,6 @@ public final class PdSettings {
   /** Records the JVM memory that a member really has. */
   public static Configuration inJvm(Configuration settings, JvmSizes actual) {
     return actual.override(settings, HEAP, DIRECT);
-  }
-
-  static int electionTicks(Configuration values) {
-    return (int) values.get(ELECTION_INTERVAL).dividedBy(values.get(TICK_INTERVAL));
   }
 
   /** Sizes that came from JVM options are not checked: the JVM may never use them. */

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** How a member's own settings combine with the replicated online changes. */
+/** Tests the combination of a member's own settings with the replicated online changes. */
 class OnlineValuesTest {
   private final PdState state = new PdState();
 

@@ -133,6 +133,14 @@ public final class MemorySettings {
 
   public static final Relation PLAN_FITS = Relation.atMost(PLAN_MEMORY, REQUEST_MEMORY);
 
+  public static final Relation RESPONSES_FIT =
+      new Relation(
+          List.of(REQUEST_MEMORY, DIRECT),
+          values ->
+              values.source(REQUEST_MEMORY) == SettingSource.DEFAULT
+                  || values.get(REQUEST_MEMORY) <= values.get(DIRECT) / 4 * 3,
+          "%s exceeds 3/4 of %s. Reduce it, or enlarge direct memory.");
+
   public static final Relation BUDGETS_FIT =
       new Relation(
           List.of(COLUMNAR_CACHE, COLUMNAR_DELTA, REQUEST_MEMORY, HEAP),

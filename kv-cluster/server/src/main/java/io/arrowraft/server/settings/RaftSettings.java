@@ -15,13 +15,13 @@ public final class RaftSettings {
 
   public static final Setting<Duration> TICK_INTERVAL =
       Setting.duration("raftstore.raft-base-tick-interval", RAFT.tickInterval())
-          .range("10ms", "10s")
+          .range("10ms", "1s")
           .description("Duration of a Raft tick. Use the same value on all stores.");
 
   public static final Setting<Integer> ELECTION_TICKS =
       Setting.integer("raftstore.raft-election-timeout-ticks", RAFT.raft().electionTicks())
           .unit("ticks")
-          .range(3, 1_000)
+          .range(3, 100)
           .description(
               "A follower starts an election after one to two times this many ticks without a"
                   + " message from the leader. Use the same value on all stores.");

@@ -46,7 +46,9 @@ public final class ServerSettings {
       Setting.string("log.level", "info")
           .oneOf("trace", "debug", "info", "warn", "error")
           .online()
-          .description("Minimum severity of the messages that are logged.");
+          .description(
+              "Minimum severity of the messages that are logged. If this is not set, a server"
+                  + " that logs to the terminal shows only warnings and errors.");
 
   public static final Setting<Duration> SLOW_LOG_THRESHOLD =
       Setting.duration("slow-log-threshold", "1s")

@@ -82,6 +82,7 @@ class StoreSettingsTest {
           rocksdb.write-buffer-limit = "3GiB"        | must not be greater than storage.block-cache
           columnar.cache-capacity = "2GiB"           | together exceed 7/8 of jvm.heap-size (2GiB)
           coprocessor.plan-memory-limit = "1GiB"     | greater than storage.flow-control.memory-limit
+          storage.flow-control.memory-limit = "1GiB" | exceeds 3/4 of jvm.direct-memory-size (1GiB)
           raftstore.raft-heartbeat-ticks = 10        | must be less than raftstore.raft-election
           raftstore.raft-base-tick-interval = "50ms" | a leader's lease could outlast it
           """)
