@@ -141,6 +141,37 @@ class WorkingMemoryTest {
   }
 
   @Test
+  void sortsRowsThatEachTakeALargePartOfTheLimit() {
+    for (long id = 0; id < 12; id++) {
+      table.add(id, "n".repeat(3 << 20));
+    }
+    for (int wanted : List.of(2, 12)) {
+      Plan top =
+          table
+              .scan()
+              .then(new PlanStep.TopN(List.of(new SortKey(ID, true, true)), wanted))
+              .then(new PlanStep.Projection(List.of(ID)));
+      assertThat(
+              TestRows.run(
+                  PlanRequest.of(top),
+                  table.source(1),
+                  new ExecutionLimits(LIMIT, 1 << 20, LIMIT + (8 << 20)),
+                  memory))
+          .contains(List.of(11L), List.of(10L));
+    }
+  }
+
+  @Test
+  void limitsAPlanToThePoolOfItsStore() {
+    ExecutionLimits limits = new ExecutionLimits(64 << 20, 1 << 20);
+    assertThat(limits.within(8L << 30).totalBytesMax()).isEqualTo(256 << 20);
+    assertThat(limits.within(100 << 20).totalBytesMax()).isEqualTo(100 << 20);
+    assertThat(limits.within(1 << 20).totalBytesMax())
+        .as("the largest row still fits")
+        .isEqualTo(64 << 20);
+  }
+
+  @Test
   void runsAConditionOfThousandsOfComparisons() {
     List<Expression> alternatives =
         LongStream.range(0, 6_000)

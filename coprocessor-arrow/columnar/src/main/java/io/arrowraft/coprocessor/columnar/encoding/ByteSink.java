@@ -52,8 +52,7 @@ public final class ByteSink {
 
   private ByteBuffer withRoom(int bytes) {
     if (buffer.remaining() < bytes) {
-      buffer =
-          memory.resize(buffer, Math.max((long) size() + bytes, 2L * buffer.capacity()), size());
+      buffer = memory.grow(buffer, (long) size() + bytes, size());
     }
     return buffer;
   }

@@ -24,6 +24,15 @@ public abstract sealed class HeapAllocator permits MemoryBudget, MemoryBudget.Sh
   /** Whether owners should shrink the buffers that they have not filled recently. */
   public abstract boolean isUnderPressure();
 
+  /** Whether so many more bytes are within the limit that this allocator should keep to. */
+  abstract boolean isWithinLimit(long bytes);
+
+  /** Grows a buffer to twice its capacity, or only to {@code needed} bytes if memory is short. */
+  public final ByteBuffer grow(ByteBuffer old, long needed, int keptBytes) {
+    long doubled = Math.max(needed, 2L * old.capacity());
+    return resize(old, isWithinLimit(doubled) ? doubled : needed + needed / 16, keptBytes);
+  }
+
   public final long[] longs(int length) {
     reserve((long) length * Long.BYTES);
     return new long[length];

@@ -28,8 +28,8 @@ public final class MemoryBudget extends HeapAllocator {
    * @param canHandOn whether the execution can send what it has gathered at any time
    */
   public MemoryBudget(long limit, long totalLimit, MemoryAccount account, boolean canHandOn) {
-    // The other half is for working memory, and for the batch that crosses the limit.
-    this.limit = canHandOn ? Math.min(limit, totalLimit / 2) : limit;
+    // The rest is for working memory, and for the copy that growing or sorting needs.
+    this.limit = canHandOn ? Math.min(limit, totalLimit / 3) : limit;
     this.totalLimit = totalLimit;
     this.account = account;
     this.canHandOn = canHandOn;
@@ -59,12 +59,13 @@ public final class MemoryBudget extends HeapAllocator {
     return working > totalLimit / 4;
   }
 
-  private boolean isWithinTotal(long bytes) {
+  @Override
+  boolean isWithinLimit(long bytes) {
     return bytes <= totalLimit - working - gathered;
   }
 
   private void requireWithinTotal(long bytes) {
-    if (!isWithinTotal(bytes)) {
+    if (!isWithinLimit(bytes)) {
       throw MemoryLimitExceeded.ofTotal(working + gathered + bytes, totalLimit);
     }
   }
@@ -75,7 +76,7 @@ public final class MemoryBudget extends HeapAllocator {
       gather(bytes);
       return true;
     }
-    if (gathered + bytes > limit || !isWithinTotal(bytes) || !account.tryGrow(bytes)) {
+    if (gathered + bytes > limit || !isWithinLimit(bytes) || !account.tryGrow(bytes)) {
       return false;
     }
     gathered += bytes;
@@ -188,6 +189,11 @@ public final class MemoryBudget extends HeapAllocator {
     @Override
     public boolean isUnderPressure() {
       return false;
+    }
+
+    @Override
+    boolean isWithinLimit(long bytes) {
+      return allocated + bytes <= reserved || gathered + bytes <= limit;
     }
 
     public boolean isShort() {

@@ -164,6 +164,10 @@ public final class TopNOperator extends PhysicalOperator {
   private void retain(Vector[] vectors, int[] order) {
     for (int c = 0; c < vectors.length; c++) {
       Vector retained = newVector(vectors[c].type, order.length);
+      if (vectors[c] instanceof BytesVector text) {
+        ((BytesVector) retained)
+            .reserveBytes(Arrays.stream(order).mapToLong(row -> text.lengths[row]).sum());
+      }
       for (int i = 0; i < order.length; i++) {
         retained.copyRow(i, vectors[c], order[i]);
       }

@@ -54,9 +54,7 @@ final class OutputColumn {
 
   private ByteBuffer withRoom(ByteBuffer buffer, long bytes) {
     int capacity = buffer.capacity();
-    return bytes <= capacity
-        ? buffer
-        : memory.resize(buffer, Math.max(bytes, 2L * capacity), capacity);
+    return bytes <= capacity ? buffer : memory.grow(buffer, bytes, capacity);
   }
 
   void clear() {

@@ -96,9 +96,7 @@ public final class KeyValueBatch {
 
   private ByteBuffer withRoom(ByteBuffer buffer, int bytes) {
     long needed = (long) buffer.position() + bytes;
-    return needed <= buffer.capacity()
-        ? buffer
-        : memory.resize(buffer, Math.max(needed, 2L * buffer.capacity()), buffer.position());
+    return needed <= buffer.capacity() ? buffer : memory.grow(buffer, needed, buffer.position());
   }
 
   /** Tells where the rows lie and when each was committed; the array is lent like the buffers. */

@@ -150,12 +150,11 @@ public final class BytesVector extends Vector {
     own.put(bytes);
   }
 
-  private void reserveBytes(int length) {
+  /** Makes room for values of so many more bytes in total. */
+  public void reserveBytes(long length) {
     if (own.remaining() < length) {
       boolean shown = isOwn();
-      own =
-          memory.resize(
-              own, Math.max(own.capacity() * 2L, (long) own.position() + length), own.position());
+      own = memory.grow(own, own.position() + length, own.position());
       if (shown) {
         data = own;
       }
@@ -194,7 +193,7 @@ public final class BytesVector extends Vector {
   public void makeRoom(int count) {
     super.makeRoom(count);
     if (!hasRoomForBytes()) {
-      reserveBytes(own.remaining() + 1);
+      reserveBytes(own.remaining() + 1L);
     }
   }
 

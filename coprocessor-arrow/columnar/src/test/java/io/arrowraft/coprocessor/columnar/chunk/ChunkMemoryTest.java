@@ -1,0 +1,129 @@
+package io.arrowraft.coprocessor.columnar.chunk;
+
+import static io.arrowraft.coprocessor.plan.Expression.call;
+import static io.arrowraft.coprocessor.plan.Expression.column;
+import static io.arrowraft.coprocessor.plan.Expression.predicate;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.coprocessor.columnar.build.BuiltColumns;
+import io.arrowraft.coprocessor.columnar.build.ChunkBuild;
+import io.arrowraft.coprocessor.columnar.delta.Change;
+import io.arrowraft.coprocessor.columnar.directory.BuildStep;
+import io.arrowraft.coprocessor.columnar.directory.ChunkDirectory;
+import io.arrowraft.coprocessor.engine.ExecutionLimits;
+import io.arrowraft.coprocessor.engine.TestRows;
+import io.arrowraft.coprocessor.engine.source.ColumnWindow;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.Expression.Literal;
+import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.table.ColumnSource;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Scans and builds of chunks stay within their memory limits. */
+class ChunkMemoryTest {
+  private static final long LIMIT = 16 << 20;
+
+  private final TestRows table =
+      new TestRows(
+          TableSchema.builder(7, TableName.parse("shop.notes"))
+              .required("id", DataType.BIGINT)
+              .column("note", DataType.STRING)
+              .primaryKey("id")
+              .build());
+
+  private static ScanColumn withDefault(long id, int bytes) {
+    byte[] incompressible = new byte[bytes];
+    new Random(id).nextBytes(incompressible);
+    return new ScanColumn(
+        id,
+        DataType.BINARY,
+        ColumnSource.VALUE,
+        Optional.of(Literal.of(DataType.BINARY, Bytes.wrap(incompressible))));
+  }
+
+  @Test
+  void evaluatesLongStringsOverADictionaryInSmallBatches() {
+    for (long id = 0; id < 800; id++) {
+      table.add(id, "note " + id % 400);
+    }
+    Expression padded =
+        call(
+            ScalarFunction.CONCAT,
+            DataType.STRING,
+            column(1, DataType.STRING),
+            Literal.of("x".repeat(100_000)));
+    Plan plan =
+        table
+            .scan()
+            .then(
+                new PlanStep.Selection(
+                    List.of(predicate(ScalarFunction.STARTS_WITH, padded, Literal.of("note 7x")))));
+    ColumnWindow window =
+        new ChunkReader(TestChunks.pack(table, plan, 0, 800)).window(0, 800, null);
+
+    assertThat(
+            TestRows.run(
+                PlanRequest.of(plan),
+                TestChunks.inTurn(List.of(TestChunks.window(window))),
+                new ExecutionLimits(LIMIT, 1 << 20, LIMIT)))
+        .containsExactly(List.of(7L, "note 7"), List.of(407L, "note 7"));
+  }
+
+  /** The values alone fit; together with their encoded form they do not. */
+  @Test
+  void leavesAColumnThatOutgrowsTheBuildToTheRows() {
+    ScanColumn large = withDefault(9, 1 << 20);
+    ScanColumn note = table.scan().scan().columns().get(1);
+    for (long id = 0; id < 40; id++) {
+      table.add(id, "note");
+    }
+
+    BuiltColumns together = build(List.of(large, note));
+    assertThat(together.packed()).containsOnlyKeys(note);
+    assertThat(together.tried()).containsExactly(note);
+
+    BuiltColumns alone = build(List.of(large));
+    assertThat(alone.packed()).isEmpty();
+    assertThat(alone.tried()).as("not attempted again").hasSize(1);
+  }
+
+  private BuiltColumns build(List<ScanColumn> columns) {
+    ChunkBuild build =
+        new ChunkBuild(
+            new BuildStep.NewChunk(7, TableKeys.tableRange(7), 100, columns, false), 30, 100);
+    for (int row = 0; row < table.keys.size(); row++) {
+      build.add(
+          Bytes.wrap(table.keys.get(row)), Change.put(20, 0, Bytes.wrap(table.values.get(row))));
+    }
+    return build.finish().columns();
+  }
+
+  @Test
+  void remembersOnlyALimitedAmountOfRequestedDefaults() {
+    ChunkDirectory directory = new ChunkDirectory(100, dropped -> {});
+    for (long id = 10; id < 20; id++) {
+      directory.want(7, List.of(withDefault(id, 400_000)), 0);
+    }
+    assertThat(directory.nextStep(7, TableKeys.tableRange(7)).orElseThrow().columns())
+        .extracting(ScanColumn::columnId)
+        .containsExactly(10L, 11L);
+
+    directory.forgetUnusedSince(1);
+    directory.want(7, List.of(withDefault(20, 400_000)), 2);
+    assertThat(directory.nextStep(7, TableKeys.tableRange(7)).orElseThrow().columns())
+        .extracting(ScanColumn::columnId)
+        .containsExactly(20L);
+  }
+}
