@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.spark.TaskContext;
 
 /**
  * Writes a task's share of a distributed transaction, a part at a time: while the stores take one,
@@ -34,6 +35,7 @@ final class ShareWriter implements TaskWriter {
   private static final int EDIT_BYTES = 64;
 
   private static final int VALUE_BYTES = 16;
+  private static final Object[] NONE = {};
 
   private final ArrowraftClient client;
   private final TableSchema schema;
@@ -44,6 +46,7 @@ final class ShareWriter implements TaskWriter {
   private final long attempt;
 
   private final List<RowEdit> edits = new ArrayList<>();
+  private final InputDigest input = new InputDigest();
   private long editBytes;
 
   /** The last row if that was an upsert, whose key the next one may have; else null. */
@@ -76,12 +79,14 @@ final class ShareWriter implements TaskWriter {
 
   @Override
   public void insert(Object[] values) {
+    input.add(InputDigest.Action.INSERT, NONE, values);
     translated(() -> add(new RowEdit.Insert(table.row(values)), values));
   }
 
   /** Rows of one key stay in one part: the next part reads what was there before the statement. */
   @Override
   public void upsert(Object[] values) {
+    input.add(InputDigest.Action.UPSERT, NONE, values);
     translated(
         () -> {
           if (editBytes >= PART_BYTES) {
@@ -106,11 +111,13 @@ final class ShareWriter implements TaskWriter {
 
   @Override
   public void update(Object[] rowId, Object[] values) {
+    input.add(InputDigest.Action.UPDATE, rowId, values);
     translated(() -> add(new RowEdit.Update(table.rowKey(rowId), table.row(values)), values));
   }
 
   @Override
   public void delete(Object[] rowId) {
+    input.add(InputDigest.Action.DELETE, rowId, NONE);
     translated(() -> add(new RowEdit.Delete(table.rowKey(rowId)), rowId));
   }
 
@@ -165,8 +172,17 @@ final class ShareWriter implements TaskWriter {
         () -> {
           send();
           client.await(sent);
-          client.await(share.finish());
+          client.await(share.finish(input.value()));
         });
+  }
+
+  /** A task is killed when its statement or a competing attempt has ended; that needs no undo. */
+  @Override
+  public void abort() {
+    TaskContext context = TaskContext.get();
+    if (share != null && (context == null || !context.isInterrupted())) {
+      translated(() -> client.await(share.abandon()));
+    }
   }
 
   private void translated(Runnable work) {

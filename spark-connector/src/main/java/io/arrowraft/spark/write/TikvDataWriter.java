@@ -61,9 +61,10 @@ public final class TikvDataWriter implements DeltaWriter<InternalRow> {
     return new WrittenRows(stored, deleted, rows.bytesWritten());
   }
 
-  /** Leaves what it has written: the next attempt takes its place, or the driver rolls back. */
   @Override
-  public void abort() {}
+  public void abort() {
+    rows.abort();
+  }
 
   @Override
   public void close() {}

@@ -73,7 +73,7 @@ public record SimulationOptions(
           "desk",
           "members");
 
-  /** Runs where it is named: to draw it, too, would change what every seed is known for. */
+  /** A third of the seeds draw it, from a separate generator so that their other options stay. */
   private static final String DISTRIBUTED = "distributed";
 
   /** Not of clients but of stores. Half of the seeds draw it, by dice of its own. */
@@ -140,6 +140,9 @@ public record SimulationOptions(
     }
     if (SimulatedWorld.generator(seed, COLUMNS).nextInt(3) == 0) {
       workloads.add(COLUMNS);
+    }
+    if (SimulatedWorld.generator(seed, DISTRIBUTED).nextInt(3) == 0) {
+      workloads.add(DISTRIBUTED);
     }
     Duration expected = faults.expected(FAULTS_MIN);
     return new SimulationOptions(

@@ -15,11 +15,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Money moves between the accounts of two shares of a distributed transaction. Attempts at a share
  * that write nonsense are lost before they finish, some with their writes still on the way, and
- * drivers give up.
+ * drivers give up. Half of the writes are {@link MovingRows} statements instead.
  */
 public final class DistributedWriteWorkload implements Workload {
   private static final long FIRST_BALANCE = 100;
@@ -30,6 +31,7 @@ public final class DistributedWriteWorkload implements Workload {
 
   private final int accountsEach;
   private final BankHistory history;
+  private final MovingRows rows = new MovingRows();
 
   /**
    * What one operation does, drawn before it begins.
@@ -67,6 +69,9 @@ public final class DistributedWriteWorkload implements Workload {
   public CompletableFuture<Void> operate(ArrowraftClient client, RandomGenerator random) {
     if (random.nextInt(100) < 30) {
       return readAll(client);
+    }
+    if (random.nextBoolean()) {
+      return rows.runStatement(client, random);
     }
     Plan plan =
         new Plan(
@@ -158,6 +163,10 @@ public final class DistributedWriteWorkload implements Workload {
 
   @Override
   public CompletableFuture<Void> readAll(ArrowraftClient client) {
+    return readAccounts(client).thenCompose(read -> rows.readAll(client));
+  }
+
+  private CompletableFuture<Void> readAccounts(ArrowraftClient client) {
     return client
         .snapshot()
         .thenCompose(
@@ -176,7 +185,9 @@ public final class DistributedWriteWorkload implements Workload {
 
   @Override
   public List<Violation> check() {
-    return history.check().stream().map(each -> new Violation(name(), each.text())).toList();
+    return Stream.concat(history.check().stream().map(Violation::text), rows.violations().stream())
+        .map(text -> new Violation(name(), text))
+        .toList();
   }
 
   private static Bytes key(int account) {

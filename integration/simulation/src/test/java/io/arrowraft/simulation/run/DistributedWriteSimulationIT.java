@@ -3,6 +3,8 @@ package io.arrowraft.simulation.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,5 +19,14 @@ class DistributedWriteSimulationIT {
             SimulationOptions.drawn(seed)
                 .withWorkloads(List.of("timestamps", "split", "merge", "distributed")));
     assertThat(report.isGood()).as(report.details()).isTrue();
+  }
+
+  @Test
+  void aboutAThirdOfAllSeedsDrawTheWorkload() {
+    long drawing =
+        LongStream.range(0, 300)
+            .filter(seed -> SimulationOptions.drawn(seed).workloads().contains("distributed"))
+            .count();
+    assertThat(drawing).isBetween(70L, 130L);
   }
 }

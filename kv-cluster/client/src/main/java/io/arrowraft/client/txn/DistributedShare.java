@@ -2,6 +2,7 @@ package io.arrowraft.client.txn;
 
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.client.error.TransactionAbortedException;
 import io.arrowraft.client.retry.Backoff;
 import io.arrowraft.client.txn.Mutation.Kind;
 import io.arrowraft.keys.Bytes;
@@ -13,10 +14,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * One attempt at a share of a distributed transaction's writes, in whichever process. Its writes
@@ -37,7 +38,6 @@ public final class DistributedShare {
   private int next;
   private boolean finished;
   private final Set<Bytes> recordedGuards = new HashSet<>();
-  private boolean tookOver;
 
   private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
   private int takenRecords;
@@ -75,10 +75,7 @@ public final class DistributedShare {
         finished = true;
         yield log.closeFrom(here, backoff).thenApply(closed -> tail);
       }
-      case APPENDED -> {
-        tookOver = here > 0;
-        yield undo(0, here).thenApply(undone -> tail);
-      }
+      case APPENDED -> undo(0, here).thenApply(undone -> tail);
     };
   }
 
@@ -146,8 +143,7 @@ public final class DistributedShare {
     List<Mutation> mutations = withTakenKeysApart(handedOver);
     return inTurn(
         () ->
-            requireAbsent(mutations)
-                .thenCompose(absent -> prewrite(mutations, 0))
+            prewrite(mutations, 0)
                 .thenCompose(prewritten -> requireFences(part.fences()))
                 .thenCompose(checked -> recordGuards(part.fences()))
                 .exceptionallyCompose(
@@ -172,10 +168,7 @@ public final class DistributedShare {
 
   /** A key that exists may be one that a later attempt has written: then that is the failure. */
   private CompletableFuture<Void> unlessOver(Throwable failure) {
-    boolean keyExists =
-        failure instanceof InvalidRequestException refused
-            && refused.code() == ErrorCode.KEY_EXISTS;
-    return keyExists
+    return isKeyExists(failure)
         ? step(0, backoff -> append(new ShareEntry(ShareEntry.Kind.KEYS, attempt), backoff))
             .thenCompose(
                 index ->
@@ -183,6 +176,11 @@ public final class DistributedShare {
                         ? CompletableFuture.completedFuture(null)
                         : CompletableFuture.failedFuture(failure))
         : CompletableFuture.failedFuture(failure);
+  }
+
+  private static boolean isKeyExists(Throwable failure) {
+    return failure instanceof InvalidRequestException rejected
+        && rejected.code() == ErrorCode.KEY_EXISTS;
   }
 
   private synchronized CompletableFuture<Void> inTurn(Supplier<CompletableFuture<Void>> work) {
@@ -215,8 +213,20 @@ public final class DistributedShare {
                         index ->
                             finished
                                 ? CompletableFuture.completedFuture(null)
-                                : writes.flush(batch, generation(index), backoff)))
+                                : flush(batch, index, backoff)))
         .thenCompose(flushed -> prewrite(mutations, from + batch.size()));
+  }
+
+  /**
+   * In its own generation a lock would undo what an earlier part wrote to the key. Locks therefore
+   * use the generation of the first log entry, which is lower than that of any change.
+   */
+  private CompletableFuture<Void> flush(List<Mutation> batch, int index, Backoff backoff) {
+    Map<Boolean, List<Mutation>> byIsLock =
+        batch.stream().collect(Collectors.partitioningBy(each -> each.kind() == Kind.LOCK));
+    return writes
+        .flush(byIsLock.get(false), generation(index), backoff)
+        .thenCompose(changed -> writes.flush(byIsLock.get(true), generation(0), backoff));
   }
 
   /** Where the entry lies; of no meaning if another attempt has finished. */
@@ -233,33 +243,6 @@ public final class DistributedShare {
               finished = tail == ShareLog.Tail.FINISHED;
               next = here + 1;
               return here;
-            });
-  }
-
-  /**
-   * A store looks for the key of an insert when it locks it. Keys of earlier attempts are locked
-   * already, and nobody has changed them since the transaction began.
-   */
-  private CompletableFuture<Void> requireAbsent(List<Mutation> mutations) {
-    List<Bytes> inserted =
-        mutations.stream()
-            .filter(each -> each.kind() == Kind.INSERT || each.kind() == Kind.CHECK_NOT_EXISTS)
-            .map(Mutation::key)
-            .toList();
-    if (!tookOver || finished || inserted.isEmpty()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    Map<Bytes, Bytes> found = new TreeMap<>();
-    SnapshotReads before =
-        new SnapshotReads(transactions.calls(), transactions.resolver(), writes.state().startTs());
-    return step(0, backoff -> before.batchGet(inserted, found, backoff))
-        .thenAccept(
-            read -> {
-              if (!found.isEmpty()) {
-                Bytes key = found.keySet().iterator().next();
-                throw new InvalidRequestException(
-                    ErrorCode.KEY_EXISTS, "key " + key + " exists", key);
-              }
             });
   }
 
@@ -286,21 +269,83 @@ public final class DistributedShare {
    * @return as {@link #prewrite}
    */
   public CompletableFuture<Void> finish() {
-    return inTurn(
-        () ->
-            finished
-                ? CompletableFuture.completedFuture(null)
-                : step(
-                    0,
-                    backoff ->
-                        append(new ShareEntry(ShareEntry.Kind.FINISHED, attempt), backoff)
-                            .thenCompose(
-                                index -> {
-                                  boolean byOther = finished;
-                                  finished = true;
-                                  return byOther
-                                      ? log.closeFrom(index, backoff)
-                                      : log.close(index, backoff);
-                                })));
+    return finish(List.of());
+  }
+
+  /**
+   * As {@link #finish()}, for attempts whose input may differ. If another attempt has finished
+   * first, this one succeeds only if both had the same input. So the writes that commit always
+   * correspond to the input of any attempt that reported success.
+   *
+   * @param inputDigest a checksum of the input of this attempt
+   * @return fails with {@link ErrorCode#TRANSACTION_ABORTED} if the inputs differ
+   */
+  public CompletableFuture<Void> finish(long inputDigest) {
+    return finish(List.of(writes.state().digest(log.share(), inputDigest)));
+  }
+
+  private CompletableFuture<Void> finish(List<Bytes> markers) {
+    return inTurn(() -> step(0, backoff -> finish(markers, backoff)));
+  }
+
+  private CompletableFuture<Void> finish(List<Bytes> markers, Backoff backoff) {
+    if (finished) {
+      // The attempt that finished may have died before it closed the log.
+      return log.closeFrom(next - 1, backoff)
+          .thenCompose(closed -> writes.read(markers, backoff))
+          .thenAccept(found -> requireSameInput(found.size() == markers.size()));
+    }
+    return append(new ShareEntry(ShareEntry.Kind.FINISHED, attempt, markers), backoff)
+        .thenCompose(
+            index -> {
+              if (finished) {
+                return finish(markers, backoff);
+              }
+              finished = true;
+              return log.close(index, markers, backoff);
+            });
+  }
+
+  private void requireSameInput(boolean same) {
+    if (!same) {
+      throw new TransactionAbortedException(
+          ErrorCode.TRANSACTION_ABORTED,
+          "another attempt of task %d has finished with different rows than attempt %d; the input is not deterministic, so persist it before writing it"
+              .formatted(log.share(), attempt));
+    }
+  }
+
+  /**
+   * Undoes the writes of an attempt that will not finish, and ends the attempt. This is optional,
+   * because the next attempt undoes them too. Until then, however, they would make another task
+   * fail with {@link ErrorCode#KEY_EXISTS} if the same rows have moved to it.
+   *
+   * @return does nothing if the attempt has finished, was taken over, or failed for a reason that
+   *     would probably make the undo fail as well
+   */
+  public synchronized CompletableFuture<Void> abandon() {
+    CompletableFuture<Void> undone =
+        last.handle((done, failure) -> failure == null || isKeyExists(Async.cause(failure)))
+            .thenCompose(usable -> usable ? undoAll() : CompletableFuture.completedFuture(null));
+    last =
+        CompletableFuture.failedFuture(
+            new InvalidRequestException(
+                ErrorCode.TRANSACTION_FINISHED,
+                "attempt " + attempt + " of task " + log.share() + " was abandoned"));
+    return undone;
+  }
+
+  private CompletableFuture<Void> undoAll() {
+    return step(
+            0,
+            backoff ->
+                finished
+                    ? CompletableFuture.completedFuture(ShareLog.Tail.FINISHED)
+                    : log.append(next, new ShareEntry(ShareEntry.Kind.BEGIN, attempt), backoff))
+        .thenCompose(
+            tail ->
+                tail == ShareLog.Tail.APPENDED
+                    ? undo(0, next)
+                    : CompletableFuture.completedFuture(null));
   }
 }

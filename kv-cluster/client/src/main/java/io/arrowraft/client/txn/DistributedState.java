@@ -35,6 +35,7 @@ record DistributedState(long startTs, int shares, List<KeyRange> ranges) {
   private static final byte[] ROOT = "m/arrowraft/write/".getBytes(StandardCharsets.UTF_8);
 
   private static final byte PRIMARY = 'a';
+  private static final byte DIGEST = 'd';
   private static final byte FINISHED = 'f';
   private static final byte GUARD = 'g';
   private static final byte LOG = 'l';
@@ -64,6 +65,13 @@ record DistributedState(long startTs, int shares, List<KeyRange> ranges) {
   /** Is written, as a deletion, once a share is whole. */
   Bytes finished(int share) {
     return key(FINISHED, share, 0);
+  }
+
+  /** Is written, as a deletion, for the attempt that finished with an input of this digest. */
+  Bytes digest(int share, long digest) {
+    byte[] prefix = key(DIGEST, share, 0).unsafeArray();
+    return Bytes.wrap(
+        ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(digest).array());
   }
 
   /** An entry of a share's log. */

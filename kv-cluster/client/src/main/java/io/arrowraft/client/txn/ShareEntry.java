@@ -19,7 +19,8 @@ import java.util.List;
  * <p>Its bytes: a version byte, kind, attempt, and the keys in order, each as the length that it
  * has in common with the one before and the rest.
  *
- * @param keys that the attempt is about to lock; none unless the kind is {@code KEYS}
+ * @param keys for {@code KEYS}, the keys that the attempt is about to lock; for {@code FINISHED},
+ *     the markers that are written when the log is closed
  */
 record ShareEntry(Kind kind, long attempt, List<Bytes> keys) {
   private static final int VERSION = 1;

@@ -82,14 +82,16 @@ record ShareLog(FlushedWrites writes, int share) {
    * says that the share is whole.
    *
    * @param last index of the last entry
+   * @param markers the keys of the last entry; written first, because emptying the log loses them
    */
-  CompletableFuture<Void> close(int last, Backoff backoff) {
+  CompletableFuture<Void> close(int last, List<Bytes> markers, Backoff backoff) {
     List<Mutation> entries = new ArrayList<>();
     for (int index = 0; index <= last; index++) {
       entries.add(deletion(writes.state().entry(share, index)));
     }
     return writes
-        .flush(entries, FINAL, backoff)
+        .flush(markers.stream().map(ShareLog::deletion).toList(), FIRST, backoff)
+        .thenCompose(marked -> writes.flush(entries, FINAL, backoff))
         .thenCompose(
             emptied ->
                 writes.flush(List.of(deletion(writes.state().finished(share))), FIRST, backoff));
@@ -106,7 +108,10 @@ record ShareLog(FlushedWrites writes, int share) {
         .read(List.of(next), backoff)
         .thenCompose(
             found ->
-                found.containsKey(next) ? closeFrom(index + 1, backoff) : close(index, backoff));
+                found.containsKey(next)
+                    ? closeFrom(index + 1, backoff)
+                    : keysAt(index, backoff)
+                        .thenCompose(markers -> close(index, markers, backoff)));
   }
 
   private static Mutation deletion(Bytes key) {

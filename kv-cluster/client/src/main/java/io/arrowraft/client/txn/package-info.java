@@ -44,6 +44,8 @@
  *       lock without a change, in a greater generation. So what they have locked commits as
  *       nothing, and what still arrives of them finds its keys taken, before the commit as after
  *       it.
+ *   <li>A lock records the latest write of each task, so an undo never affects another task, and an
+ *       insert over an undo is still checked ({@code 0008-rows-that-move-between-tasks.md}).
  *   <li>Nothing commits while a share has not finished, and no share changes once it has.
  *   <li>The tables that a share writes to are looked at after its locks are in place: whoever
  *       changes their definition later waits for these locks (correctness rule 52).

@@ -42,6 +42,8 @@ import io.arrowraft.proto.kvrpcpb.TxnLockNotFound;
 import io.arrowraft.proto.kvrpcpb.TxnNotFound;
 import io.arrowraft.proto.kvrpcpb.WriteConflict;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,10 +63,16 @@ final class NaiveMvcc {
     }
   }
 
+  private record Flushed(long generation, Op op, ByteString value) {}
+
   private record Version(long startTs, Op op, ByteString value) {}
 
   private static final class Cell {
     private Lock lock;
+
+    /** By writer, the latest flush under the current lock. */
+    private final TreeMap<Long, Flushed> flushes = new TreeMap<>();
+
     private final TreeMap<Long, Version> versions = new TreeMap<>();
     private final Set<Long> rolledBack = new HashSet<>();
 
@@ -277,7 +285,7 @@ final class NaiveMvcc {
             .toList();
     for (Mutation mutation : request.getMutationsList()) {
       if (held.contains(Wire.of(mutation.getKey()))
-          && isTaken(mutation.getOp(), cell(mutation.getKey()).lock, request.getGeneration())) {
+          && isTaken(mutation.getOp(), cell(mutation.getKey()), request.getGeneration())) {
         return FlushResponse.newBuilder()
             .addErrors(
                 KeyError.newBuilder()
@@ -300,38 +308,45 @@ final class NaiveMvcc {
     for (Mutation mutation : request.getMutationsList()) {
       Bytes key = Wire.of(mutation.getKey());
       Cell cell = cell(mutation.getKey());
-      boolean isNew = !held.contains(key) && isLockedBy(key, request.getStartTs());
-      if (isNew
-          || (held.contains(key)
-              && isReplaced(mutation.getOp(), cell.lock, request.getGeneration()))) {
-        cell.lock =
-            new Lock(
-                cell.lock.info.toBuilder().setLockType(mutation.getOp()).build(),
-                mutation.getValue(),
-                request.getGeneration());
+      if (mutation.getOp() == Op.CheckNotExists || !isLockedBy(key, request.getStartTs())) {
+        continue;
       }
+      if (!held.contains(key)) {
+        cell.flushes.clear();
+      }
+      Op op = mutation.getOp() == Op.Insert ? Op.Put : mutation.getOp();
+      cell.flushes.merge(
+          request.getGeneration() >>> 32,
+          new Flushed(request.getGeneration(), op, mutation.getValue()),
+          (old, now) -> now.generation > old.generation ? now : old);
+      Flushed deciding =
+          Collections.min(
+              cell.flushes.values(),
+              Comparator.comparingInt(each -> List.of(Op.Put, Op.Del, Op.Lock).indexOf(each.op)));
+      cell.lock =
+          new Lock(
+              cell.lock.info.toBuilder().setLockType(deciding.op).build(),
+              deciding.value,
+              deciding.generation);
     }
     return FlushResponse.getDefaultInstance();
   }
 
-  /** Whether another flush of the same transaction has the key. */
-  private static boolean isTaken(Op op, Lock own, long generation) {
-    boolean holdsValue = own.info.getLockType() == Op.Put || own.info.getLockType() == Op.Insert;
+  /** The upper half of a generation is the writer; writers from 2^30 on run after all others. */
+  private static boolean isTaken(Op op, Cell cell, long generation) {
     boolean inserts = op == Op.Insert || op == Op.CheckNotExists;
-    boolean byOther = own.generation >>> 32 != generation >>> 32;
-    return own.generation != generation
-        && ((inserts && holdsValue)
-            || ((inserts || (byOther && op != Op.Lock)) && !isReplaced(op, own, generation)));
-  }
-
-  /** The upper half of a generation says who writes; from 2^30 on it is who closes all shares. */
-  private static boolean isReplaced(Op op, Lock own, long generation) {
-    if (own.generation >>> 32 == generation >>> 32) {
-      return own.generation < generation;
+    Flushed own = cell.flushes.get(generation >>> 32);
+    if (own != null && own.generation >= generation) {
+      return inserts && own.generation > generation;
     }
-    boolean mayTakeDeleted = op == Op.Del || generation >>> 32 >= 1L << 30;
-    return own.info.getLockType() == Op.Lock
-        || (own.info.getLockType() == Op.Del && mayTakeDeleted);
+    List<Op> others =
+        cell.flushes.values().stream().filter(each -> !each.equals(own)).map(Flushed::op).toList();
+    boolean mayFollowDelete = op == Op.Del || generation >>> 32 >= 1L << 30;
+    boolean excluded = others.contains(Op.Put) || (others.contains(Op.Del) && !mayFollowDelete);
+    Op locked = cell.lock.info.getLockType();
+    boolean present =
+        locked == Op.Put || (locked == Op.Lock && cell.visible(Long.MAX_VALUE).isPresent());
+    return (op != Op.Lock && excluded) || (inserts && present);
   }
 
   private boolean isLockedBy(Bytes key, long startTs) {

@@ -184,4 +184,64 @@ class RepeatedShareTest extends DistributedFixture {
     part.insert(key("a"), key("new"));
     assertFails(ErrorCode.KEY_EXISTS, () -> world.await(next.prewrite(part)));
   }
+
+  @Test
+  void aLockDoesNotUndoTheWriteOfAnEarlierPart() {
+    DistributedTransaction driver = begin(1);
+    DistributedShare task = task(driver, 0, 1);
+    world.await(prewrite(task, "a=1"));
+    Transaction part = task.part();
+    part.lock(key("a"));
+    part.lock(key("b"));
+    world.await(task.prewrite(part));
+    world.await(task.finish());
+    world.await(driver.commit());
+    assertThat(everything()).isEqualTo("a=1");
+  }
+
+  @Test
+  void anAbandonedAttemptFreesItsKeysForOtherTasks() {
+    DistributedTransaction driver = begin(2);
+    DistributedShare failed = task(driver, 0, 1);
+    world.await(insert(failed, "a"));
+    world.await(failed.abandon());
+    assertFails(ErrorCode.TRANSACTION_FINISHED, () -> world.await(failed.finish()));
+    DistributedShare other = task(driver, 1, 1);
+    world.await(insert(other, "a"));
+    world.await(other.finish());
+    write(driver, 0, 2);
+    world.await(driver.commit());
+    assertThat(everything()).isEqualTo("a=1");
+  }
+
+  @Test
+  void abandoningDoesNotUndoALaterOrFinishedAttempt() {
+    DistributedTransaction driver = begin(1);
+    DistributedShare slow = task(driver, 0, 1);
+    DistributedShare later = task(driver, 0, 2);
+    world.await(prewrite(later, "a=1"));
+    world.await(slow.abandon());
+    world.await(later.finish());
+    world.await(later.abandon());
+    world.await(driver.commit());
+    assertThat(everything()).isEqualTo("a=1");
+  }
+
+  @Test
+  void onlyAnAttemptWithTheSameInputMayAdoptAFinishedOne() {
+    DistributedTransaction driver = begin(1);
+    PausedConnections dying = cluster.pausing();
+    DistributedShare first =
+        task(cluster.client(dying, ClientOptions.of(FakeCluster.PD_ADDRESS)), driver, 0, 1);
+    world.await(prewrite(first, "a=first"));
+    cluster.before("KvBufferBatchGet", () -> dying.pauseAt("KvFlush"));
+    CompletableFuture<Void> never = first.finish(7);
+    world.advance(Duration.ofMillis(100));
+    assertThat(never).isNotDone();
+
+    assertFails(ErrorCode.TRANSACTION_ABORTED, () -> world.await(task(driver, 0, 2).finish(8)));
+    world.await(task(driver, 0, 3).finish(7));
+    world.await(driver.commit());
+    assertThat(everything()).isEqualTo("a=first");
+  }
 }

@@ -122,6 +122,10 @@ final class TxnErrors {
           + " is already committed at "
           + Long.toUnsignedString(committed.commitTs());
     }
+    if (error instanceof TxnError.TooManyWriters crowded) {
+      return "key %s is written by more than %d tasks of transaction %s; remove duplicate rows, or use fewer tasks"
+          .formatted(crowded.key(), crowded.writersMax(), Long.toUnsignedString(crowded.startTs()));
+    }
     if (error instanceof TxnError.LockTypeMismatch mismatch) {
       return "LockTypeNotMatch: key "
           + mismatch.key()

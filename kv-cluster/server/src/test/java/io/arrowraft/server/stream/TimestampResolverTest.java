@@ -87,6 +87,7 @@ class TimestampResolverTest {
             0,
             false,
             0,
+            List.of(),
             Bytes.EMPTY);
     MemoryLocks.Held held = store.services().memoryLocks().hold(key, maxTs -> lock);
 

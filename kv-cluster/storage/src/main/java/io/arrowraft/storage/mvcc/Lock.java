@@ -23,6 +23,8 @@ import java.util.Objects;
  * @param txnSource origin of the write for change feeds; 0 for none
  * @param lockedWithConflict whether a pessimistic lock was taken in spite of a newer version
  * @param generation of a pipelined transaction's flush; 0 for none
+ * @param otherFlushes the latest flush of this key by each other writer of the same transaction; an
+ *     extension of TiKV's format
  * @param unknownTail fields that this version does not know, kept as they came
  */
 public record Lock(
@@ -40,7 +42,11 @@ public record Lock(
     long txnSource,
     boolean lockedWithConflict,
     long generation,
+    List<Flushed> otherFlushes,
     Bytes unknownTail) {
+
+  /** A flush of a key, and the kind of lock that it would leave on its own. */
+  public record Flushed(long generation, LockType type) {}
 
   /** The longest value that is stored inside lock and write records. */
   public static final int SHORT_VALUE_BYTES_MAX = 255;
@@ -55,12 +61,14 @@ public record Lock(
   private static final int TXN_SOURCE_TAG = 's';
   private static final int LOCKED_WITH_CONFLICT_TAG = 'F';
   private static final int GENERATION_TAG = 'g';
+  private static final int OTHER_FLUSHES_TAG = 'w';
 
   public Lock {
     Objects.requireNonNull(type, "type");
     Objects.requireNonNull(primary, "primary");
     secondaries = List.copyOf(secondaries);
     rollbackTs = List.copyOf(rollbackTs);
+    otherFlushes = List.copyOf(otherFlushes);
     Objects.requireNonNull(unknownTail, "unknownTail");
   }
 
@@ -88,6 +96,7 @@ public record Lock(
         0,
         false,
         0,
+        List.of(),
         Bytes.EMPTY);
   }
 
@@ -119,6 +128,7 @@ public record Lock(
         0,
         conflicting,
         0,
+        List.of(),
         Bytes.EMPTY);
   }
 
@@ -168,11 +178,12 @@ public record Lock(
         txnSource,
         lockedWithConflict,
         generation,
+        otherFlushes,
         unknownTail);
   }
 
   /** The same lock, left by one of the flushes of a pipelined transaction. */
-  public Lock withGeneration(long flush) {
+  public Lock withFlushes(long flush, List<Flushed> others) {
     return new Lock(
         type,
         primary,
@@ -188,6 +199,7 @@ public record Lock(
         txnSource,
         lockedWithConflict,
         flush,
+        others,
         unknownTail);
   }
 
@@ -208,6 +220,7 @@ public record Lock(
         txnSource,
         lockedWithConflict,
         generation,
+        otherFlushes,
         unknownTail);
   }
 
@@ -227,6 +240,7 @@ public record Lock(
         txnSource,
         lockedWithConflict,
         generation,
+        otherFlushes,
         unknownTail);
   }
 
@@ -255,6 +269,10 @@ public record Lock(
       out.raw(LOCKED_WITH_CONFLICT_TAG);
     }
     optional(out, GENERATION_TAG, generation);
+    if (!otherFlushes.isEmpty()) {
+      out.raw(OTHER_FLUSHES_TAG).varint(otherFlushes.size());
+      otherFlushes.forEach(other -> out.fixed(other.generation()).raw(other.type().tag()));
+    }
     return out.raw(unknownTail).toByteArray();
   }
 
@@ -293,6 +311,7 @@ public record Lock(
     private long txnSource;
     private boolean lockedWithConflict;
     private long generation;
+    private List<Flushed> otherFlushes = List.of();
     private Bytes unknownTail = Bytes.EMPTY;
 
     Fields read(RecordReader in) {
@@ -311,6 +330,7 @@ public record Lock(
           case TXN_SOURCE_TAG -> txnSource = in.varint();
           case LOCKED_WITH_CONFLICT_TAG -> lockedWithConflict = true;
           case GENERATION_TAG -> generation = in.fixed();
+          case OTHER_FLUSHES_TAG -> readOtherFlushes(in);
           default -> unknownTail = in.unknownTail();
         }
       }
@@ -334,6 +354,19 @@ public record Lock(
       }
     }
 
+    private void readOtherFlushes(RecordReader in) {
+      int count = in.count(Long.BYTES + 1);
+      otherFlushes = new ArrayList<>(count);
+      for (int i = 0; i < count; i++) {
+        long flush = in.fixed();
+        LockType type = LockType.ofTag(in.raw());
+        if (type == null) {
+          throw in.malformed();
+        }
+        otherFlushes.add(new Flushed(flush, type));
+      }
+    }
+
     Lock toLock(LockType type, Bytes primary, long startTs, long ttl) {
       return new Lock(
           type,
@@ -350,6 +383,7 @@ public record Lock(
           txnSource,
           lockedWithConflict,
           generation,
+          otherFlushes,
           unknownTail);
     }
   }

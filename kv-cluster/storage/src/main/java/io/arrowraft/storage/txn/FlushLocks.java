@@ -2,47 +2,85 @@ package io.arrowraft.storage.txn;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.storage.mvcc.Lock;
+import io.arrowraft.storage.mvcc.Lock.Flushed;
 import io.arrowraft.storage.mvcc.LockType;
 import io.arrowraft.storage.txn.PrewriteMutation.Operation;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * Locks that a later flush of the same transaction may replace. A transaction may have several
- * writers, in different processes, which know nothing of each other: each replaces what it has
- * written itself, and of others no more than a lock that changes nothing. Two of them may delete
- * one key, and then the later one owns the deletion. Whoever comes when all writers have finished
- * may also store something under a key that another one has deleted.
+ * The locks of a pipelined transaction, which may have several independent writers.
+ *
+ * <p>A lock remembers the latest flush of <em>each</em> writer, and is a function of those flushes
+ * alone: a put if one of them is a put, otherwise a delete if one of them is a delete, otherwise a
+ * lock without a change. Consequently:
+ *
+ * <ol>
+ *   <li>A flush replaces only the earlier flush of its own writer. A writer undoes its change by
+ *       flushing a lock without a change; the changes of other writers remain.
+ *   <li>A flush that arrives after a later one of its writer has no effect, whatever other writers
+ *       did in between.
+ *   <li>A put excludes every change by another writer, while deletes can be combined. Only a
+ *       closing writer, which runs after all others have finished, may put a key that another has
+ *       deleted.
+ *   <li>An insert is checked against the committed value unless a current flush deletes the key.
+ * </ol>
  */
 record FlushLocks(Prewrite prewrite, long generation) implements PrewriteLocks {
+  /** Limits the size of a lock record, at 9 bytes for each writer. */
+  static final int WRITERS_MAX = 2048;
+
   @Override
-  public boolean replaces(Operation operation, Lock own) {
+  public Rewrite rewrite(PrewriteMutation mutation, Lock own) throws Abort {
     if (own.generation() == 0) {
-      return false;
+      return Rewrite.IGNORED;
     }
-    if (isOfSameWriter(own)) {
-      return generation > own.generation();
+    Operation operation = mutation.operation();
+    Flushed previous = flushes(own).filter(this::isOfThisWriter).findAny().orElse(null);
+    if (previous != null && previous.generation() >= generation) {
+      // An insert that was overtaken cannot be checked any more, so it is not acknowledged.
+      boolean overtaken = previous.generation() > generation;
+      return overtaken && operation.mustNotExist() ? Rewrite.KEY_EXISTS : Rewrite.IGNORED;
     }
-    return own.type() == LockType.LOCK
-        || (own.type() == LockType.DELETE
-            && (operation == Operation.DELETE || Flush.isClosing(generation)));
+    List<Flushed> others = ofOtherWriters(own);
+    if (others.size() >= WRITERS_MAX) {
+      throw new Abort(new TxnError.TooManyWriters(prewrite.startTs(), mutation.key(), WRITERS_MAX));
+    }
+    boolean exists =
+        switch (operation) {
+          case LOCK -> false;
+          case DELETE -> has(others, LockType.PUT);
+          case PUT -> excludePut(others);
+          case INSERT, CHECK_NOT_EXISTS -> own.type() == LockType.PUT || excludePut(others);
+        };
+    if (exists) {
+      return Rewrite.KEY_EXISTS;
+    }
+    return own.type() == LockType.DELETE ? Rewrite.OVER_DELETE : Rewrite.OVER_COMMITTED_VALUE;
   }
 
-  private boolean isOfSameWriter(Lock own) {
-    return Flush.writerOf(generation) == Flush.writerOf(own.generation());
+  private boolean excludePut(List<Flushed> others) {
+    return has(others, LockType.PUT)
+        || (has(others, LockType.DELETE) && !Flush.isClosing(generation));
   }
 
-  /**
-   * One flush writes a key once. A later one that stored nothing does not tell what there is now,
-   * so an insert that comes after it is refused as well, and never dropped. Nor is a change of a
-   * key that another writer has changed.
-   */
-  @Override
-  public boolean isTaken(Operation operation, Lock own) {
-    if (own.generation() == 0 || own.generation() == generation) {
-      return false;
-    }
-    return operation.mustNotExist()
-        ? own.type() == LockType.PUT || !replaces(operation, own)
-        : operation != Operation.LOCK && !isOfSameWriter(own) && !replaces(operation, own);
+  private static boolean has(List<Flushed> flushes, LockType type) {
+    return flushes.stream().anyMatch(flush -> flush.type() == type);
+  }
+
+  private static Stream<Flushed> flushes(Lock lock) {
+    return Stream.concat(
+        Stream.of(new Flushed(lock.generation(), lock.type())), lock.otherFlushes().stream());
+  }
+
+  private List<Flushed> ofOtherWriters(Lock lock) {
+    return flushes(lock).filter(flush -> !isOfThisWriter(flush)).toList();
+  }
+
+  private boolean isOfThisWriter(Flushed flush) {
+    return Flush.writerOf(generation) == Flush.writerOf(flush.generation());
   }
 
   @Override
@@ -57,11 +95,37 @@ record FlushLocks(Prewrite prewrite, long generation) implements PrewriteLocks {
 
   @Override
   public void lock(Changes changes, Bytes key, LockType type, Bytes inline, Lock held) {
-    boolean storedApart = type == LockType.PUT && inline == null;
-    if (held != null && held.type() == LockType.PUT && held.shortValue() == null && !storedApart) {
+    if (held == null) {
+      changes.putLock(
+          key, TwoPhaseLocks.of(prewrite, type, inline, null).withFlushes(generation, List.of()));
+      return;
+    }
+    List<Flushed> flushes = new ArrayList<>(ofOtherWriters(held));
+    flushes.add(new Flushed(generation, type));
+    flushes.sort(Comparator.comparingInt(FlushLocks::rank).thenComparingLong(Flushed::generation));
+    Flushed deciding = flushes.remove(0);
+    Bytes shortValue = isOfThisWriter(deciding) ? inline : held.shortValue();
+    if (hasLongValue(held.type(), held.shortValue())
+        && !hasLongValue(deciding.type(), shortValue)) {
       changes.deleteValue(key, held.startTs()); // nothing will refer to it
     }
-    changes.putLock(key, TwoPhaseLocks.of(prewrite, type, inline, held).withGeneration(generation));
+    changes.putLock(
+        key,
+        TwoPhaseLocks.of(prewrite, deciding.type(), shortValue, held)
+            .withFlushes(deciding.generation(), flushes));
+  }
+
+  /** The flush of the lowest rank decides the type and the value of the lock. */
+  private static int rank(Flushed flush) {
+    return switch (flush.type()) {
+      case PUT -> 0;
+      case DELETE -> 1;
+      case LOCK, PESSIMISTIC -> 2;
+    };
+  }
+
+  private static boolean hasLongValue(LockType type, Bytes shortValue) {
+    return type == LockType.PUT && shortValue == null;
   }
 
   @Override

@@ -6,20 +6,23 @@ import io.arrowraft.storage.mvcc.LockType;
 
 /** Strategy of one kind of commit for the keys that a prewrite may lock. */
 interface PrewriteLocks {
-  /**
-   * Whether this prewrite is a later one than that which left this lock of the same transaction,
-   * and changes the key again.
-   */
-  default boolean replaces(PrewriteMutation.Operation operation, Lock own) {
-    return false;
+  /** The effect of a mutation on a key that its own transaction has locked. */
+  enum Rewrite {
+    /** None: the mutation is a duplicate, or a later one has superseded it. */
+    IGNORED,
+    /** It is rejected, because another write of the transaction occupies the key. */
+    KEY_EXISTS,
+    /** It is applied, subject to the usual check against the committed value. */
+    OVER_COMMITTED_VALUE,
+    /** It is applied, and the transaction has deleted any committed value. */
+    OVER_DELETE
   }
 
   /**
-   * Whether a mutation finds the key taken by another write of its own transaction, and not by a
-   * repetition of itself.
+   * Decides what a mutation does to a key that holds {@code own}, a lock of the same transaction.
    */
-  default boolean isTaken(PrewriteMutation.Operation operation, Lock own) {
-    return false;
+  default Rewrite rewrite(PrewriteMutation mutation, Lock own) throws Abort {
+    return Rewrite.IGNORED;
   }
 
   /** The key is locked by this transaction already: the command is a repetition. */

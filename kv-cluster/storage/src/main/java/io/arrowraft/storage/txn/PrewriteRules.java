@@ -30,14 +30,7 @@ final class PrewriteRules {
       throw foreignLock(mutation, lock);
     }
     if (lock != null && !lock.isPessimistic()) {
-      if (locks.isTaken(mutation.operation(), lock)) {
-        throw new Abort(new TxnError.AlreadyExists(mutation.key(), prewrite.startTs()));
-      }
-      if (locks.replaces(mutation.operation(), lock)) {
-        changeAgain(mutation, lock);
-      } else {
-        locks.locked(lock); // a repetition: the lock is there already
-      }
+      rewrite(mutation, lock);
       return;
     }
     boolean unchecked = prewrite.skipConstraintCheck();
@@ -61,12 +54,26 @@ final class PrewriteRules {
     }
   }
 
-  /** What the key was before the transaction has been checked when it was locked. */
-  private void changeAgain(PrewriteMutation mutation, Lock lock) {
+  /**
+   * The lock proves that there is no write conflict. It does not prove that the key is absent: it
+   * may have been taken by a put, a delete or an undo.
+   */
+  private void rewrite(PrewriteMutation mutation, Lock own) throws Abort {
+    PrewriteLocks.Rewrite rewrite = locks.rewrite(mutation, own);
+    if (rewrite == PrewriteLocks.Rewrite.IGNORED) {
+      locks.locked(own);
+      return;
+    }
+    if (rewrite == PrewriteLocks.Rewrite.KEY_EXISTS) {
+      throw new Abort(new TxnError.AlreadyExists(mutation.key(), prewrite.startTs()));
+    }
+    if (rewrite == PrewriteLocks.Rewrite.OVER_COMMITTED_VALUE) {
+      checkNotExists(mutation, Timestamps.MAX);
+    }
     if (mutation.operation() == PrewriteMutation.Operation.CHECK_NOT_EXISTS) {
       locks.checked();
     } else {
-      writeLock(mutation, lock);
+      writeLock(mutation, own);
     }
   }
 
@@ -137,7 +144,7 @@ final class PrewriteRules {
     }
     newest = newest == null ? found : newest;
     if (newest != null) {
-      checkNotExists(mutation, newest);
+      checkNotExists(mutation, newest.commitTs());
     }
     return newest;
   }
@@ -154,12 +161,12 @@ final class PrewriteRules {
     }
   }
 
-  private void checkNotExists(PrewriteMutation mutation, CommittedWrite newest) throws Abort {
+  private void checkNotExists(PrewriteMutation mutation, long newestTs) throws Abort {
     if (!mutation.operation().mustNotExist()) {
       return;
     }
     // Nothing newer changes data, so a fence to any version at all points to one that is gone.
-    CommittedWrite existing = reader.put(mutation.key(), newest.commitTs(), Timestamps.MAX);
+    CommittedWrite existing = reader.put(mutation.key(), newestTs, Timestamps.MAX);
     if (existing != null) {
       throw new Abort(new TxnError.AlreadyExists(mutation.key(), existing.write().startTs()));
     }

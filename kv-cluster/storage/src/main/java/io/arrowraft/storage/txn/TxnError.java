@@ -82,4 +82,7 @@ public sealed interface TxnError {
 
   /** A commit timestamp that is not after the start timestamp. */
   record InvalidCommitTs(long startTs, long commitTs) implements TxnError {}
+
+  /** More writers of one pipelined transaction have flushed a key than its lock can record. */
+  record TooManyWriters(long startTs, Bytes key, int writersMax) implements TxnError {}
 }

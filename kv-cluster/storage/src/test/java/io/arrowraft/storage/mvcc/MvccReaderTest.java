@@ -173,6 +173,7 @@ class MvccReaderTest {
             0,
             false,
             0,
+            List.of(),
             Bytes.EMPTY);
     ReadView latest = ReadView.at(Timestamps.MAX);
 

@@ -59,6 +59,7 @@ class RecordFormatTest {
             200,
             true,
             3,
+            List.of(),
             Bytes.EMPTY);
 
     same(

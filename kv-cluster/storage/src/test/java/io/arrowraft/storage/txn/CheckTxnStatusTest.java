@@ -283,6 +283,7 @@ class CheckTxnStatusTest {
         0,
         false,
         0,
+        List.of(),
         Bytes.EMPTY);
   }
 
