@@ -105,10 +105,18 @@ public final class TikvSource
                     settings.getOrDefault(key + "." + TikvReadOptions.PD_ADDRESSES, ""),
                     settings.getOrDefault(key + "." + TikvReadOptions.CA, ""),
                     settings.getOrDefault(key + "." + TikvReadOptions.CERT, ""),
-                    settings.getOrDefault(key + "." + TikvReadOptions.KEY, "")));
+                    settings.getOrDefault(key + "." + TikvReadOptions.KEY, ""),
+                    stallSeconds(settings.get(key + "." + TikvReadOptions.STALL_SECONDS))));
           }
         });
     return known;
+  }
+
+  private static long stallSeconds(String setting) {
+    return setting == null
+        ? 0
+        : ClusterLocation.stallSeconds(
+            new CaseInsensitiveStringMap(Map.of(TikvReadOptions.STALL_SECONDS, setting)));
   }
 
   @Override

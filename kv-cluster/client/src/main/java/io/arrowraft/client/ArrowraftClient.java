@@ -257,7 +257,19 @@ public final class ArrowraftClient implements AutoCloseable {
    *     once if called on the client's loop
    */
   public <T> T await(CompletionStage<T> stage) {
-    return await(stage, options.timeouts().operation().multipliedBy(3));
+    Duration bound = options.timeouts().operation().multipliedBy(3);
+    // Operations that wait for an overloaded cluster outlast the bound; they have their own
+    // deadline.
+    CompletableFuture<T> result = stage.toCompletableFuture();
+    while (true) {
+      try {
+        return await(result, bound);
+      } catch (RoutingException failure) {
+        if (result.isCompletedExceptionally() || !calls.hasExtendedDeadline()) {
+          throw failure;
+        }
+      }
+    }
   }
 
   /** As {@link #await(CompletionStage)} with a bound of its own, for bulk loads and the like. */

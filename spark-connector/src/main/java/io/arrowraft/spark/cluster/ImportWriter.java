@@ -6,7 +6,6 @@ import io.arrowraft.client.table.StageWriter;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.options.ClusterLocation;
 import java.io.Serializable;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,8 +16,6 @@ public final class ImportWriter {
 
   /** The buffers of all cores take one of so many parts of the heap; what is on its way, two. */
   private static final int HEAP_PARTS = 16;
-
-  private static final Duration SENT_WITHIN = Duration.ofMinutes(15);
 
   private final ArrowraftClient client;
   private final StageWriter writer;
@@ -44,7 +41,7 @@ public final class ImportWriter {
     try {
       CompletableFuture<Void> room = writer.add(values);
       if (!room.isDone() || room.isCompletedExceptionally()) {
-        client.await(room, SENT_WITHIN);
+        client.await(room, ClusterCatalog.LONG_WORK);
       }
     } catch (ArrowraftException failure) {
       throw ClusterFailures.ofWrite(writer.schema(), failure);
@@ -54,7 +51,7 @@ public final class ImportWriter {
   /** Sends what is left; the runs that hold the rows. */
   public List<Long> finish() {
     try {
-      return client.await(writer.finish(), SENT_WITHIN);
+      return client.await(writer.finish(), ClusterCatalog.LONG_WORK);
     } catch (ArrowraftException failure) {
       throw ClusterFailures.ofWrite(writer.schema(), failure);
     }

@@ -33,6 +33,13 @@ public final class ClusterFailures {
 
   /** What Spark's user reads; failures of other kinds stay as they are. */
   public static RuntimeException translate(RuntimeException failure) {
+    if (failure instanceof ArrowraftException stalled && stalled.code() == ErrorCode.STALLED) {
+      return TikvException.of(
+          Code.OVERLOADED,
+          stalled.getMessage()
+              + ". Reduce the load, add stores, or raise the catalog option 'stall.seconds'",
+          stalled);
+    }
     if (failure instanceof ArrowraftException client) {
       // What the placement driver's client says names the remedy already.
       boolean complete = client.getCause() instanceof PdException;
@@ -116,6 +123,7 @@ public final class ClusterFailures {
     return switch (failure.code()) {
       case WRITE_CONFLICT, SCHEMA_CHANGED, TRANSACTION_ABORTED, LOCK_WAIT_TIMEOUT -> Code.CONFLICT;
       case OUTCOME_UNKNOWN -> Code.OUTCOME_UNKNOWN;
+
       case PLACEMENT_UNREACHABLE -> Code.NO_PLACEMENT_DRIVER;
       case TIMESTAMP_TOO_OLD -> Code.INVALID_TIMESTAMP;
       default ->

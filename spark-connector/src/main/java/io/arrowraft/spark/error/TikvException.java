@@ -33,6 +33,8 @@ public sealed interface TikvException extends SparkThrowable {
     CONFLICT("40001"),
     /** The answer to a commit was lost, and the cluster cannot be asked. */
     OUTCOME_UNKNOWN("08007"),
+    /** The cluster is overloaded, and the statement made no progress for a long time. */
+    OVERLOADED("53000"),
     /** The connector does not do this. */
     UNSUPPORTED("0A000"),
     /** The cluster did not answer in time, or what it answered cannot be used. */
@@ -59,7 +61,7 @@ public sealed interface TikvException extends SparkThrowable {
       case INVALID_OPTION, INVALID_TIMESTAMP, INVALID_REQUEST, KEY_EXISTS ->
           new InvalidArgument(code, message, cause);
       case UNSUPPORTED -> new Unsupported(message, cause);
-      case NO_PLACEMENT_DRIVER, READ_FAILED, CONFLICT, OUTCOME_UNKNOWN ->
+      case NO_PLACEMENT_DRIVER, READ_FAILED, CONFLICT, OUTCOME_UNKNOWN, OVERLOADED ->
           new Failed(code, message, cause);
     };
   }

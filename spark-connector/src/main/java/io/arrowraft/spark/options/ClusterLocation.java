@@ -6,6 +6,7 @@ import io.arrowraft.spark.error.TikvException;
 import java.io.Serializable;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.spark.SparkFiles;
@@ -19,28 +20,49 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param ca PEM file with the certificates of those who sign for the cluster; empty: no TLS
  * @param cert PEM file with the own certificate; empty: none
  * @param key PEM file with its key
+ * @param stallSeconds how long an operation waits for an overloaded cluster without making
+ *     progress; 0 for the default of the client
  */
-public record ClusterLocation(String pdAddresses, String ca, String cert, String key)
+public record ClusterLocation(
+    String pdAddresses, String ca, String cert, String key, long stallSeconds)
     implements Serializable {
   private static final long serialVersionUID = 1L;
+
+  private static final long STALL_SECONDS_MAX = Duration.ofDays(1).toSeconds();
+
+  public ClusterLocation(String pdAddresses, String ca, String cert, String key) {
+    this(pdAddresses, ca, cert, key, 0);
+  }
+
+  /** The value of the option for the stall timeout; 0 if it is not set. */
+  public static long stallSeconds(CaseInsensitiveStringMap options) {
+    return TikvReadOptions.number(options, TikvReadOptions.STALL_SECONDS, 0, 1, STALL_SECONDS_MAX);
+  }
 
   public static ClusterLocation of(CaseInsensitiveStringMap options) {
     return new ClusterLocation(
         String.join(",", TikvReadOptions.pdAddresses(options)),
         options.getOrDefault(TikvReadOptions.CA, "").trim(),
         options.getOrDefault(TikvReadOptions.CERT, "").trim(),
-        options.getOrDefault(TikvReadOptions.KEY, "").trim());
+        options.getOrDefault(TikvReadOptions.KEY, "").trim(),
+        stallSeconds(options));
   }
 
   /** Whether a catalog of the other one serves whoever asks for this one. */
   public boolean isServedBy(ClusterLocation other) {
-    return equals(other) || (ca.isEmpty() && pdAddresses.equals(other.pdAddresses));
+    boolean sameIdentity =
+        ca.isEmpty() || (ca.equals(other.ca) && cert.equals(other.cert) && key.equals(other.key));
+    return pdAddresses.equals(other.pdAddresses)
+        && sameIdentity
+        && (stallSeconds == 0 || stallSeconds == other.stallSeconds);
   }
 
   /** Unlike that of any other place, as a part of a catalog's name. */
   public String name() {
     String address = pdAddresses.replaceAll("[^A-Za-z0-9]", "_");
-    return ca.isEmpty() ? address : address + "_" + Integer.toHexString(hashCode());
+    return ca.isEmpty() && stallSeconds == 0
+        ? address
+        : address + "_" + Integer.toHexString(hashCode());
   }
 
   /** The options that say all this. */
@@ -50,6 +72,8 @@ public record ClusterLocation(String pdAddresses, String ca, String cert, String
     options.put(TikvReadOptions.CA, ca);
     options.put(TikvReadOptions.CERT, cert);
     options.put(TikvReadOptions.KEY, key);
+    options.put(
+        TikvReadOptions.STALL_SECONDS, stallSeconds == 0 ? "" : Long.toString(stallSeconds));
     options.values().removeIf(String::isEmpty);
     return options;
   }
@@ -58,9 +82,12 @@ public record ClusterLocation(String pdAddresses, String ca, String cert, String
   public ClientOptions client() {
     ClientOptions plain;
     try {
-      plain = ClientOptions.of(pdAddresses);
+      plain = ClientOptions.of(pdAddresses).withWaitsForBusyStores(true);
     } catch (IllegalArgumentException notAnAddress) {
       throw invalid(TikvReadOptions.PD_ADDRESSES, notAnAddress);
+    }
+    if (stallSeconds > 0) {
+      plain = plain.withTimeouts(plain.timeouts().withStall(Duration.ofSeconds(stallSeconds)));
     }
     try {
       return plain.withSecurity(

@@ -108,6 +108,7 @@ public record TikvReadOptions(
   public static final String PARTITION_BY_KEY = "partition.by-key";
   public static final String PREFETCH_BATCHES = "prefetch.batches";
   public static final String TIMEOUT_SECONDS = "timeout.seconds";
+  public static final String STALL_SECONDS = "stall.seconds";
   public static final String REPLICA_READ = "replica.read";
   public static final String FRESHNESS_MILLIS = "freshness.millis";
   public static final String HOLD_SECONDS_MAX = "hold.seconds.max";
@@ -153,6 +154,7 @@ public record TikvReadOptions(
           PARTITION_BY_KEY,
           PREFETCH_BATCHES,
           TIMEOUT_SECONDS,
+          STALL_SECONDS,
           REPLICA_READ,
           FRESHNESS_MILLIS,
           HOLD_SECONDS_MAX,

@@ -31,8 +31,8 @@ public interface TaskWriter {
   /** Writes what is left and says that the share is whole. */
   void finish();
 
-  /** Undoes the writes of a failed attempt, so that they are not in the way of other tasks. */
-  void abort();
+  /** Lets a failed attempt undo its writes early; the next attempt would undo them in any case. */
+  default void abort() {}
 
   /** Size of the keys and values written so far. */
   long bytesWritten();

@@ -43,4 +43,18 @@ class ClusterLocationTest {
     assertThatThrownBy(() -> new ClusterLocation("a:1", "", file, file).client())
         .hasMessageContaining("ca-path is missing");
   }
+
+  @Test
+  void theStallTimeoutReachesTheClientAndNeedsACatalogThatHasIt() {
+    Map<String, String> options = Map.of("pd.addresses", "a:1", "stall.seconds", "3600");
+    ClusterLocation patient = ClusterLocation.of(new CaseInsensitiveStringMap(options));
+    ClusterLocation usual = new ClusterLocation("a:1", "", "", "");
+    assertThat(patient.client().timeouts().stall()).hasHours(1);
+    assertThat(usual.client().timeouts().stall()).hasMinutes(10);
+    assertThat(usual.client().waitsForBusyStores()).isTrue();
+    assertThat(patient.options()).isEqualTo(options);
+    assertThat(patient.isServedBy(usual)).isFalse();
+    assertThat(patient.name()).isNotEqualTo(usual.name());
+    assertThat(usual.isServedBy(patient)).isTrue();
+  }
 }

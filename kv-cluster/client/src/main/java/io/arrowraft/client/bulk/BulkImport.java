@@ -295,10 +295,7 @@ public final class BulkImport {
                 after(
                     () ->
                         calls.forEachRegion(
-                            slice,
-                            shape,
-                            regions::run,
-                            calls.backoffWithin(options.sliceTimeout())),
+                            slice, shape, regions::run, calls.batchBackoff(options.sliceTimeout())),
                     failed -> sliceEnded(counted, failed)));
   }
 

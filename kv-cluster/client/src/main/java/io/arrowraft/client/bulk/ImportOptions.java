@@ -18,7 +18,8 @@ import java.util.Optional;
  *     while they are being filled
  * @param sortBytes keys and values that are sorted in memory; more go to files
  * @param sortDirectory where these files are; empty: the system's directory for temporary files
- * @param sliceTimeout how long a slice may take with all its retries
+ * @param sliceTimeout how long a slice may take with all its retries; an overloaded cluster extends
+ *     it up to the stall timeout of the client
  * @param resumed whether the range may hold what an earlier run of the same import has brought
  */
 public record ImportOptions(

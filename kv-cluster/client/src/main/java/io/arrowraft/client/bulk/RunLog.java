@@ -150,6 +150,7 @@ record RunLog(Transactions transactions, Bytes prefix) {
   CompletableFuture<Void> write(Consumer<Transaction> writes) {
     return transactions.retrying(
         transaction -> {
+          transaction.markAsBatchWrite();
           writes.accept(transaction);
           return CompletableFuture.completedFuture(null);
         });

@@ -124,12 +124,14 @@ public final class RunWriter {
             pairs,
             BulkImport.wholeRegions(KeySpace.TRANSACTIONAL),
             send,
-            calls.backoffWithin(ImportOptions.defaults().sliceTimeout()))
+            calls.batchBackoff(ImportOptions.defaults().sliceTimeout()))
         .thenRun(() -> runs.add(run));
   }
 
   private CompletableFuture<Void> commitInstead(List<KeyValue> pairs, Throwable cause) {
-    if (!(cause instanceof ArrowraftException) || cause instanceof InvalidRequestException) {
+    if (!(cause instanceof ArrowraftException failure)
+        || failure instanceof InvalidRequestException
+        || failure.code() == ErrorCode.STALLED) {
       return CompletableFuture.failedFuture(cause);
     }
     LOG.warn(
@@ -151,6 +153,7 @@ public final class RunWriter {
         .retrying(
             transaction -> {
               long run = transaction.timestamp().value();
+              transaction.markAsBatchWrite();
               transaction.lock(log.fence(run));
               some.forEach(pair -> transaction.put(pair.key(), pair.value()));
               return announce(run, false, some).thenApply(open -> run);

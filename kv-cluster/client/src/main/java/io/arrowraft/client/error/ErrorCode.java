@@ -18,6 +18,7 @@ public enum ErrorCode {
       "Begin again with a new timestamp; for long reads hold a service safe point, or raise"
           + " gc-life-time."),
   SERVER_BUSY("Send less at a time, or try again later."),
+  STALLED("Reduce the load or add stores, or raise the stall timeout."),
   CLIENT_BUSY("Wait for running work to end, or raise the limit in the client's options."),
   RESPONSE_TOO_LARGE("Ask for fewer rows at a time."),
   KEY_TOO_LONG("Use a shorter key."),

@@ -16,6 +16,9 @@ import java.util.Objects;
  *     off, each is a call of its own
  * @param priority of what this client asks of a store that others ask too: low for a long job
  *     beside an application, high for the few requests that must not wait behind it
+ * @param waitsForBusyStores whether every operation waits for busy stores up to {@link
+ *     Timeouts#stall}, which suits batch applications; bulk loads, imports and distributed
+ *     transactions always do
  * @param security of every connection
  */
 @RecordBuilder
@@ -29,6 +32,7 @@ public record ClientOptions(
     ReadPreference reads,
     boolean batchedCommands,
     Priority priority,
+    boolean waitsForBusyStores,
     SecurityOptions security)
     implements ClientOptionsBuilder.With {
   public ClientOptions {
@@ -65,6 +69,7 @@ public record ClientOptions(
         ReadPreference.leader(),
         true,
         Priority.NORMAL,
+        false,
         SecurityOptions.none());
   }
 

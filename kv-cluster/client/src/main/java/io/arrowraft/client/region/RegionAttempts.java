@@ -180,7 +180,14 @@ final class RegionAttempts<Q, R> {
       outcome.completeExceptionally(
           new OutcomeUnknownException(ErrorCode.OUTCOME_UNKNOWN, describe(error.get())));
     } else if (reaction instanceof RegionErrors.Reaction.Wait wait) {
-      pauseThen(wait.backoff(), describe(error.get()), wait.least(), this::attempt);
+      String reason = describe(error.get());
+      // A throttled write goes back to its caller, which sends it again under the smaller window.
+      boolean yields = wait.backoff() == BackoffKind.SERVER_BUSY && backoff.window().isPresent();
+      pauseThen(
+          wait.backoff(),
+          reason,
+          wait.least(),
+          yields ? () -> outcome.complete(new RegionOutcome.Moved<>(reason)) : this::attempt);
     } else if (reaction instanceof RegionErrors.Reaction.Refresh) {
       outcome.complete(new RegionOutcome.Moved<>(describe(error.get())));
     } else if (reaction instanceof RegionErrors.Reaction.Refuse refuse) {
@@ -246,6 +253,9 @@ final class RegionAttempts<Q, R> {
       nextReplica(BackoffKind.STORE_UNREACHABLE, reason);
     } else if (rpc.outcomeUnknown()) {
       backoff.noteLostRequest(reason);
+      if (rpc.status() == RpcStatus.DEADLINE_EXCEEDED) {
+        backoff.noteTimeout();
+      }
       if (rpc.status() == RpcStatus.UNAVAILABLE) {
         sender.stores().invalidate(target.getStoreId());
       }

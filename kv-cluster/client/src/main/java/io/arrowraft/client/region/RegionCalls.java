@@ -7,6 +7,7 @@ import io.arrowraft.client.error.OverloadedException;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.retry.Backoff;
 import io.arrowraft.client.retry.BackoffKind;
+import io.arrowraft.client.retry.Patience;
 import io.arrowraft.client.retry.Retries;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
@@ -66,7 +67,7 @@ public final class RegionCalls {
     this.loop = loop;
     this.placement = new Placement(pd, loop);
     this.options = options;
-    this.retries = new Retries(environment, loop);
+    this.retries = new Retries(environment, loop, options);
     this.slowLog =
         new SlowOperations(options.timeouts().slow(), environment.time(), environment.meters());
     this.cache = new RegionCache(loop, pd, options.limits().regionsCachedMax());
@@ -100,7 +101,11 @@ public final class RegionCalls {
    *     cancelled, though a write that has left may take effect
    */
   public <T> CompletableFuture<T> operation(Function<Backoff, CompletableFuture<T>> body) {
-    return operation(body, options.timeouts().operation(), true);
+    return operation(body, retries.within(options.timeouts().operation(), patience()), true);
+  }
+
+  private Patience patience() {
+    return options.waitsForBusyStores() ? Patience.BUSY_STORES : Patience.NONE;
   }
 
   /** As {@link #operation}, but once begun it goes on to its end, whoever loses interest. */
@@ -111,12 +116,24 @@ public final class RegionCalls {
   /** As {@link #toTheEnd(Function)}, with more time the more there is to write. */
   public <T> CompletableFuture<T> toTheEnd(
       long bytes, Function<Backoff, CompletableFuture<T>> body) {
-    Duration writing = Duration.ofSeconds(bytes / WRITTEN_PER_SECOND);
-    return operation(body, options.timeouts().operation().plus(writing), false);
+    return operation(body, retries.within(timeoutFor(bytes), patience()), false);
+  }
+
+  /**
+   * As {@link #toTheEnd(long, Function)}, for a step of a batch write: on an overloaded cluster it
+   * slows down, and fails only after the stall timeout has passed without progress.
+   */
+  public <T> CompletableFuture<T> batchWrite(
+      long bytes, Function<Backoff, CompletableFuture<T>> body) {
+    return operation(body, batchBackoff(timeoutFor(bytes)), false);
+  }
+
+  private Duration timeoutFor(long bytes) {
+    return options.timeouts().operation().plusSeconds(bytes / WRITTEN_PER_SECOND);
   }
 
   private <T> CompletableFuture<T> operation(
-      Function<Backoff, CompletableFuture<T>> body, Duration timeout, boolean cancellable) {
+      Function<Backoff, CompletableFuture<T>> body, Backoff backoff, boolean cancellable) {
     if (closed) {
       return CompletableFuture.failedFuture(
           new InvalidRequestException(ErrorCode.CLIENT_CLOSED, "the client is closed"));
@@ -128,7 +145,7 @@ public final class RegionCalls {
               ErrorCode.CLIENT_BUSY, options.limits().operationsMax() + " operations run already"));
     }
     CompletableFuture<T> result = new CompletableFuture<>();
-    Backoff backoff = retries.within(timeout);
+
     long begunNanos = environment.time().nanos();
     loop.run(
         () -> {
@@ -194,7 +211,7 @@ public final class RegionCalls {
   /** As {@link #operation}, also while the client closes: for work that belongs to earlier work. */
   public <T> CompletableFuture<T> background(Function<Backoff, CompletableFuture<T>> body) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    loop.run(() -> start(body, retries.within(options.timeouts().operation()), result));
+    loop.run(() -> start(body, retries.within(options.timeouts().operation(), patience()), result));
     return result;
   }
 
@@ -417,6 +434,18 @@ public final class RegionCalls {
   /** A back-off of its own time, for what outlasts one operation. */
   public Backoff backoffWithin(Duration timeout) {
     return retries.within(timeout);
+  }
+
+  /** As {@link #backoffWithin}, for a step of a batch write; see {@link #batchWrite}. */
+  public Backoff batchBackoff(Duration timeout) {
+    return retries.within(timeout, Patience.SLOW_STORES);
+  }
+
+  /**
+   * Whether an operation may still be running beyond its usual timeout. Callable from any thread.
+   */
+  public boolean hasExtendedDeadline() {
+    return retries.hasExtendedDeadline();
   }
 
   /**

@@ -2,10 +2,11 @@ package io.arrowraft.client.region;
 
 import io.arrowraft.client.retry.Backoff;
 import io.arrowraft.client.retry.BackoffKind;
+import io.arrowraft.client.retry.WriteWindow;
 import io.arrowraft.runtime.Async;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -13,6 +14,9 @@ import java.util.concurrent.CompletableFuture;
  * because its region has moved, is cut anew and goes on. After a failure no further batch starts,
  * and the failure is reported once nothing runs any more, so that whoever cleans up has the keys to
  * itself.
+ *
+ * <p>If the back-off is throttled, its {@link WriteWindow} further limits the number and the size
+ * of the batches.
  */
 final class RegionFanOut<T> {
   private final RegionCalls calls;
@@ -20,7 +24,7 @@ final class RegionFanOut<T> {
   private final RegionTask<T> task;
   private final int inFlightMax;
   private final Backoff backoff;
-  private final Queue<Pending<T>> waiting = new ArrayDeque<>();
+  private final Deque<Pending<T>> waiting = new ArrayDeque<>();
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private int running;
   private Throwable failure;
@@ -55,17 +59,59 @@ final class RegionFanOut<T> {
               if (failed != null) {
                 fail(failed);
               } else {
-                for (int i = 0; i < batches.size(); i++) {
-                  waiting.add(new Pending<>(batches.get(i), i == 0 ? branch : branch.fork()));
-                }
+                enqueue(batches, branch);
               }
               advance();
             });
   }
 
+  /** Throttled retries go first, so that their growing pauses hold back the whole write. */
+  private void enqueue(List<RegionBatch<T>> batches, Backoff branch) {
+    for (int i = 0; i < batches.size(); i++) {
+      Pending<T> pending = new Pending<>(batches.get(i), i == 0 ? branch : branch.fork());
+      if (i == 0 && branch.window().isPresent()) {
+        waiting.addFirst(pending);
+      } else {
+        waiting.addLast(pending);
+      }
+    }
+  }
+
+  /** Takes the next batch, or as much of it as the window allows. */
+  private Pending<T> next() {
+    Pending<T> next = waiting.remove();
+    if (backoff.window().isEmpty()) {
+      return next;
+    }
+    WriteWindow window = backoff.window().get();
+    List<T> items = next.batch().items();
+    int itemsMax = Math.min(items.size(), window.scaled(shape.itemsMax()));
+    long bytesLeft = window.scaled(shape.bytesMax());
+    int count = 0;
+    while (count < itemsMax) {
+      bytesLeft -= shape.bytes().applyAsInt(items.get(count));
+      if (bytesLeft < 0 && count > 0) {
+        break;
+      }
+      count++;
+    }
+    if (count == items.size()) {
+      return next;
+    }
+    Region region = next.batch().region();
+    waiting.addFirst(
+        new Pending<>(
+            new RegionBatch<>(region, items.subList(count, items.size())), next.backoff().fork()));
+    return new Pending<>(new RegionBatch<>(region, items.subList(0, count)), next.backoff());
+  }
+
+  private int runningMax() {
+    return backoff.window().map(WriteWindow::requests).orElse(inFlightMax);
+  }
+
   private void advance() {
-    while (failure == null && running < inFlightMax && !waiting.isEmpty()) {
-      start(waiting.remove());
+    while (failure == null && running < runningMax() && !waiting.isEmpty()) {
+      start(next());
     }
     if (running == 0) {
       if (failure != null) {
@@ -87,6 +133,7 @@ final class RegionFanOut<T> {
                 advance();
               } else if (left.isEmpty()) {
                 running--;
+                next.backoff().noteProgress();
                 advance();
               } else {
                 again(left, next.backoff());

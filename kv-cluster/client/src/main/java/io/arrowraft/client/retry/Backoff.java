@@ -11,6 +11,7 @@ import io.arrowraft.runtime.Deadline;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,29 +21,61 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Backoff {
   private final Retries retries;
-  private final Deadline deadline;
+  private final TimeBudget budget;
   private final Map<BackoffKind, Integer> attempts = new EnumMap<>(BackoffKind.class);
   private final OperationTrace trace;
   private final Cancellation cancellation;
   private String lostRequest;
+  private boolean throttled;
 
-  Backoff(Retries retries, Deadline deadline) {
-    this(retries, deadline, new OperationTrace(), new Cancellation());
+  Backoff(Retries retries, TimeBudget budget) {
+    this(retries, budget, new OperationTrace(), new Cancellation());
   }
 
   private Backoff(
-      Retries retries, Deadline deadline, OperationTrace trace, Cancellation cancellation) {
+      Retries retries, TimeBudget budget, OperationTrace trace, Cancellation cancellation) {
     this.retries = retries;
-    this.deadline = deadline;
+    this.budget = budget;
     this.trace = trace;
     this.cancellation = cancellation;
   }
 
   /** A branch with the same deadline and past that counts for itself from here on. */
   public Backoff fork() {
-    Backoff branch = new Backoff(retries, deadline, trace, cancellation);
+    Backoff branch = new Backoff(retries, budget, trace, cancellation);
     branch.lostRequest = lostRequest;
+    branch.throttled = throttled;
     return branch;
+  }
+
+  /** A branch whose writes follow the client's {@link WriteWindow}, if the operation is patient. */
+  public Backoff forkThrottled() {
+    Backoff branch = fork();
+    branch.throttled = budget.patience() != Patience.NONE;
+    return branch;
+  }
+
+  /** The window that limits the requests of this branch; empty if it is not throttled. */
+  public Optional<WriteWindow> window() {
+    return throttled ? Optional.of(retries.window()) : Optional.empty();
+  }
+
+  /** Records that a part of the operation is done. */
+  public void noteProgress() {
+    budget.onProgress();
+    window().ifPresent(WriteWindow::onAccepted);
+  }
+
+  /** Records that a request timed out. */
+  public void noteTimeout() {
+    if (budget.patience() == Patience.SLOW_STORES) {
+      noteOverload(Duration.ZERO);
+    }
+  }
+
+  private void noteOverload(Duration pause) {
+    retries.onOverload(pause);
+    window().ifPresent(WriteWindow::onOverload);
   }
 
   /**
@@ -50,7 +83,7 @@ public final class Backoff {
    * when this operation is cancelled.
    */
   public Backoff afresh() {
-    return new Backoff(retries, deadline, trace, new Cancellation());
+    return new Backoff(retries, budget, trace, new Cancellation());
   }
 
   /** What the operation has come to so far, in all its branches. */
@@ -73,12 +106,12 @@ public final class Backoff {
   }
 
   public Deadline deadline() {
-    return deadline;
+    return budget.deadline();
   }
 
   /** How long one attempt may take: {@code most}, or what is left if that is less. */
   public Duration attemptTimeout(Duration most) {
-    Duration left = deadline.remaining(retries.time());
+    Duration left = deadline().remaining(retries.time());
     Duration least = Duration.ofMillis(1);
     Duration bounded = left.compareTo(most) < 0 ? left : most;
     return bounded.compareTo(least) < 0 ? least : bounded;
@@ -94,12 +127,17 @@ public final class Backoff {
     if (cancellation.isLost()) {
       return CompletableFuture.failedFuture(cancelled(reason));
     }
+
     int attempt = attempts.merge(kind, 1, Integer::sum) - 1;
     Duration wait = retries.jittered(kind.ceiling(attempt));
     if (wait.compareTo(least) < 0) {
       wait = least;
     }
-    if (wait.compareTo(deadline.remaining(retries.time())) >= 0) {
+    if (kind == BackoffKind.SERVER_BUSY && budget.patience() != Patience.NONE) {
+      noteOverload(wait);
+    }
+    budget.beforeRetry(wait);
+    if (wait.compareTo(deadline().remaining(retries.time())) >= 0) {
       return CompletableFuture.failedFuture(exhausted(kind, reason));
     }
     retries.count(kind);
@@ -117,7 +155,8 @@ public final class Backoff {
     if (cancellation.isLost()) {
       return CompletableFuture.failedFuture(cancelled(reason));
     }
-    return deadline.isExpired(retries.time())
+    budget.beforeRetry(Duration.ZERO);
+    return deadline().isExpired(retries.time())
         ? CompletableFuture.failedFuture(exhausted(kind, reason))
         : CompletableFuture.completedFuture(null);
   }
@@ -161,7 +200,13 @@ public final class Backoff {
     return new CancellationException("the operation was cancelled: " + reason);
   }
 
-  private static ArrowraftException exhausted(BackoffKind kind, String reason) {
+  private ArrowraftException exhausted(BackoffKind kind, String reason) {
+    if (budget.isStalled()) {
+      return new OverloadedException(
+          ErrorCode.STALLED,
+          "the cluster is overloaded and the operation made no progress for %d s; the last error was: %s"
+              .formatted(budget.stallTimeout().toSeconds(), reason));
+    }
     return switch (kind) {
       case NOT_LEADER, REGION_MOVED, STORE_UNREACHABLE, NOT_READY ->
           new RoutingException(

@@ -1,5 +1,6 @@
 package io.arrowraft.client.retry;
 
+import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
@@ -18,7 +19,18 @@ public final class Retries {
   private final RandomGenerator random;
   private final Map<BackoffKind, Counter> waits = new EnumMap<>(BackoffKind.class);
 
-  public Retries(Environment environment, EventLoop loop) {
+  private final Duration stallTimeout;
+  private final WriteWindow window;
+
+  /** The end of the latest overload that a patient operation saw; null if there was none. */
+  private Long overloadedNanos;
+
+  /** The latest deadline of an operation that outlasts its timeout; null if there was none. */
+  private volatile Deadline extended;
+
+  public Retries(Environment environment, EventLoop loop, ClientOptions options) {
+    this.stallTimeout = options.timeouts().stall();
+    this.window = new WriteWindow(environment.time(), options.limits().requestsInFlightMax());
     this.loop = loop;
     this.time = environment.time();
     this.random = environment.random().generator("client-backoff");
@@ -33,7 +45,42 @@ public final class Retries {
 
   /** The back-off of an operation that may take {@code timeout}. */
   public Backoff within(Duration timeout) {
-    return new Backoff(this, Deadline.after(timeout, time));
+    return within(timeout, Patience.NONE);
+  }
+
+  /** As {@link #within(Duration)}, with a deadline that progress and overload may extend. */
+  public Backoff within(Duration timeout, Patience patience) {
+    return new Backoff(this, new TimeBudget(this, timeout, patience, stallTimeout));
+  }
+
+  /**
+   * Whether an operation may still be running on an extended deadline. Callable from any thread.
+   */
+  public boolean hasExtendedDeadline() {
+    Deadline latest = extended;
+    return latest != null && !latest.isExpired(time);
+  }
+
+  boolean wasOverloadedWithin(Duration period) {
+    return overloadedNanos != null && time.nanos() - overloadedNanos <= period.toNanos();
+  }
+
+  /** The overload is assumed to last for the pause that it causes. */
+  void onOverload(Duration pause) {
+    long end = time.nanos() + pause.toNanos();
+    if (overloadedNanos == null || end - overloadedNanos > 0) {
+      overloadedNanos = end;
+    }
+  }
+
+  void onExtended(Deadline deadline) {
+    if (extended == null || deadline.atNanos() - extended.atNanos() > 0) {
+      extended = deadline;
+    }
+  }
+
+  WriteWindow window() {
+    return window;
   }
 
   EventLoop loop() {

@@ -187,6 +187,7 @@ final class BulkLoad {
 
   /** Whether the pairs are stored now; else none of them is, and none will be. */
   private static CompletableFuture<Boolean> insert(Transaction transaction, List<KeyValue> pairs) {
+    transaction.markAsBatchWrite();
     pairs.forEach(pair -> transaction.insert(pair.key(), pair.value()));
     return transaction
         .commit()

@@ -108,7 +108,7 @@ public final class DistributedShare {
   }
 
   private <T> CompletableFuture<T> step(long bytes, Function<Backoff, CompletableFuture<T>> body) {
-    return transactions.calls().toTheEnd(bytes, body);
+    return transactions.calls().batchWrite(bytes, body);
   }
 
   /**

@@ -68,8 +68,8 @@ public final class DistributedTransaction implements AutoCloseable {
     return join(transactions, shape, state)
         .thenCompose(
             begun ->
-                begun.calls.operation(
-                    backoff -> begun.lockPrimary(backoff).thenApply(locked -> begun)));
+                begun.calls.batchWrite(
+                    0, backoff -> begun.lockPrimary(backoff).thenApply(locked -> begun)));
   }
 
   static CompletableFuture<DistributedTransaction> join(
@@ -112,7 +112,7 @@ public final class DistributedTransaction implements AutoCloseable {
   public CompletableFuture<DistributedShare> share(int share, long attempt) {
     state.requireShare(share);
     return calls
-        .operation(this::status)
+        .batchWrite(0, this::status)
         .thenCompose(
             status -> {
               if (status instanceof TransactionStatus.Final ended) {
@@ -185,8 +185,8 @@ public final class DistributedTransaction implements AutoCloseable {
   private CompletableFuture<Timestamp> settleAndCommit() {
     List<Integer> unsettled = new ArrayList<>();
     return calls
-        .toTheEnd(
-            backoff -> status(backoff).thenCompose(status -> commit(status, unsettled, backoff)))
+        .batchWrite(
+            0, backoff -> status(backoff).thenCompose(status -> commit(status, unsettled, backoff)))
         .thenCompose(
             committed ->
                 committed.isPresent()
@@ -313,7 +313,8 @@ public final class DistributedTransaction implements AutoCloseable {
    */
   public CompletableFuture<Void> rollback() {
     close();
-    return calls.toTheEnd(
+    return calls.batchWrite(
+        0,
         backoff ->
             ends.rollBackAll(List.of(state.primary()), backoff)
                 .thenCompose(decided -> sweep(0))

@@ -4,6 +4,7 @@ import io.arrowraft.client.keyvalue.Wire;
 import io.arrowraft.client.region.KeySpace;
 import io.arrowraft.client.region.RegionCalls;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.proto.kvrpcpb.CommandPri;
 import io.arrowraft.proto.kvrpcpb.TxnHeartBeatRequest;
 import io.arrowraft.runtime.Timer;
 import java.time.Duration;
@@ -12,6 +13,9 @@ import java.time.Duration;
 final class LockHeartbeat {
   /** A commit ends by its own deadline. */
   private static final Duration FOR_EVER = Duration.ofSeconds(Long.MAX_VALUE);
+
+  /** After a failed heartbeat the lock is about to expire, so the next one follows sooner. */
+  private static final int RETRY_SPEEDUP = 10;
 
   private final RegionCalls calls;
   private final TransactionAge age;
@@ -72,22 +76,27 @@ final class LockHeartbeat {
                     TxnRequests.heartbeat(
                         context ->
                             TxnHeartBeatRequest.newBuilder()
-                                .setContext(context)
+                                // Overloaded stores still admit it, so the locks outlive the
+                                // overload.
+                                .setContext(context.toBuilder().setPriority(CommandPri.High))
                                 .setPrimaryLock(Wire.of(primary))
                                 .setStartVersion(startTs)
                                 .setAdviseLockTtl(age.lockTtlMillis(ttl))
                                 .build()),
                     backoff))
-        .whenComplete((response, failure) -> beaten());
+        .whenComplete((response, failure) -> beaten(failure == null));
   }
 
   /**
    * A lock that is not there does not end the beats: its prewrite may be on its way to a slow store
    * while others hold the transaction's locks already. The commit's own end does.
    */
-  private void beaten() {
+  private void beaten(boolean answered) {
     if (!stopped) {
-      start(ageMax);
+      next =
+          calls
+              .loop()
+              .schedule(answered ? interval : interval.dividedBy(RETRY_SPEEDUP), this::beat);
     }
   }
 }

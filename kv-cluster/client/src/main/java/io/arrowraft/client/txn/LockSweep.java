@@ -65,7 +65,7 @@ record LockSweep(RegionCalls calls, long startTs, long commitTs) {
 
   /** Each region has the time of an operation to itself. */
   private Backoff newBackoff() {
-    return calls.backoffWithin(calls.options().timeouts().operation());
+    return calls.batchBackoff(calls.options().timeouts().operation());
   }
 
   private CompletableFuture<Void> from(Bytes start, Bytes end) {

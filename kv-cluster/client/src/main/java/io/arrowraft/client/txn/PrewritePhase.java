@@ -55,7 +55,7 @@ record PrewritePhase(
             Mutation::bytes,
             shape.batchBytesMax(),
             shape.batchKeysMax());
-    return calls.forEachRegion(mutations, batches, this::lock, backoff);
+    return calls.forEachRegion(mutations, batches, this::lock, backoff.forkThrottled());
   }
 
   private CompletableFuture<List<Mutation>> lock(RegionBatch<Mutation> batch, Backoff backoff) {

@@ -165,6 +165,6 @@ final class TakenKeys {
   }
 
   private <T> CompletableFuture<T> step(long bytes, Function<Backoff, CompletableFuture<T>> body) {
-    return writes.calls().toTheEnd(bytes, body);
+    return writes.calls().batchWrite(bytes, body);
   }
 }

@@ -4,6 +4,8 @@ import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.keyvalue.ScanPage;
 import io.arrowraft.client.keyvalue.ScanRange;
+import io.arrowraft.client.region.RegionCalls;
+import io.arrowraft.client.retry.Backoff;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.runtime.Async;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -32,6 +35,8 @@ public final class Transaction implements WritableTransaction {
 
   /** Whether it is a part of a distributed transaction, which commits as a whole. */
   private boolean isPart;
+
+  private boolean isBatchWrite;
 
   Transaction(
       Transactions transactions,
@@ -78,6 +83,14 @@ public final class Transaction implements WritableTransaction {
   /** Its caller may have heard of commits that ended after it began. */
   void followAll() {
     order = CommitOrder.AFTER_CALL;
+  }
+
+  /**
+   * Marks this transaction as a step of a batch write. On an overloaded cluster its commit then
+   * slows down, and fails only after {@code Timeouts.stall} has passed without progress.
+   */
+  public void markAsBatchWrite() {
+    isBatchWrite = true;
   }
 
   /** The start timestamp, at which it reads. */
@@ -195,22 +208,23 @@ public final class Transaction implements WritableTransaction {
       return CompletableFuture.completedFuture(startTimestamp);
     }
     Writes writes = writes();
+    RegionCalls calls = transactions.calls();
+    Function<Backoff, CompletableFuture<Timestamp>> commit =
+        backoff ->
+            new TwoPhaseCommit(
+                    calls,
+                    transactions.resolver(),
+                    transactions.background(),
+                    shape,
+                    age,
+                    writes,
+                    fences)
+                .run(backoff)
+                .thenApply(Timestamp::new);
     CompletableFuture<Timestamp> committed =
-        transactions
-            .calls()
-            .toTheEnd(
-                buffer.bytes(),
-                backoff ->
-                    new TwoPhaseCommit(
-                            transactions.calls(),
-                            transactions.resolver(),
-                            transactions.background(),
-                            shape,
-                            age,
-                            writes,
-                            fences)
-                        .run(backoff)
-                        .thenApply(Timestamp::new));
+        isBatchWrite
+            ? calls.batchWrite(buffer.bytes(), commit)
+            : calls.toTheEnd(buffer.bytes(), commit);
     committed.whenComplete(
         (timestamp, failure) -> transactions.meters().onEnd(age, Async.cause(failure)));
     return committed;

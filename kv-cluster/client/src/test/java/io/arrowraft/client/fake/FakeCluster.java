@@ -13,6 +13,7 @@ import io.arrowraft.proto.errorpb.EpochNotMatch;
 import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.errorpb.NotLeader;
 import io.arrowraft.proto.errorpb.RegionNotFound;
+import io.arrowraft.proto.errorpb.ServerIsBusy;
 import io.arrowraft.proto.kvrpcpb.CommandPri;
 import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.kvrpcpb.FlushRequest;
@@ -47,6 +48,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A placement driver and three stores behind the RPC port, with region errors and faults on demand.
@@ -80,6 +82,7 @@ public final class FakeCluster implements RpcClient {
   private final List<String> log = new ArrayList<>();
   private final List<Long> replicaReads = new ArrayList<>();
   private final Set<CommandPri> priorities = EnumSet.noneOf(CommandPri.class);
+  private Predicate<Message> busy = request -> false;
   private boolean pdDown;
   private long nextId = 100;
 
@@ -198,6 +201,11 @@ public final class FakeCluster implements RpcClient {
     interception(method, new Interception(null, null, event));
   }
 
+  /** From now on the stores reject the requests that match with {@code ServerIsBusy}. */
+  public void busyFor(Predicate<Message> requests) {
+    busy = requests;
+  }
+
   /** From now on no request meets anything. */
   public void clearFaults() {
     interceptions.clear();
@@ -292,6 +300,11 @@ public final class FakeCluster implements RpcClient {
     long store = Long.parseLong(address.substring("store-".length(), address.indexOf(':')));
     if (down.contains(store)) {
       throw RpcException.unreached("connection refused", null);
+    }
+    if (busy.test(request)) {
+      ServerIsBusy.Builder reason = ServerIsBusy.newBuilder().setReason("too many pending writes");
+      return Optional.of(
+          withRegionError(method, Error.newBuilder().setServerIsBusy(reason).build()));
     }
     Queue<Interception> waiting = interceptions.get(method.name());
     Interception met = waiting == null ? null : waiting.poll();

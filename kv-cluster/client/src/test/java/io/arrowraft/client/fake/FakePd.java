@@ -20,6 +20,7 @@ import io.arrowraft.proto.pdpb.ScanRegionsResponse;
 import io.arrowraft.proto.pdpb.Timestamp;
 import io.arrowraft.proto.pdpb.TsoRequest;
 import io.arrowraft.proto.pdpb.TsoResponse;
+import io.arrowraft.proto.pdpb.UpdateServiceGCSafePointResponse;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
@@ -56,6 +57,11 @@ final class FakePd {
       case "ScanRegions" -> scan((ScanRegionsRequest) request);
       case "GetGCSafePoint" ->
           GetGCSafePointResponse.newBuilder().setHeader(HEADER).setSafePoint(safePoint).build();
+      case "UpdateServiceGCSafePoint" ->
+          UpdateServiceGCSafePointResponse.newBuilder()
+              .setHeader(HEADER)
+              .setMinSafePoint(safePoint)
+              .build();
       case "GetStore" ->
           GetStoreResponse.newBuilder()
               .setHeader(HEADER)

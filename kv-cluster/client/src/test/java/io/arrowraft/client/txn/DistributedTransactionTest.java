@@ -130,11 +130,12 @@ class DistributedTransactionTest extends DistributedFixture {
     DistributedTransaction driver = begin(1);
     write(driver, 0, 1, "a=1");
     cluster.fault("KvCommit", Fault.LOSE_ANSWER);
-    for (int i = 0; i < 50; i++) {
+    for (int i = 0; i < 500; i++) {
       cluster.fault("KvCommit", Fault.LOSE_REQUEST);
     }
-    assertThatThrownBy(() -> world.await(driver.commit()))
-        .isInstanceOf(OutcomeUnknownException.class);
+    CompletableFuture<Timestamp> unanswered = driver.commit();
+    world.advance(client.options().timeouts().stall());
+    assertThatThrownBy(() -> world.await(unanswered)).isInstanceOf(OutcomeUnknownException.class);
 
     Timestamp committed = world.await(driver.commit());
     assertThat(world.await(client.snapshotAt(committed).get(key("a")))).contains(key("1"));

@@ -5,6 +5,7 @@ import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.HoldingTask;
 import io.arrowraft.runtime.Mailbox;
+import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.runtime.rpc.RpcCall;
@@ -46,6 +47,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>{@link #submit} is safe for use by any thread; the queues belong to the loop.
  */
 public final class WriteScheduler {
+  private static final int SMALL_COMMAND_BYTES = 1024;
+
   private static final int BATCH_MAX = 128;
 
   /** Commands that one worker decides one after the other. */
@@ -133,7 +136,12 @@ public final class WriteScheduler {
           byteSize,
           RegionErrors.serverIsBusy(BusyCause.QUEUE_FULL, "too many pending writes"));
     }
-    if (bytes > limits.pendingBytesMax() && bytes > byteSize) {
+    // A lock heartbeat must get through while bulk writes fill the quota, or their locks expire.
+    boolean exempt =
+        !command.addsData()
+            && request.priority() == Priority.HIGH
+            && byteSize <= SMALL_COMMAND_BYTES;
+    if (bytes > limits.pendingBytesMax() && bytes > byteSize && !exempt) {
       return refuse(
           request,
           byteSize,

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.proto.kvrpcpb.CommandPri;
+import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.metapb.RegionEpoch;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Deadline;
@@ -182,6 +184,54 @@ class WriteSchedulerTest {
     join(first);
     join(second);
     await(() -> submit(new Increment("k")).handle((v, f) -> f == null).join());
+  }
+
+  @Test
+  void admitsALockHeartbeatWhileOtherWritesFillTheByteLimit() {
+    scheduler = scheduler(new SchedulerLimits(100, 16));
+    regions.holdWrites();
+    CompletableFuture<Long> bulk = submit(new Increment("k"));
+    await(() -> regions.heldWrites() == 1);
+    RegionContext normal = request();
+    RegionContext urgent =
+        RegionContext.of(
+            Context.newBuilder()
+                .setRegionId(1)
+                .setRegionEpoch(normal.epoch())
+                .setPeer(normal.peer())
+                .setPriority(CommandPri.High)
+                .build(),
+            normal.deadline());
+
+    assertThat(scheduler.submit(normal, new Heartbeat(), new TestCall()))
+        .isCompletedExceptionally();
+    assertThat(scheduler.submit(urgent, new Increment("other"), new TestCall()))
+        .isCompletedExceptionally();
+    assertThat(join(scheduler.submit(urgent, new Heartbeat(), new TestCall()))).isZero();
+    regions.applyHeld();
+    join(bulk);
+  }
+
+  private record Heartbeat() implements WriteCommand<Long> {
+    @Override
+    public List<Bytes> latchKeys() {
+      return List.of(Bytes.ofUtf8("primary"));
+    }
+
+    @Override
+    public long byteSize() {
+      return 16;
+    }
+
+    @Override
+    public boolean addsData() {
+      return false;
+    }
+
+    @Override
+    public WriteOutcome<Long> evaluate(RegionSnapshot snapshot) {
+      return new WriteOutcome<>(0L, List.of());
+    }
   }
 
   @Test

@@ -1,0 +1,77 @@
+package io.arrowraft.client.retry;
+
+import io.arrowraft.runtime.Deadline;
+import java.time.Duration;
+
+/**
+ * The deadline that all branches of one operation share.
+ *
+ * <p>Unless its patience is {@code NONE}, the timeout starts again whenever the operation makes
+ * progress. It also starts again while the cluster is overloaded, but only until the stall timeout
+ * has passed without progress. A cluster that is down, as opposed to overloaded, therefore still
+ * fails the operation after one timeout.
+ */
+final class TimeBudget {
+  private final Retries retries;
+  private final Duration timeout;
+  private final Patience patience;
+  private final Duration stallTimeout;
+  private final long startNanos;
+  private Deadline deadline;
+  private long progressNanos;
+  private boolean overloaded;
+
+  TimeBudget(Retries retries, Duration timeout, Patience patience, Duration stallTimeout) {
+    this.retries = retries;
+    this.timeout = timeout;
+    this.patience = patience;
+    this.stallTimeout = stallTimeout.compareTo(timeout) > 0 ? stallTimeout : timeout;
+    this.deadline = Deadline.after(timeout, retries.time());
+    this.startNanos = retries.time().nanos();
+    this.progressNanos = startNanos;
+  }
+
+  Deadline deadline() {
+    return deadline;
+  }
+
+  Patience patience() {
+    return patience;
+  }
+
+  void onProgress() {
+    if (patience != Patience.NONE) {
+      progressNanos = retries.time().nanos();
+      overloaded = false;
+      moveTo(Deadline.after(timeout, retries.time()));
+    }
+  }
+
+  /** Overload that another operation has seen counts too: it also delays locks and elections. */
+  void beforeRetry(Duration pause) {
+    if (patience != Patience.NONE && retries.wasOverloadedWithin(timeout.dividedBy(2))) {
+      overloaded = true;
+      moveTo(Deadline.after(pause.plus(timeout), retries.time()).min(stallDeadline()));
+    }
+  }
+
+  private void moveTo(Deadline later) {
+    deadline = later;
+    if (retries.time().nanos() - startNanos > timeout.toNanos() / 2) {
+      retries.onExtended(later);
+    }
+  }
+
+  private Deadline stallDeadline() {
+    return new Deadline(progressNanos + stallTimeout.toNanos());
+  }
+
+  /** Whether it is the stall timeout that ends the operation. */
+  boolean isStalled() {
+    return overloaded && deadline.equals(stallDeadline());
+  }
+
+  Duration stallTimeout() {
+    return stallTimeout;
+  }
+}
