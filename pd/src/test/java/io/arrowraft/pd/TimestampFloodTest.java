@@ -60,7 +60,7 @@ class TimestampFloodTest {
   }
 
   @Test
-  void throttledStreamsTakeTurnsAndKeepTheirOrder() {
+  void throttledStreamsAllProgressAndKeepTheirOrder() {
     Client mixed = new Client();
     flood(Duration.ofSeconds(1));
     mixed.request(20_000);

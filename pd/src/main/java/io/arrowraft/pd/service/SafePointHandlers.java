@@ -128,7 +128,7 @@ final class SafePointHandlers {
               if (result instanceof PdResult.NotOwner other) {
                 throw new RpcException(
                     RpcStatus.PERMISSION_DENIED,
-                    "The service safe point '%s' belongs to %s, and the caller is %s. Use another service id, or ask an administrator to remove it."
+                    "The service safe point '%s' belongs to %s, and the caller is %s. Use another service id, or remove it as an administrator."
                         .formatted(
                             other.hold().service().toStringUtf8(),
                             other.hold().owner(),

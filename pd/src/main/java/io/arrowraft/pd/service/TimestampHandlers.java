@@ -58,7 +58,7 @@ final class TimestampHandlers {
 
   /**
    * One stream. It has one request at the service at a time: this keeps its responses and
-   * timestamps in order, and lets throttled streams take turns.
+   * timestamps in order, and serves throttled streams round-robin.
    */
   private final class Requests implements RpcReceiver<TsoRequest> {
     private final RpcStream<TsoResponse> responses;
@@ -137,7 +137,7 @@ final class TimestampHandlers {
           (last, failure) -> {
             respond(count, last, failure);
             if (waiting) {
-              // In a task of its own, because the service is still serving its queue.
+              // In a separate task, because the service is still serving its queue.
               loop.execute(
                   () -> {
                     waiting = false;

@@ -20,7 +20,7 @@
  *       below the limit; otherwise callers wait.
  *   <li>Allocation moves the physical part at most one tick ahead of where ticks alone would have
  *       moved it. Requests for more than 1,024 timestamps may use only half of that and wait in a
- *       queue of their own, so they cannot delay smaller requests.
+ *       separate queue, so they cannot delay smaller requests.
  *   <li>After its lease the oracle gives out nothing.
  * </ol>
  *

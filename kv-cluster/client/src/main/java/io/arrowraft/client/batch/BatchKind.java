@@ -28,7 +28,7 @@ record BatchKind(FieldDescriptor request, FieldDescriptor response, FieldDescrip
   private static final Set<String> LONG_ANSWERS =
       Set.of("KvScan", "RawScan", "RawBatchScan", "Coprocessor", "KvScanLock");
 
-  /** A store can deny these, and only a call of its own carries the status PERMISSION_DENIED. */
+  /** A store can deny these, and only a unary call carries the status PERMISSION_DENIED. */
   private static final Set<String> DESTRUCTIVE = Set.of("KvDeleteRange", "RawDeleteRange");
 
   private static final Map<String, BatchKind> BY_METHOD = byMethod();

@@ -41,7 +41,7 @@ public enum ErrorCode {
   INVALID_SCHEMA("Correct the definition of the table."),
   REQUEST_REFUSED("The store cannot carry out such a request; see the message."),
   PERMISSION_DENIED(
-      "Use a certificate with the required role, or ask an administrator to grant the permission."),
+      "Use a certificate with the required role, or add the permission to security.client-permissions."),
   CORRUPT_DATA("Stop writing, and check the stores' data."),
   CLIENT_CLOSED("Open a new client."),
   OUTCOME_UNKNOWN("Read the data to find out whether the write took effect.");

@@ -64,7 +64,7 @@ final class BatchedMethods {
     }
   }
 
-  /** A request in a batch needs the same role as a call of its own. */
+  /** A request in a batch needs the same role as the unary call. */
   private static RpcService.UnaryHandler<Message, Message> authorized(
       RpcService.Binding<?, ?> binding) {
     String method = binding.method().fullName();

@@ -25,6 +25,7 @@ import io.arrowraft.proto.pdpb.ChangePeer;
 import io.arrowraft.proto.pdpb.RegionHeartbeatResponse;
 import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.runtime.Deadline;
+import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.consistency.ConsistencyReport;
 import io.arrowraft.server.fakes.RecordingStream;
@@ -116,6 +117,21 @@ class IngestClusterTest {
     }
     assertThat(cluster.world.await(cluster.leaderOf(1).store.checkConsistency(1)).verdict())
         .isEqualTo(ConsistencyReport.Verdict.CONSISTENT);
+  }
+
+  @Test
+  void fileThatIsListedTwiceIsRejectedBeforeItIsProposed() {
+    List<SSTMeta> metas = stage("a", "k1", "v1");
+
+    assertThatThrownBy(() -> ingest(List.of(metas.get(0), metas.get(0))))
+        .cause()
+        .isInstanceOfSatisfying(
+            RpcException.class,
+            rejected -> assertThat(rejected.status()).isEqualTo(RpcStatus.INVALID_ARGUMENT))
+        .hasMessageContaining("listed twice");
+
+    assertThat(ingest(metas).hasError()).isFalse();
+    cluster.replicasAgree(1);
   }
 
   @Test

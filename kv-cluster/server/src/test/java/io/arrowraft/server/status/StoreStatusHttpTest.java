@@ -9,10 +9,14 @@ import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.rpc.http.HttpAnswer;
 import io.arrowraft.rpc.http.HttpRequest;
+import io.arrowraft.runtime.FaultHandler;
+import io.arrowraft.runtime.TaskFailures;
 import io.arrowraft.runtime.security.RoleTable;
 import io.arrowraft.server.region.RegionView;
+import io.arrowraft.server.region.UnavailableReplica;
 import io.arrowraft.server.settings.StoreSettings;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -55,6 +59,28 @@ class StoreStatusHttpTest {
     assertThat(status.get("cluster_id").asText()).isEqualTo("18446744073709551615");
     assertThat(status.get("region_count").asInt()).isEqualTo(2);
     assertThat(status.get("leader_count").asInt()).isEqualTo(1);
+  }
+
+  @Test
+  void statusShowsFailedTasksAndUnavailableReplicas() throws Exception {
+    List<Throwable> fatal = new ArrayList<>();
+    FaultHandler faults = new TaskFailures((component, cause) -> fatal.add(cause), meters);
+    OutOfMemoryError outOfMemory = new OutOfMemoryError();
+    faults.report("loop", new IllegalStateException("expected by this test"));
+    faults.report("loop", outOfMemory);
+    UnavailableReplica replica =
+        new UnavailableReplica(4, UnavailableReplica.State.RESTARTING, "a task failed");
+    store =
+        Optional.of(
+            new StoreStatusHttp.Serving(
+                1, 7, "a:1", List.of(), List.of(replica), Optional.empty()));
+
+    JsonNode status = json(ask("/status"));
+
+    assertThat(fatal).containsExactly(outOfMemory);
+    assertThat(status.get("failed_tasks").asInt()).isEqualTo(2);
+    assertThat(status.get("unavailable_replicas").toString())
+        .isEqualTo("[{\"region_id\":4,\"state\":\"restarting\",\"reason\":\"a task failed\"}]");
   }
 
   @Test
