@@ -15,8 +15,10 @@ import java.util.function.UnaryOperator;
 
 /** Sends seeds and their mutations to a cluster, one at a time, and collects the faults. */
 final class Fuzzer {
-  /** How long a valid request may fail, for example during an election on a busy machine. */
-  static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("fuzz.patience", 30));
+  /**
+   * The time for which a valid request may fail, for example during an election on a busy machine.
+   */
+  static final Duration PATIENCE = Duration.ofSeconds(30);
 
   static final Duration RETRY_PAUSE = Duration.ofMillis(20);
 

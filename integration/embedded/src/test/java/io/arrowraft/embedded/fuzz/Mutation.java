@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
  * @param cost decides whether a short run applies it
  */
 record Mutation<T>(String field, String change, Cost cost, UnaryOperator<T> function) {
-  /** How expensive a mutation is. */
+  /** The cost of sending a mutated request. */
   enum Cost {
     /** Always applied. */
     LOW,

@@ -110,7 +110,7 @@ class RequestFuzzIT {
         .isEmpty();
   }
 
-  /** What the mutated requests have stored in the spare placement driver. */
+  /** Returns the settings that mutated requests have stored in the spare placement driver. */
   private static List<String> settings(Fuzzer fuzzer, FuzzedCluster cluster) {
     return Stream.of(
             "v1/config/schedule",
