@@ -191,6 +191,24 @@ class EtcdClusterTest {
         .getID();
   }
 
+  @Test
+  void cancelsWatchAboveQuota() {
+    PdCluster.Node node = cluster.start().leader();
+    put(node, "w/a", "1");
+    assertThat(node.ask("POST", "/pd/api/v1/config", "{\"quota.max-etcd-watches\":1}").status())
+        .isEqualTo(200);
+    FakeReceiver<WatchResponse> first = new FakeReceiver<>();
+    FakeReceiver<WatchResponse> second = new FakeReceiver<>();
+
+    watch(node, first, WatchCreateRequest.newBuilder());
+    until(() -> !first.messages.isEmpty());
+    watch(node, second, WatchCreateRequest.newBuilder());
+    until(() -> !second.messages.isEmpty());
+
+    assertThat(first.messages.get(0).getCanceled()).isFalse();
+    assertThat(second.messages.get(0).getCancelReason()).contains("quota.max-etcd-watches is 1");
+  }
+
   private RpcStream<WatchRequest> watch(
       PdCluster.Node node, FakeReceiver<WatchResponse> told, WatchCreateRequest.Builder request) {
     RpcStream<WatchRequest> stream = open(node, WatchGrpc.getWatchMethod(), told);
