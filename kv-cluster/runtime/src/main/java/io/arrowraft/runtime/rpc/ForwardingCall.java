@@ -1,6 +1,7 @@
 package io.arrowraft.runtime.rpc;
 
 import io.arrowraft.runtime.Deadline;
+import io.arrowraft.runtime.security.AccessRule;
 import io.arrowraft.runtime.security.Caller;
 import java.util.Optional;
 
@@ -30,6 +31,12 @@ public abstract class ForwardingCall implements RpcCall {
   @Override
   public Caller caller() {
     return call.caller();
+  }
+
+  /** Checks this call's {@link #caller}, which a subclass may override, and not the delegate's. */
+  @Override
+  public final void authorize(String what, AccessRule rule) {
+    RpcCall.super.authorize(what, rule);
   }
 
   @Override
