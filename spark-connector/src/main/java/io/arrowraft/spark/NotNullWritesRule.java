@@ -5,9 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
-import org.apache.spark.sql.catalyst.expressions.KnownNotNull;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.expressions.objects.AssertNotNull;
+import org.apache.spark.sql.catalyst.plans.LeftOuter$;
+import org.apache.spark.sql.catalyst.plans.LeftSingle$;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.RowLevelWrite;
@@ -19,15 +22,28 @@ import scala.Option;
  * Rule that lets aggregates be written to keys and other NOT NULL columns. Spark's push-down makes
  * all results of an aggregation nullable, and then finds that they no longer fit the table. So what
  * is known not to be NULL is said once more, above it.
+ *
+ * <p>Spark has the same bug where it turns a correlated subquery into an outer join, and by then it
+ * has removed its own NOT NULL check. The rule therefore adds a check, not just an annotation.
  */
 final class NotNullWritesRule extends Rule<LogicalPlan> {
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
     return plan instanceof V2WriteCommand write
             && !(write instanceof RowLevelWrite)
-            && write.query().exists(NotNullWritesRule::aggregatesOurTable)
+            && write
+                .query()
+                .exists(
+                    node ->
+                        aggregatesOurTable(node)
+                            || (isOuterJoin(node) && TikvTable.isTargetOf(write)))
         ? (LogicalPlan) write.withNewQuery(withKnownColumns(write.query()))
         : plan;
+  }
+
+  private static boolean isOuterJoin(LogicalPlan node) {
+    return node instanceof Join join
+        && (join.joinType() instanceof LeftOuter$ || join.joinType() instanceof LeftSingle$);
   }
 
   private static boolean aggregatesOurTable(LogicalPlan node) {
@@ -44,7 +60,7 @@ final class NotNullWritesRule extends Rule<LogicalPlan> {
 
   private static Alias known(Attribute column) {
     return new Alias(
-        new KnownNotNull(column),
+        new AssertNotNull(column, Trees.seq(List.of(column.name()))),
         column.name(),
         NamedExpression.newExprId(),
         column.qualifier(),

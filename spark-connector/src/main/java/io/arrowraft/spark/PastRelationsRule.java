@@ -1,7 +1,9 @@
 package io.arrowraft.spark;
 
+import io.arrowraft.spark.options.TikvReadOptions;
 import org.apache.spark.sql.catalyst.plans.logical.AnalysisHelper$;
 import org.apache.spark.sql.catalyst.plans.logical.Command;
+import org.apache.spark.sql.catalyst.plans.logical.InsertIntoStatement;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
@@ -11,12 +13,13 @@ import scala.runtime.AbstractPartialFunction;
 /**
  * Rule that keeps a statement's sources in the past. In a transaction Spark 4.2 loads the tables of
  * a Dataset again by their names alone, which would turn {@code VERSION AS OF} and {@code CHANGES}
- * into the rows of now. It leaves alone a relation that has no name.
+ * into the rows of now. It would also pass option {@code timestamp} on to other references to the
+ * table. It leaves alone a relation that has no name.
  */
 final class PastRelationsRule extends Rule<LogicalPlan> {
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
-    return plan instanceof Command || plan.isStreaming()
+    return plan instanceof Command || plan instanceof InsertIntoStatement || plan.isStreaming()
         ? AnalysisHelper$.MODULE$.allowInvokingTransformsInAnalyzer(
             () -> plan.transformDownWithSubqueries(new DropName()))
         : plan;
@@ -28,7 +31,9 @@ final class PastRelationsRule extends Rule<LogicalPlan> {
       return plan instanceof DataSourceV2Relation relation
           && relation.catalog().isDefined()
           && relation.catalog().get().getClass().getName().equals(TikvCatalog.TRANSACTIONAL)
-          && (!(relation.table() instanceof TikvTable table) || table.isOfThePast());
+          && (!(relation.table() instanceof TikvTable table)
+              || table.isOfThePast()
+              || relation.options().containsKey(TikvReadOptions.TIMESTAMP));
     }
 
     @Override

@@ -20,6 +20,7 @@ public final class TikvSessionExtensions
     extensions.injectPlanNormalizationRule(session -> new ReadTimestampRule());
     extensions.injectPlanNormalizationRule(session -> new ChangeSequenceRule());
     // Hints are resolved before a transaction loads its tables again.
+    extensions.injectHintResolutionRule(RelationOptionsRule::new);
     extensions.injectHintResolutionRule(session -> new PastRelationsRule());
     extensions.injectHintResolutionRule(session -> new StreamStartRule());
     extensions.injectCheckRule(StreamResumeCheck::new);

@@ -79,7 +79,8 @@ final class RandomTerms {
       case 1, 2 -> column(aliases);
       case 3 -> sum(column(aliases), random.nextBoolean() ? literal() : column(aliases));
       case 4 -> coalesce(column(aliases), literal());
-      default -> aggregate(aliases);
+      case 5 -> aggregate(aliases);
+      default -> random.nextBoolean() ? aggregate(aliases) : groupSize(aliases);
     };
   }
 
@@ -194,6 +195,20 @@ final class RandomTerms {
     return new Term<>(
         "%s IN (SELECT %s %s)".formatted(value.sql(), selected.sql(), rows.sql()),
         scope -> any(rows.in(scope).map(equal(value, selected)::in).toList()));
+  }
+
+  /** Unlike a plain count, this is NULL if no row matches, although its column is not nullable. */
+  private Term<Integer> groupSize(List<String> outer) {
+    Term<Integer> group = column(List.of("b"));
+    Term<Boolean> filter = equal(group, column(outer));
+    return new Term<>(
+        "(SELECT int(count(*)) FROM $t b WHERE %s GROUP BY %s)"
+            .formatted(filter.sql(), group.sql()),
+        scope -> {
+          long size =
+              scope.table().stream().filter(row -> filter.holds(scope.with("b", row))).count();
+          return size == 0 ? null : Integer.valueOf((int) size);
+        });
   }
 
   private Term<Integer> aggregate(List<String> outer) {

@@ -74,8 +74,12 @@ class SparkStatementModelIT extends SparkCases {
     for (int step = 0; step < count; step++) {
       splitTable(table, model, random.nextInt(RandomTerms.VALUES));
       Map<String, String> settings = settings(random);
-      settings.forEach(session.conf()::set);
       Statement statement = RandomStatements.next(random, model);
+      if (statement.sql().contains("REPLACE WHERE")) {
+        // Without ANSI mode Spark rejects arithmetic in the filter.
+        settings.put("spark.sql.ansi.enabled", "true");
+      }
+      settings.forEach(session.conf()::set);
       String sql = statement.sql().replace("$t", (random.nextBoolean() ? "c." : "x.") + table);
       String context =
           "-Dstatements.seed=%d -Dstatements.seeds=1 -Dstatements.count=%d%n%s%non %s%nwith %s%n"

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.streaming.Trigger;
 import org.apache.spark.sql.types.StructType;
 import org.junit.jupiter.api.DynamicTest;
@@ -29,6 +31,10 @@ class SparkStatementsIT extends SparkCases {
         dynamicTest("DELETE with a correlated subquery", this::correlatedDelete),
         dynamicTest("UPDATE with correlated subqueries", this::correlatedUpdate),
         dynamicTest("MERGE with correlated subqueries", this::correlatedMerge),
+        dynamicTest("options of a target that is also read", () -> upsertFromItself("c")),
+        dynamicTest("options of a target in a transaction", () -> upsertFromItself("x")),
+        dynamicTest("each reference to a table has its own options", this::optionsPerReference),
+        dynamicTest("a correlated count as a key", this::correlatedCountAsKey),
         dynamicTest("MERGE with uuid() in its source", this::nondeterministicSource),
         dynamicTest("MERGE with uuid() in its actions", this::nondeterministicActions),
         dynamicTest("schema evolution from narrower types", () -> narrowerSource("c")),
@@ -41,6 +47,17 @@ class SparkStatementsIT extends SparkCases {
         dynamicTest("a stream does not redefine a table with rows", this::streamKeepsDefinition),
         dynamicTest("DDL rejects reserved names", this::rejectsReservedNames),
         dynamicTest("a reserved name from the Java API", this::reservedNameFromJava));
+  }
+
+  /** Creates one table at a time: on a busy machine, many at once time out on the id counter. */
+  @Override
+  Dataset<Row> sql(String text) {
+    if (!text.startsWith("CREATE TABLE")) {
+      return super.sql(text);
+    }
+    synchronized (this) {
+      return super.sql(text);
+    }
   }
 
   private String numbers(String table) {
@@ -82,6 +99,34 @@ class SparkStatementsIT extends SparkCases {
         """
             .formatted(t));
     assertRows("TABLE " + t, "1 10 true", "2 20 false", "3 60 null", "4 3 null");
+  }
+
+  private void upsertFromItself(String catalog) {
+    String t = catalog + numbers("upserted_" + catalog).substring(1);
+    sql("INSERT INTO %s WITH (upsert = true) SELECT id + 1, v, note FROM %1$s".formatted(t));
+    assertRows("SELECT id, v FROM " + t, "1 10", "2 10", "3 20", "4 30");
+  }
+
+  private void optionsPerReference() {
+    String t = numbers("referenced");
+    String past = "%s WITH (timestamp = %d)".formatted(t, client.await(client.timestamp()).value());
+    sql("UPDATE " + t + " SET v = 0 WHERE id = 1");
+    assertRows("SELECT v FROM " + past + " EXCEPT SELECT v FROM " + t, "10");
+    assertRows("SELECT v FROM " + t + " WHERE v NOT IN (SELECT v FROM " + past + ")", "0");
+    sql("INSERT INTO x" + t.substring(1) + " SELECT id + 3, v, note FROM x" + past.substring(1));
+    assertRows("SELECT v FROM " + t + " WHERE id = 4", "10");
+    String version = past.substring(1).replace("timestamp", "versionAsOf");
+    sql("INSERT INTO x" + t.substring(1) + " SELECT id + 6, v, note FROM x" + version);
+    assertRows("SELECT v FROM " + t + " WHERE id > 6", "10", "20", "30");
+  }
+
+  private void correlatedCountAsKey() {
+    String t = numbers("counted");
+    String insert =
+        "INSERT INTO %s SELECT (SELECT int(count(*)) FROM %1$s b WHERE b.v = a.id %s), 7, NULL FROM %1$s a WHERE id = 1";
+    assertFails(insert.formatted(t, "GROUP BY b.v"), "NOT_NULL_ASSERT_VIOLATION", "id");
+    sql(insert.formatted(t, ""));
+    assertRows("SELECT id FROM " + t + " WHERE v = 7", "0");
   }
 
   /** The key and the value come from one evaluation of {@code uuid()}. */
