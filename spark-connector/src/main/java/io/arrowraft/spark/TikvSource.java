@@ -113,10 +113,9 @@ public final class TikvSource
   }
 
   private static long stallSeconds(String setting) {
-    return setting == null
-        ? 0
-        : ClusterLocation.stallSeconds(
-            new CaseInsensitiveStringMap(Map.of(TikvReadOptions.STALL_SECONDS, setting)));
+    return ClusterLocation.stallSeconds(
+        new CaseInsensitiveStringMap(
+            setting == null ? Map.of() : Map.of(TikvReadOptions.STALL_SECONDS, setting)));
   }
 
   @Override

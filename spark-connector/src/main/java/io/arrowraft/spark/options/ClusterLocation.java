@@ -1,6 +1,7 @@
 package io.arrowraft.spark.options;
 
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.options.Timeouts;
 import io.arrowraft.runtime.security.SecurityOptions;
 import io.arrowraft.spark.error.TikvException;
 import java.io.Serializable;
@@ -20,23 +21,24 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param ca PEM file with the certificates of those who sign for the cluster; empty: no TLS
  * @param cert PEM file with the own certificate; empty: none
  * @param key PEM file with its key
- * @param stallSeconds how long an operation waits for an overloaded cluster without making
- *     progress; 0 for the default of the client
+ * @param stallSeconds how long an operation waits for an overloaded cluster without making progress
  */
 public record ClusterLocation(
     String pdAddresses, String ca, String cert, String key, long stallSeconds)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
+  private static final long STALL_SECONDS_DEFAULT = Timeouts.defaults().stall().toSeconds();
   private static final long STALL_SECONDS_MAX = Duration.ofDays(1).toSeconds();
 
   public ClusterLocation(String pdAddresses, String ca, String cert, String key) {
-    this(pdAddresses, ca, cert, key, 0);
+    this(pdAddresses, ca, cert, key, STALL_SECONDS_DEFAULT);
   }
 
-  /** The value of the option for the stall timeout; 0 if it is not set. */
+  /** The value of the option for the stall timeout, or its default. */
   public static long stallSeconds(CaseInsensitiveStringMap options) {
-    return TikvReadOptions.number(options, TikvReadOptions.STALL_SECONDS, 0, 1, STALL_SECONDS_MAX);
+    return TikvReadOptions.number(
+        options, TikvReadOptions.STALL_SECONDS, STALL_SECONDS_DEFAULT, 1, STALL_SECONDS_MAX);
   }
 
   public static ClusterLocation of(CaseInsensitiveStringMap options) {
@@ -54,13 +56,13 @@ public record ClusterLocation(
         ca.isEmpty() || (ca.equals(other.ca) && cert.equals(other.cert) && key.equals(other.key));
     return pdAddresses.equals(other.pdAddresses)
         && sameIdentity
-        && (stallSeconds == 0 || stallSeconds == other.stallSeconds);
+        && (stallSeconds == STALL_SECONDS_DEFAULT || stallSeconds == other.stallSeconds);
   }
 
   /** Unlike that of any other place, as a part of a catalog's name. */
   public String name() {
     String address = pdAddresses.replaceAll("[^A-Za-z0-9]", "_");
-    return ca.isEmpty() && stallSeconds == 0
+    return ca.isEmpty() && stallSeconds == STALL_SECONDS_DEFAULT
         ? address
         : address + "_" + Integer.toHexString(hashCode());
   }
@@ -73,7 +75,8 @@ public record ClusterLocation(
     options.put(TikvReadOptions.CERT, cert);
     options.put(TikvReadOptions.KEY, key);
     options.put(
-        TikvReadOptions.STALL_SECONDS, stallSeconds == 0 ? "" : Long.toString(stallSeconds));
+        TikvReadOptions.STALL_SECONDS,
+        stallSeconds == STALL_SECONDS_DEFAULT ? "" : Long.toString(stallSeconds));
     options.values().removeIf(String::isEmpty);
     return options;
   }
@@ -86,9 +89,7 @@ public record ClusterLocation(
     } catch (IllegalArgumentException notAnAddress) {
       throw invalid(TikvReadOptions.PD_ADDRESSES, notAnAddress);
     }
-    if (stallSeconds > 0) {
-      plain = plain.withTimeouts(plain.timeouts().withStall(Duration.ofSeconds(stallSeconds)));
-    }
+    plain = plain.withTimeouts(plain.timeouts().withStall(Duration.ofSeconds(stallSeconds)));
     try {
       return plain.withSecurity(
           SecurityOptions.of(

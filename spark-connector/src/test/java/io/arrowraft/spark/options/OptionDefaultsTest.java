@@ -36,6 +36,7 @@ class OptionDefaultsTest {
           new Option("partition.by-key", "false", "true"),
           new Option("prefetch.batches", "4", "1"),
           new Option("timeout.seconds", "60", "1"),
+          new Option("stall.seconds", "600", "30"),
           new Option("replica.read", "auto", "leader"),
           new Option("freshness.millis", "1000", "1"),
           new Option("hold.seconds.max", "86400", "1"),
