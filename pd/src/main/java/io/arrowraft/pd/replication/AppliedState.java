@@ -101,7 +101,7 @@ final class AppliedState {
         writes.addAll(applyMembership(MembershipChange.decode(entry.data())));
         newMembership = true;
       } else if (entry.data().length > 0) {
-        PdCommand command = PdCommandCodec.decode(UnsafeByteOperations.unsafeWrap(entry.data()));
+        PdCommand command = command(entry);
         Applied applied = state.apply(command);
         writes.addAll(applied.writes());
         result = applied.result();
@@ -136,6 +136,18 @@ final class AppliedState {
     }
     if (etcdRevision != state.etcd().revision()) {
       etcdChanged.run();
+    }
+  }
+
+  /** An entry that cannot be interpreted stops this member, because other members may apply it. */
+  private static PdCommand command(Entry entry) {
+    try {
+      return PdCommandCodec.decode(UnsafeByteOperations.unsafeWrap(entry.data()));
+    } catch (CorruptStateException unreadable) {
+      throw new CorruptStateException(
+          "Log entry %d cannot be interpreted (%s). Upgrade this member if a newer release wrote the entry; otherwise replace the member."
+              .formatted(entry.index(), unreadable.getMessage()),
+          unreadable);
     }
   }
 

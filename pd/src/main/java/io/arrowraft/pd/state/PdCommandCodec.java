@@ -1,5 +1,6 @@
 package io.arrowraft.pd.state;
 
+import io.arrowraft.proto.pd.EtcdCommand;
 import com.google.protobuf.ByteString;
 import io.arrowraft.proto.pd.ChangeSettings;
 import io.arrowraft.proto.pd.ChangeStore;
@@ -129,11 +130,16 @@ public final class PdCommandCodec {
           new PdCommand.MoveMember(m.getMoveMember().getId(), m.getMoveMember().getAddress());
       case RANK_MEMBER ->
           new PdCommand.RankMember(m.getRankMember().getId(), m.getRankMember().getPriority());
-      case ETCD -> new PdCommand.ChangeEtcd(m.getEtcd());
+      case ETCD -> {
+        if (m.getEtcd().getKindCase() == EtcdCommand.KindCase.KIND_NOT_SET) {
+          throw new CorruptStateException("an etcd command of the log has an unknown type");
+        }
+        yield new PdCommand.ChangeEtcd(m.getEtcd());
+      }
       case RAISE_CLUSTER_VERSION ->
           new PdCommand.RaiseClusterVersion(
               ProtocolVersion.parse(m.getRaiseClusterVersion().getVersion()));
-      case KIND_NOT_SET -> throw new CorruptStateException("a command of the log has no kind");
+      case KIND_NOT_SET -> throw new CorruptStateException("a command of the log has an unknown type");
     };
   }
 }

@@ -130,6 +130,15 @@ class PdStateTest {
     }
   }
 
+  @Test
+  void etcdCommandOfUnknownTypeCannotBeDecoded() {
+    ByteString unknown = PdCommandCodec.encode(etcd(EtcdCommand.Builder::clear));
+
+    assertThatThrownBy(() -> PdCommandCodec.decode(unknown))
+        .isInstanceOf(CorruptStateException.class)
+        .hasMessageContaining("unknown type");
+  }
+
   private static PdCommand etcd(Consumer<EtcdCommand.Builder> kind) {
     EtcdCommand.Builder command = EtcdCommand.newBuilder();
     kind.accept(command);

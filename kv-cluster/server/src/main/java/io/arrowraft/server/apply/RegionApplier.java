@@ -19,6 +19,7 @@ import io.arrowraft.server.merge.MergeSource;
 import io.arrowraft.server.region.InvalidCommandException;
 import io.arrowraft.server.region.RegionEvent;
 import io.arrowraft.server.region.RegionObservers;
+import io.arrowraft.server.region.UnreadableEntryException;
 import io.arrowraft.server.replica.ApplyContext;
 import io.arrowraft.server.replica.PeerChanges;
 import io.arrowraft.server.replica.RegionCommandRules;
@@ -153,6 +154,10 @@ public final class RegionApplier {
       } catch (InvalidCommandException invalid) {
         reject(entry, invalid);
         continue;
+      } catch (UnreadableEntryException unreadable) {
+        // The replica stops here. The entries before this one are applied.
+        context.flush(false);
+        throw unreadable;
       }
       run.awaited = awaits(command);
       if (run.awaited.isEmpty() && ingests(command)) {
@@ -189,7 +194,7 @@ public final class RegionApplier {
   /** Validates an entry and returns its command; null for a membership change or an empty entry. */
   private RegionCommand validate(Entry entry) {
     if (entry.type() == EntryType.MEMBERSHIP) {
-      RegionCommandRules.membershipChange(context.region(), entry.data());
+      RegionCommandRules.membershipChange(context.region(), entry.index(), entry.data());
       return null;
     }
     return entry.data().length == 0

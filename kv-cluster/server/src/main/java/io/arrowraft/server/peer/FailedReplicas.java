@@ -4,6 +4,7 @@ import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.NodeFailure;
 import io.arrowraft.server.region.UnavailableReplica;
 import io.arrowraft.server.region.UnavailableReplica.State;
+import io.arrowraft.server.region.UnreadableEntryException;
 import io.micrometer.core.instrument.Gauge;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ final class FailedReplicas {
   private final Map<Long, Integer> times = new TreeMap<>();
 
   /** The failure of each replica that is closed and not yet reopened, by region. */
-  private final Map<Long, String> restarting = new ConcurrentSkipListMap<>();
+  private final Map<Long, RuntimeException> restarting = new ConcurrentSkipListMap<>();
 
   /**
    * @param loop the control loop
@@ -63,12 +64,14 @@ final class FailedReplicas {
     List<UnavailableReplica> found = new ArrayList<>();
     for (RegionPeer peer : context.directory().all()) {
       long id = peer.regionId();
-      String failure = restarting.get(id);
+      RuntimeException failure = restarting.get(id);
       Duration suspended = peer.pipeline().suspendedFor();
       if (context.damaged().contains(id)) {
         found.add(new UnavailableReplica(id, State.DAMAGED, "the replica waits to be replaced"));
+      } else if (failure instanceof UnreadableEntryException) {
+        found.add(new UnavailableReplica(id, State.STALLED, failure.getMessage()));
       } else if (failure != null) {
-        found.add(new UnavailableReplica(id, State.RESTARTING, failure));
+        found.add(new UnavailableReplica(id, State.RESTARTING, failure.toString()));
       } else if (suspended.compareTo(STALLED_AFTER) > 0) {
         String reason = "no entry has been applied for " + suspended.toSeconds() + " s";
         found.add(new UnavailableReplica(id, State.STALLED, reason));
@@ -103,7 +106,7 @@ final class FailedReplicas {
               if (peer.isClosed()) {
                 return;
               }
-              restarting.put(peer.regionId(), cause.toString());
+              restarting.put(peer.regionId(), cause);
               peer.end().close();
               // Nothing of it may be on the way to log or engine when the next one looks at them.
               peer.end()

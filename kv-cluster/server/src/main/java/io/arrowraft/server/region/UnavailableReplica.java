@@ -14,7 +14,10 @@ public record UnavailableReplica(long regionId, State state, String reason) {
     RESTARTING,
     /** Its data or log is corrupt. The replica waits to be replaced. */
     DAMAGED,
-    /** It has waited for more than a minute for a split, a merge or a snapshot to proceed. */
+    /**
+     * It has waited for more than a minute for a split, a merge or a snapshot to proceed, or its
+     * next entry cannot be interpreted.
+     */
     STALLED;
 
     @Override

@@ -17,6 +17,7 @@ import io.arrowraft.raft.core.Entry;
 import io.arrowraft.raft.core.EntryType;
 import io.arrowraft.server.region.CollectStep;
 import io.arrowraft.server.region.InvalidCommandException;
+import io.arrowraft.server.region.UnreadableEntryException;
 import io.arrowraft.server.state.Mutations;
 import io.arrowraft.server.state.Versioned;
 import io.arrowraft.storage.engine.WriteBatch;
@@ -109,9 +110,9 @@ public final class CommandCodec {
     }
     RegionCommand command;
     try {
-      command = RegionCommandRules.decode(entry.data());
-    } catch (InvalidCommandException rejected) {
-      return true; // The applier rejects it, which changes nothing.
+      command = RegionCommandRules.read(entry.index(), entry.data());
+    } catch (UnreadableEntryException unreadable) {
+      return false;
     }
     return command.hasData()
         || command.hasCollect()
@@ -133,8 +134,10 @@ public final class CommandCodec {
     }
     RegionCommand command;
     try {
-      command = RegionCommandRules.decode(entry.data());
+      command = RegionCommandRules.read(entry.index(), entry.data());
       RegionCommandRules.checkMutations(command);
+    } catch (UnreadableEntryException unreadable) {
+      return Optional.empty();
     } catch (InvalidCommandException rejected) {
       return Optional.of(List.of()); // The applier has rejected it.
     }

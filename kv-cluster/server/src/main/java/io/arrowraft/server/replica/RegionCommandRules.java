@@ -10,6 +10,7 @@ import io.arrowraft.proto.store.IngestCommand;
 import io.arrowraft.proto.store.Mutation;
 import io.arrowraft.proto.store.MutationKind;
 import io.arrowraft.proto.store.NewRegion;
+import io.arrowraft.proto.store.PeerChange;
 import io.arrowraft.proto.store.PrepareMergeCommand;
 import io.arrowraft.proto.store.RegionCommand;
 import io.arrowraft.proto.store.SplitCommand;
@@ -18,6 +19,7 @@ import io.arrowraft.raft.core.Membership;
 import io.arrowraft.raft.core.MembershipChange;
 import io.arrowraft.runtime.InvariantViolation;
 import io.arrowraft.server.region.InvalidCommandException;
+import io.arrowraft.server.region.UnreadableEntryException;
 import io.arrowraft.server.state.KeyRanges;
 import io.arrowraft.storage.engine.WriteBatch;
 import java.util.HashSet;
@@ -31,6 +33,9 @@ import java.util.Set;
  * anything. The result depends only on the command and the region's replicated state, so all
  * replicas reject the same entries. Every method throws {@link InvalidCommandException}.
  *
+ * <p>Whether an entry can be interpreted at all depends on the release, so replicas may disagree.
+ * Such an entry causes an {@link UnreadableEntryException} instead, which stops the replica.
+ *
  * <p>A stale epoch does not make a command invalid: the applier rejects such a command with a
  * retryable error. Rules that involve the region therefore apply only when the epoch matches.
  *
@@ -42,21 +47,67 @@ public final class RegionCommandRules {
 
   /** Decodes and validates the data of a committed entry at {@code index}. */
   public static RegionCommand command(Region region, long index, byte[] data) {
-    RegionCommand command = decode(data);
+    RegionCommand command = read(index, data);
     check(region, index, command);
     return command;
   }
 
   /** Decodes and validates the data of a committed membership entry. */
-  public static MembershipChange membershipChange(Region region, byte[] data) {
+  public static MembershipChange membershipChange(Region region, long index, byte[] data) {
     MembershipChange change;
+    List<PeerChange> peers;
     try {
       change = MembershipChange.decode(data);
-    } catch (IllegalArgumentException malformed) {
-      throw new InvalidCommandException("malformed membership change", malformed);
+      peers =
+          change.transition() == MembershipChange.Transition.LEAVE_JOINT
+              ? List.of()
+              : CommandCodec.decodeChangePeers(change.context()).getChangesList();
+    } catch (InvariantViolation | IllegalArgumentException malformed) {
+      throw new UnreadableEntryException(index, malformed.getMessage(), malformed);
+    }
+    for (PeerChange peer : peers) {
+      if (peer.getKind() == PeerChange.Kind.UNRECOGNIZED
+          || peer.getPeer().getRole() == PeerRole.UNRECOGNIZED) {
+        throw new UnreadableEntryException(index, "unknown peer role or kind of change", null);
+      }
     }
     check(region, change);
     return change;
+  }
+
+  /** Decodes the data of an entry in the log. Throws only {@link UnreadableEntryException}. */
+  static RegionCommand read(long index, byte[] data) {
+    RegionCommand command;
+    try {
+      command = CommandCodec.decode(data);
+    } catch (InvariantViolation malformed) {
+      throw new UnreadableEntryException(index, malformed.getMessage(), malformed);
+    }
+    Optional<String> unknown = unknownPart(command);
+    if (unknown.isPresent()) {
+      throw new UnreadableEntryException(index, unknown.get(), null);
+    }
+    return command;
+  }
+
+  private static Optional<String> unknownPart(RegionCommand command) {
+    if (command.getCommandCase() == RegionCommand.CommandCase.COMMAND_NOT_SET) {
+      return Optional.of("unknown command type");
+    }
+    for (Mutation mutation : mutations(command)) {
+      if (mutation.getKind() == MutationKind.UNRECOGNIZED) {
+        return Optional.of("unknown mutation kind " + mutation.getKindValue());
+      }
+      if (mutation.getFamily() == Family.UNRECOGNIZED) {
+        return Optional.of("unknown column family " + mutation.getFamilyValue());
+      }
+    }
+    for (StagedFile file : command.getIngest().getFilesList()) {
+      if (file.getFamily() == Family.UNRECOGNIZED) {
+        return Optional.of("unknown column family " + file.getFamilyValue());
+      }
+    }
+    return Optional.empty();
   }
 
   static RegionCommand decode(byte[] data) {
@@ -69,6 +120,10 @@ public final class RegionCommandRules {
 
   /** Validates a command before it is proposed. This includes all rules of the applier. */
   static void checkProposal(Region region, RegionCommand command) {
+    Optional<String> unknown = unknownPart(command);
+    if (unknown.isPresent()) {
+      throw new InvalidCommandException(unknown.get());
+    }
     check(region, Long.MAX_VALUE, command);
     if (command.getEpoch().getVersion() == region.getRegionEpoch().getVersion()) {
       for (Mutation mutation : mutations(command)) {
@@ -103,7 +158,7 @@ public final class RegionCommandRules {
       case ROLLBACK_MERGE, COMPUTE_HASH, VERIFY_HASH -> {
         // Every value of their fields can be applied.
       }
-      case COMMAND_NOT_SET -> throw invalid("unknown command type");
+      case COMMAND_NOT_SET -> throw new IllegalStateException("unknown command type");
     }
   }
 
@@ -116,12 +171,6 @@ public final class RegionCommandRules {
   /** Independent of the region, because change streams replay entries without knowing its range. */
   static void checkMutations(RegionCommand command) {
     for (Mutation mutation : mutations(command)) {
-      if (mutation.getKind() == MutationKind.UNRECOGNIZED) {
-        throw invalid("unknown mutation kind %d", mutation.getKindValue());
-      }
-      if (mutation.getFamily() == Family.UNRECOGNIZED) {
-        throw invalid("unknown column family %d", mutation.getFamilyValue());
-      }
       if (mutation.getKind() == MutationKind.PUT) {
         checkKeyLength("key", mutation.getKey());
       }
@@ -211,9 +260,6 @@ public final class RegionCommandRules {
   private static void checkIngest(IngestCommand ingest) {
     Set<String> names = new HashSet<>();
     for (StagedFile file : ingest.getFilesList()) {
-      if (file.getFamily() == Family.UNRECOGNIZED) {
-        throw invalid("unknown column family %d", file.getFamilyValue());
-      }
       if (!names.add(file.getName())) {
         throw invalid("file %s is listed twice; list each file once", file.getName());
       }

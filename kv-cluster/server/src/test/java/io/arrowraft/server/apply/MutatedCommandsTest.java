@@ -16,6 +16,7 @@ import io.arrowraft.server.consistency.RegionHasher;
 import io.arrowraft.server.merge.MergeApply;
 import io.arrowraft.server.merge.MergeSource;
 import io.arrowraft.server.region.RegionObservers;
+import io.arrowraft.server.region.UnreadableEntryException;
 import io.arrowraft.server.replica.CommandCodec;
 import io.arrowraft.server.replica.PeerChanges;
 import io.arrowraft.server.state.Counts;
@@ -27,9 +28,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Applies logs of valid and mutated commands to two replicas. Applying must never throw, both
- * replicas must reach the same state, and that state must be one that the rest of the store can
- * use. Set {@code commands.seed} and {@code commands.logs} to explore further.
+ * Applies logs of valid and mutated commands to two replicas. Applying may throw only for an entry
+ * that cannot be interpreted, both replicas must reach the same state, and that state must be one
+ * that the rest of the store can use. Set {@code commands.seed} and {@code commands.logs} to
+ * explore further.
  */
 class MutatedCommandsTest {
   private static final long SEED = Long.getLong("commands.seed", 1);
@@ -56,10 +58,19 @@ class MutatedCommandsTest {
   private void applyLog(CommandGenerator generator) {
     TestReplica first = new TestReplica(1, PEER);
     TestReplica second = new TestReplica(2, PEER + 1);
-    for (int i = 1; i <= ENTRIES_PER_LOG; i++) {
+    long next = InitialLog.INDEX + 1;
+    for (int i = 0; i < ENTRIES_PER_LOG; i++) {
       Region before = first.applier.region();
-      Entry entry = generator.next(before, InitialLog.INDEX + i);
-      ApplyResult one = first.apply(entry);
+      Entry entry = generator.next(before, next++);
+      ApplyResult one;
+      try {
+        one = first.apply(entry);
+      } catch (UnreadableEntryException stopped) {
+        assertThat(first.applier.appliedIndex()).isEqualTo(entry.index() - 1);
+        assertThat(first.applier.region()).isEqualTo(before);
+        next--; // Another entry takes its place, so that the log stays long.
+        continue;
+      }
       ApplyResult other = second.apply(entry);
 
       assertThat(other.region()).isEqualTo(one.region());

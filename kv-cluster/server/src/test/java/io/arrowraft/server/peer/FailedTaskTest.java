@@ -5,20 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.proto.metapb.Region;
+import io.arrowraft.proto.metapb.RegionEpoch;
 import io.arrowraft.proto.store.CommitMergeCommand;
 import io.arrowraft.proto.store.LoggedEntry;
+import io.arrowraft.proto.store.RegionCommand;
+import io.arrowraft.proto.store.SplitCommand;
 import io.arrowraft.server.apply.RegionFixture;
 import io.arrowraft.server.region.InvalidCommandException;
 import io.arrowraft.server.region.RegionEvent;
 import io.arrowraft.server.region.UnavailableReplica;
 import io.arrowraft.server.region.UnavailableReplica.State;
+import io.arrowraft.server.region.UnreadableEntryException;
 import io.arrowraft.server.replica.CommandCodec;
+import io.arrowraft.server.state.RegionRecords;
+import io.arrowraft.server.state.Versioned;
 import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.WriteBatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Invalid commands and failed tasks lead to a state that is defined and visible. */
 class FailedTaskTest {
@@ -78,11 +86,48 @@ class FailedTaskTest {
     cluster.mustPut(1, "z", "3");
   }
 
-  @Test
-  void malformedEntryInTheLogIsReportedAndSkipped() {
-    cluster.mustPut(1, "k", "before");
+  static List<byte[]> unreadableEntries() {
+    RegionCommand.Builder kind = RegionCommand.newBuilder();
+    kind.getDataBuilder().addMutationsBuilder().setKindValue(99);
+    RegionCommand.Builder family = RegionCommand.newBuilder();
+    family.getCollectBuilder().addMutationsBuilder().setFamilyValue(99);
+    RegionCommand.Builder file = RegionCommand.newBuilder();
+    file.getIngestBuilder().addFilesBuilder().setFamilyValue(99);
+    return List.of(
+        bytes("not a command"),
+        Versioned.encode(RegionCommand.getDefaultInstance()),
+        Versioned.encode(kind.build()),
+        Versioned.encode(family.build()),
+        Versioned.encode(file.build()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("unreadableEntries")
+  void entryThatCannotBeInterpretedStopsOnlyItsReplica(byte[] entry) {
+    cluster.split(1, "m");
+    cluster.mustPut(1, "z", "before");
     cluster.crash(node);
-    cluster.appendToLog(node, 1, bytes("not a command"));
+    cluster.appendToLog(node, 1, entry);
+    long index = node.logs.load(1).orElseThrow().lastIndex();
+    cluster.start(node);
+
+    cluster.world.run(Duration.ofSeconds(30));
+    cluster.world.until("the report", TIMEOUT, () -> gauge(State.STALLED) == 1);
+
+    assertThat(node.store.unavailable().get(0).reason())
+        .contains("Log entry " + index + " cannot be interpreted");
+    assertThat(RegionRecords.applyState(node.engine, 1).orElseThrow().getAppliedIndex())
+        .isEqualTo(index - 1);
+    assertThat(failures).isNotEmpty().hasOnlyElementsOfType(UnreadableEntryException.class);
+    cluster.mustPut(cluster.regionOf("a"), "a", "after");
+  }
+
+  @Test
+  void invalidEntryInTheLogIsReportedAndSkipped() {
+    cluster.mustPut(1, "k", "before");
+    RegionEpoch epoch = node.regions().region(1).orElseThrow().region().getRegionEpoch();
+    cluster.crash(node);
+    cluster.appendToLog(node, 1, CommandCodec.split(epoch, SplitCommand.getDefaultInstance()));
     cluster.start(node);
 
     cluster.mustPut(1, "k", "after");
