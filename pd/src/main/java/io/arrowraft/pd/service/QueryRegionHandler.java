@@ -9,6 +9,7 @@ import io.arrowraft.proto.pdpb.QueryRegionRequest;
 import io.arrowraft.proto.pdpb.QueryRegionResponse;
 import io.arrowraft.proto.pdpb.RegionResponse;
 import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.rpc.limits.PacedStream;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
@@ -39,7 +40,7 @@ final class QueryRegionHandler {
   void bind(Bindings bindings) {
     bindings.service().stream(
         RpcMethods.of(PDGrpc.getQueryRegionMethod()),
-        (responses, call) -> new Requests(responses, call, bindings.loop()));
+        PacedStream.of((responses, call) -> new Requests(responses, call, bindings.loop())));
   }
 
   private QueryRegionResponse answer(QueryRegionRequest request, RpcCall call) {

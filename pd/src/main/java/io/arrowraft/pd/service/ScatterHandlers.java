@@ -12,8 +12,10 @@ import io.arrowraft.proto.pdpb.ResponseHeader;
 import io.arrowraft.proto.pdpb.ScatterRegionRequest;
 import io.arrowraft.proto.pdpb.ScatterRegionResponse;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Spreading regions on request, and what became of it. */
@@ -40,7 +42,8 @@ final class ScatterHandlers {
 
   @SuppressWarnings("deprecation") // Older clients name one region in the old field.
   private ScatterRegionResponse scatter(ScatterRegionRequest request, ResponseHeader ok) {
-    List<Long> ids = new ArrayList<>(request.getRegionsIdList());
+    // Placing a region is expensive, and repeated ids would block the loop for seconds.
+    Set<Long> ids = new LinkedHashSet<>(request.getRegionsIdList());
     if (ids.isEmpty()) {
       ids.add(request.getRegionId() != 0 ? request.getRegionId() : request.getRegion().getId());
     }

@@ -45,6 +45,15 @@ final class SplitHandlers {
   /** Left of a caller's time for the answer to travel. */
   private static final Duration ANSWER_MARGIN = Duration.ofMillis(100);
 
+  /** A split that is not reported within this time is assumed to have failed. */
+  private static final Duration GRANT_LIFETIME = Duration.ofMinutes(1);
+
+  /** A split that has received ids. */
+  private record Grant(Region region, int splits, Deadline expiry) {}
+
+  /** By region id. */
+  private final Map<Long, Grant> granted = new TreeMap<>();
+
   private final LeaderState leader;
   private final EventLoop loop;
   private final TimeSource time;
@@ -87,8 +96,12 @@ final class SplitHandlers {
           "a split needs at least one new region and one peer, but the request has %d and %d"
               .formatted(splits, peers));
     }
+    Map<Long, Long> unreported = unreportedRegions(request.getRegion().getId());
     for (Peer peer : request.getRegion().getPeersList()) {
-      long total = (long) leader.regions().storePeers(peer.getStoreId()).regions() + splits;
+      long total =
+          leader.regions().storePeers(peer.getStoreId()).regions()
+              + unreported.getOrDefault(peer.getStoreId(), 0L)
+              + splits;
       Optional<String> exceeded = Quota.REGIONS_PER_STORE.check(total, leader.config());
       if (exceeded.isPresent()) {
         throw new RpcException(RpcStatus.INVALID_ARGUMENT, exceeded.get());
@@ -108,6 +121,11 @@ final class SplitHandlers {
                       "region " + known.id() + " has been split since: its epoch is old"))
               .build());
     }
+    // Only one split of a region can succeed in each epoch, and it may be the largest.
+    granted.merge(
+        request.getRegion().getId(),
+        new Grant(request.getRegion(), splits, Deadline.after(GRANT_LIFETIME, time)),
+        (earlier, later) -> earlier.splits() > later.splits() ? earlier : later);
     return leader
         .ids()
         .next((long) splits * (1 + peers))
@@ -124,6 +142,34 @@ final class SplitHandlers {
               }
               return response.build();
             });
+  }
+
+  /**
+   * Returns the number of regions, by store, that granted splits may still create. Without them,
+   * each of many concurrent splits would pass the quota on its own.
+   *
+   * @param exceptOf a region whose earlier grant is being replaced
+   */
+  private Map<Long, Long> unreportedRegions(long exceptOf) {
+    granted.values().removeIf(grant -> grant.expiry().isExpired(time) || isReported(grant));
+    Map<Long, Long> byStore = new TreeMap<>();
+    for (Grant grant : granted.values()) {
+      if (grant.region().getId() != exceptOf) {
+        for (Peer peer : grant.region().getPeersList()) {
+          byStore.merge(peer.getStoreId(), (long) grant.splits(), Long::sum);
+        }
+      }
+    }
+    return byStore;
+  }
+
+  private boolean isReported(Grant grant) {
+    long version = grant.region().getRegionEpoch().getVersion();
+    return leader
+        .regions()
+        .find(grant.region().getId())
+        .filter(known -> Long.compareUnsigned(known.epoch().getVersion(), version) > 0)
+        .isPresent();
   }
 
   private void report(List<Region> regions) {

@@ -8,6 +8,7 @@ import io.arrowraft.proto.pdpb.Timestamp;
 import io.arrowraft.proto.pdpb.TsoRequest;
 import io.arrowraft.proto.pdpb.TsoResponse;
 import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.rpc.limits.PacedStream;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
@@ -33,7 +34,7 @@ final class TimestampHandlers {
   void bind(Bindings bindings) {
     bindings.service().stream(
         RpcMethods.of(PDGrpc.getTsoMethod()),
-        (responses, call) -> new Requests(responses, call, bindings.loop()));
+        PacedStream.of((responses, call) -> new Requests(responses, call, bindings.loop())));
     bindings.always(
         PDGrpc.getGetMinTSMethod(),
         GetMinTSRequest::getHeader,

@@ -1,10 +1,10 @@
 package io.arrowraft.pd.state;
 
-import io.arrowraft.proto.pd.EtcdCommand;
 import com.google.protobuf.ByteString;
 import io.arrowraft.proto.pd.ChangeSettings;
 import io.arrowraft.proto.pd.ChangeStore;
 import io.arrowraft.proto.pd.Command;
+import io.arrowraft.proto.pd.EtcdCommand;
 import io.arrowraft.runtime.rpc.ProtocolVersion;
 import java.util.Map;
 import java.util.Optional;
@@ -139,7 +139,8 @@ public final class PdCommandCodec {
       case RAISE_CLUSTER_VERSION ->
           new PdCommand.RaiseClusterVersion(
               ProtocolVersion.parse(m.getRaiseClusterVersion().getVersion()));
-      case KIND_NOT_SET -> throw new CorruptStateException("a command of the log has an unknown type");
+      case KIND_NOT_SET ->
+          throw new CorruptStateException("a command of the log has an unknown type");
     };
   }
 }

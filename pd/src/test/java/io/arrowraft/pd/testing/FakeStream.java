@@ -9,6 +9,7 @@ import java.util.List;
 public final class FakeStream<T> implements RpcStream<T> {
   public final List<T> sent = new ArrayList<>();
   public int requested;
+  public boolean ready = true;
   public boolean completed;
   public RpcException failure;
 
@@ -19,7 +20,7 @@ public final class FakeStream<T> implements RpcStream<T> {
 
   @Override
   public boolean isReady() {
-    return true;
+    return ready;
   }
 
   @Override

@@ -123,7 +123,9 @@ public final class GrpcRpcServers implements RpcServers {
             .maxConcurrentCallsPerConnection(options.callsPerConnectionMax())
             .permitKeepAliveTime(1, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true)
-            .addService(new HealthStatusManager().getHealthService());
+            .addService(
+                RequestMarshaller.checked(
+                    new HealthStatusManager().getHealthService().bindService()));
     meters.ifPresent(
         registry -> builder.intercept(new MetricCollectingServerInterceptor(registry)));
     services.forEach(service -> builder.addService(definition(service, ioThreads)));
@@ -147,7 +149,7 @@ public final class GrpcRpcServers implements RpcServers {
       RpcService.Binding<Q, R> binding,
       IoThreads ioThreads) {
     builder.addMethod(
-        RpcMethods.descriptor(binding.method()),
+        RequestMarshaller.checked(RpcMethods.descriptor(binding.method())),
         binding.unary() != null
             ? new UnaryServerCall<>(binding.unary(), time, ioThreads)
             : new StreamServerCall<>(

@@ -1,5 +1,6 @@
 package io.arrowraft.rpc.grpc;
 
+import io.arrowraft.rpc.grpc.RequestMarshaller.Parsed;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcReceiver;
@@ -13,7 +14,7 @@ import io.grpc.Status;
 import java.util.concurrent.Executor;
 
 /** Serves one method in which a side streams. */
-final class StreamServerCall<Q, R> implements ServerCallHandler<Q, R> {
+final class StreamServerCall<Q, R> implements ServerCallHandler<Parsed<Q>, R> {
   private final RpcService.StreamHandler<Q, R> handler;
   private final TimeSource time;
   private final IoThreads ioThreads;
@@ -25,7 +26,7 @@ final class StreamServerCall<Q, R> implements ServerCallHandler<Q, R> {
   }
 
   @Override
-  public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
+  public ServerCall.Listener<Parsed<Q>> startCall(ServerCall<Parsed<Q>, R> call, Metadata headers) {
     GrpcCall context = new GrpcCall(call, headers, time);
     IoThread thread = ioThreads.here();
     ServerStream<R> responses = new ServerStream<>(call, thread);
@@ -38,25 +39,47 @@ final class StreamServerCall<Q, R> implements ServerCallHandler<Q, R> {
       return new ServerCall.Listener<>() {};
     }
     return new ServerCall.Listener<>() {
+      /** The handler has been notified of a rejected message, and receives nothing after that. */
+      private boolean rejected;
+
       @Override
-      public void onMessage(Q message) {
-        serve(() -> requests.onMessage(message));
+      public void onMessage(Parsed<Q> message) {
+        if (rejected) {
+          return;
+        }
+        RpcException rejection = message.rejection();
+        if (rejection == null) {
+          serve(() -> requests.onMessage(message.request()));
+          return;
+        }
+        rejected = true;
+        serve(
+            () -> {
+              responses.fail(rejection);
+              requests.onError(rejection);
+            });
       }
 
       @Override
       public void onHalfClose() {
-        serve(requests::onComplete);
+        if (!rejected) {
+          serve(requests::onComplete);
+        }
       }
 
       @Override
       public void onReady() {
-        requests.onReady();
+        if (!rejected) {
+          requests.onReady();
+        }
       }
 
       @Override
       public void onCancel() {
         context.cancel();
-        requests.onError(new RpcException(RpcStatus.CANCELLED, "cancelled by the caller"));
+        if (!rejected) {
+          requests.onError(new RpcException(RpcStatus.CANCELLED, "cancelled by the caller"));
+        }
         context.end();
       }
 

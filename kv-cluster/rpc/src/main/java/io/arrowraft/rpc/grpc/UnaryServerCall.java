@@ -1,5 +1,6 @@
 package io.arrowraft.rpc.grpc;
 
+import io.arrowraft.rpc.grpc.RequestMarshaller.Parsed;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcService;
@@ -11,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Serves one unary method. */
-final class UnaryServerCall<Q, R> implements ServerCallHandler<Q, R> {
+final class UnaryServerCall<Q, R> implements ServerCallHandler<Parsed<Q>, R> {
   private final RpcService.UnaryHandler<Q, R> handler;
   private final TimeSource time;
   private final IoThreads ioThreads;
@@ -23,15 +24,15 @@ final class UnaryServerCall<Q, R> implements ServerCallHandler<Q, R> {
   }
 
   @Override
-  public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
+  public ServerCall.Listener<Parsed<Q>> startCall(ServerCall<Parsed<Q>, R> call, Metadata headers) {
     GrpcCall context = new GrpcCall(call, headers, time);
     // Two, so that the end of the request direction is seen without another round.
     call.request(2);
     return new ServerCall.Listener<>() {
-      private Q request;
+      private Parsed<Q> request;
 
       @Override
-      public void onMessage(Q message) {
+      public void onMessage(Parsed<Q> message) {
         request = message;
       }
 
@@ -66,15 +67,15 @@ final class UnaryServerCall<Q, R> implements ServerCallHandler<Q, R> {
     };
   }
 
-  private CompletionStage<R> invoke(Q request, GrpcCall context) {
+  private CompletionStage<R> invoke(Parsed<Q> request, GrpcCall context) {
     try {
-      return handler.handle(request, context);
+      return handler.handle(request.orThrow(), context);
     } catch (RuntimeException failure) {
       return CompletableFuture.failedFuture(failure);
     }
   }
 
-  private void answer(ServerCall<Q, R> call, R answer, Throwable failure) {
+  private void answer(ServerCall<?, R> call, R answer, Throwable failure) {
     if (call.isCancelled()) {
       return;
     }

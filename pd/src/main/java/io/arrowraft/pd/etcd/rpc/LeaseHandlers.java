@@ -16,6 +16,7 @@ import io.arrowraft.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.arrowraft.proto.pd.EtcdCommand;
 import io.arrowraft.proto.pd.EtcdLease;
 import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.rpc.limits.PacedStream;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.rpc.RpcService;
@@ -71,7 +72,9 @@ final class LeaseHandlers {
     LeaderCalls.Asked<LeaseKeepAliveRequest, LeaseKeepAliveResponse> leaders =
         calls.serve(
             KEEP_ALIVE, request -> CompletableFuture.completedFuture(keepAlive(request)), true);
-    service.stream(KEEP_ALIVE, (responses, call) -> new AnswerInTurn<>(responses, leaders, call));
+    service.stream(
+        KEEP_ALIVE,
+        PacedStream.of((responses, call) -> new AnswerInTurn<>(responses, leaders, call)));
   }
 
   private CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {

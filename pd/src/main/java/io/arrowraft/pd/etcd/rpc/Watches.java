@@ -9,6 +9,7 @@ import io.arrowraft.proto.etcdserverpb.WatchGrpc;
 import io.arrowraft.proto.etcdserverpb.WatchRequest;
 import io.arrowraft.proto.etcdserverpb.WatchResponse;
 import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.rpc.limits.PacedStream;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcReceiver;
@@ -50,8 +51,9 @@ final class Watches {
   void bind(RpcService.Builder service) {
     service.stream(
         RpcMethods.of(WatchGrpc.getWatchMethod()),
-        (responses, call) ->
-            open(responses, call.header("hasleader").filter("true"::equals).isPresent()));
+        PacedStream.of(
+            (responses, call) ->
+                open(responses, call.header("hasleader").filter("true"::equals).isPresent())));
   }
 
   /** Takes a client's requests. */
