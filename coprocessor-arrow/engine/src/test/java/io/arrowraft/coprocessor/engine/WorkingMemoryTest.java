@@ -6,6 +6,7 @@ import static io.arrowraft.coprocessor.plan.Expression.predicate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.Expression;
@@ -26,6 +27,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.apache.arrow.memory.OutOfMemoryException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -169,6 +171,14 @@ class WorkingMemoryTest {
     assertThat(limits.within(1 << 20).totalBytesMax())
         .as("the largest row still fits")
         .isEqualTo(64 << 20);
+  }
+
+  @Test
+  void failsOnlyThePlanWhenItsBudgetHasRoomButTheHeapDoesNot() {
+    MemoryBudget budget = new MemoryBudget(Long.MAX_VALUE, Long.MAX_VALUE, memory, false);
+    // The JVM rejects an array of this length with OutOfMemoryError, whatever its heap size.
+    assertThatThrownBy(() -> budget.bytes(Integer.MAX_VALUE))
+        .isInstanceOf(OutOfMemoryException.class);
   }
 
   @Test

@@ -220,7 +220,8 @@ public final class CoprocessorEndpoint implements AutoCloseable {
                     .apply(wiring.regions().readFailure(work.region().regionId(), failure)),
             wiring.counters(),
             () -> {
-              release(job);
+              open.decrementAndGet();
+              job.memory().closeAfter(work.call(), sink.unsentBytes());
               deadline.get().cancel();
             });
     PlanExecution execution =
@@ -281,6 +282,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
             new MvccRowSource.Limits(
                 EnginePlanCursor.settlesMidway(plan) ? config.segmentBytesMax() : Long.MAX_VALUE,
                 paging > 0 ? paging : Long.MAX_VALUE));
+    source.onCheck(execution::onKernelCheck);
     source.serve(job.plan(), snapshot.region().getId());
     wiring
         .columnar()

@@ -37,6 +37,7 @@ final class MvccRowSource implements RowSource, AutoCloseable {
   private final ScanBuffers buffers;
   private final io.arrowraft.storage.mvcc.KeyValueBatch rows;
   private final PlanMemory memory;
+  private Runnable onCheck = () -> {};
   private long regionId;
   private long rowsAllowed = Long.MAX_VALUE;
   private long accountedBytes;
@@ -126,7 +127,16 @@ final class MvccRowSource implements RowSource, AutoCloseable {
 
   @Override
   public boolean isCancelled() {
-    return options.cancelled().getAsBoolean();
+    if (options.cancelled().getAsBoolean()) {
+      return true;
+    }
+    onCheck.run();
+    return false;
+  }
+
+  /** Sets what runs whenever the engine checks for cancellation; it may throw to stop the plan. */
+  void onCheck(Runnable action) {
+    onCheck = action;
   }
 
   /** Tells it whom it serves: rows name their region, and a plan may want few of them read. */

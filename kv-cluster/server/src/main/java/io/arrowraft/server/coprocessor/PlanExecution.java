@@ -6,7 +6,6 @@ import io.arrowraft.proto.coprocessor.Response;
 import io.arrowraft.proto.kvrpcpb.ExecDetailsV2;
 import io.arrowraft.proto.kvrpcpb.ScanDetailV2;
 import io.arrowraft.proto.kvrpcpb.TimeDetailV2;
-import io.arrowraft.runtime.HoldingTask;
 import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.server.region.BusyCause;
@@ -95,9 +94,14 @@ final class PlanExecution {
     return cancellation.get() != null;
   }
 
+  /** Called on the plan's worker; see {@link PlanScheduler.Ticket#onKernelCheck}. */
+  void onKernelCheck() {
+    ticket.onKernelCheck();
+  }
+
   private void runOnWorker() {
     try {
-      ticket.submit(new HoldingTask(this::run, this::end));
+      ticket.submit(this::run, this::end);
     } catch (RejectedExecutionException full) {
       if (!ended) {
         refuse(RegionErrors.serverIsBusy(BusyCause.QUEUE_FULL, "too many plans are waiting"));

@@ -1,6 +1,7 @@
 package io.arrowraft.server.coprocessor;
 
 import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
+import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.server.flow.MemoryClaim;
 
 /**
@@ -22,6 +23,16 @@ record PlanMemory(MemoryClaim claim) implements MemoryAccount, AutoCloseable {
   @Override
   public void shrink(long bytes) {
     claim.shrink(bytes);
+  }
+
+  /** Releases everything but {@code unsentBytes}, which the transport holds until the call ends. */
+  void closeAfter(RpcCall call, long unsentBytes) {
+    claim.settle(unsentBytes);
+    if (claim.isCounted()) {
+      call.onEnd(claim::close);
+    } else {
+      claim.close();
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.arrowraft.server.coprocessor;
 
+import io.arrowraft.runtime.HoldingTask;
 import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.WorkerPool;
@@ -11,6 +12,8 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
@@ -20,12 +23,24 @@ import java.util.function.LongSupplier;
  * <p>Plans run in time slices. A <em>light</em> one is admitted at once. After {@link #LIGHT_COST}
  * it is <em>heavy</em>: it sinks by one priority, so that light ones overtake it, and goes on only
  * with a permit. Permits are given in order of arrival, so that few hash tables grow at a time;
- * there is one for each worker, and half as many while the store serves writes. Safe for use by any
- * thread.
+ * there is one for each worker, and half as many while the store serves writes. A plan that has had
+ * its permit for {@link #PERMIT_COST} passes it on to a waiting plan.
+ *
+ * <p>A kernel cannot yield its worker, and one row can keep it busy for minutes. Such a plan is
+ * <em>blocking</em>. It loses its permit, and it is rejected as "server is busy" if it would keep
+ * the last worker from other plans. Safe for use by any thread.
  */
 final class PlanScheduler {
   static final Duration SLICE = Duration.ofMillis(5);
   static final Duration LIGHT_COST = Duration.ofMillis(25);
+
+  private static final Duration PERMIT_COST = Duration.ofSeconds(2);
+
+  /** A plan is blocking when its kernels have run for this long without a yield point. */
+  private static final Duration BLOCKING_AFTER = Duration.ofSeconds(1);
+
+  /** Requires millions of steps, so that a pause of the process alone marks no plan as blocking. */
+  private static final int CHECKS_PER_CLOCK_READ = 64;
 
   /** Heavy plans that may wait for each worker; more are refused as "server is busy". */
   static final int WAITING_PER_WORKER = 32;
@@ -37,7 +52,10 @@ final class PlanScheduler {
   private final TimeSource time;
   private final LongSupplier writes;
 
+  private final AtomicInteger queuedTurns = new AtomicInteger();
+
   // Guarded by the monitor.
+  private int blocking;
   private final Set<Ticket> permitted = new LinkedHashSet<>();
   private final Set<Ticket> waiting = new LinkedHashSet<>();
   private long writesSeen;
@@ -70,6 +88,9 @@ final class PlanScheduler {
     private long costNanos;
     private long sliceNanos;
     private long chargedUntilNanos;
+    private long costAtPermitNanos;
+    private int kernelChecks;
+    private boolean isBlocking;
 
     private Ticket(Priority priority, Runnable onPermit) {
       this.priority = priority;
@@ -77,9 +98,20 @@ final class PlanScheduler {
     }
 
     /** Queues a turn, as {@link WorkerPool#execute} does. */
-    void submit(Runnable turn) {
+    void submit(Runnable turn, Runnable dropped) {
       Priority lower = priority == Priority.HIGH ? Priority.NORMAL : Priority.LOW;
-      workers.execute(turn, isHeavy() ? lower : priority);
+      Runnable counted =
+          () -> {
+            queuedTurns.decrementAndGet();
+            turn.run();
+          };
+      queuedTurns.incrementAndGet();
+      try {
+        workers.execute(new HoldingTask(counted, dropped), isHeavy() ? lower : priority);
+      } catch (RejectedExecutionException full) {
+        queuedTurns.decrementAndGet();
+        throw full;
+      }
     }
 
     /** Begins a slice; {@code false} if the plan has to wait for a permit. */
@@ -99,6 +131,36 @@ final class PlanScheduler {
       costNanos += now - chargedUntilNanos;
       sliceNanos += now - chargedUntilNanos;
       chargedUntilNanos = now;
+      endBlocking();
+    }
+
+    /**
+     * Called whenever a kernel checks for cancellation.
+     *
+     * @throws io.arrowraft.server.region.RegionErrorException if the plan must free its worker
+     */
+    void onKernelCheck() {
+      if (isBlocking
+          || ++kernelChecks % CHECKS_PER_CLOCK_READ != 0
+          || time.nanos() - chargedUntilNanos < BLOCKING_AFTER.toNanos()) {
+        return;
+      }
+      isBlocking = tryAddBlocking();
+      remove(this);
+      grant(this);
+      if (!isBlocking && queuedTurns.get() > 0) {
+        throw RegionErrors.serverIsBusy(
+            BusyCause.QUEUE_FULL,
+            "too many plans need more than a second for one batch of rows; retry later, or use shorter search patterns");
+      }
+    }
+
+    private void endBlocking() {
+      kernelChecks = 0;
+      if (isBlocking) {
+        isBlocking = false;
+        removeBlocking();
+      }
     }
 
     boolean isSliceOver() {
@@ -111,6 +173,7 @@ final class PlanScheduler {
 
     /** Gives up the permit, or the wait for it. Idempotent. */
     void release() {
+      endBlocking();
       if (isHeavy()) {
         remove(this);
         grant(this);
@@ -124,16 +187,33 @@ final class PlanScheduler {
 
   private synchronized void enqueue(Ticket ticket) {
     if (permitted.contains(ticket)) {
-      if (permitted.size() > permits()) {
+      if (permitted.size() > permits()
+          || (!waiting.isEmpty()
+              && ticket.costNanos - ticket.costAtPermitNanos >= PERMIT_COST.toNanos())) {
         permitted.remove(ticket);
         waiting.add(ticket);
+        ticket.costAtPermitNanos = ticket.costNanos;
       }
     } else if (waiting.contains(ticket) || waiting.size() < WAITING_PER_WORKER * threads) {
       waiting.add(ticket);
+      ticket.costAtPermitNanos = ticket.costNanos;
     } else {
       throw RegionErrors.serverIsBusy(
           BusyCause.QUEUE_FULL, waiting.size() + " heavy plans wait already");
     }
+  }
+
+  /** One plan may always block, so that expensive plans complete one after another. */
+  private synchronized boolean tryAddBlocking() {
+    if (blocking >= Math.max(1, threads - 1)) {
+      return false;
+    }
+    blocking++;
+    return true;
+  }
+
+  private synchronized void removeBlocking() {
+    blocking--;
   }
 
   private synchronized void remove(Ticket ticket) {

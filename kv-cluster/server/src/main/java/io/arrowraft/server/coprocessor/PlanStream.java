@@ -11,6 +11,7 @@ final class PlanStream implements CoprocessorEndpoint.Stream, ResponseSink {
   private final RpcStream<Response> responses;
   private PlanExecution execution;
   private RpcException cancelled;
+  private volatile long lastBatchBytes;
 
   PlanStream(RpcStream<Response> responses) {
     this.responses = responses;
@@ -57,7 +58,15 @@ final class PlanStream implements CoprocessorEndpoint.Stream, ResponseSink {
 
   @Override
   public void send(Response response) {
+    if (!response.getData().isEmpty()) {
+      lastBatchBytes = response.getData().size();
+    }
     responses.send(response);
+  }
+
+  @Override
+  public long unsentBytes() {
+    return responses.isReady() ? 0 : lastBatchBytes;
   }
 
   @Override

@@ -10,6 +10,11 @@ interface ResponseSink {
 
   void send(Response response);
 
+  /** The bytes that the transport may still hold because the receiver has not read them. */
+  default long unsentBytes() {
+    return 0;
+  }
+
   void complete();
 
   void fail(RpcException failure);

@@ -34,7 +34,7 @@
  *   <li>No more batches are made than the receiver can take; a receiver that stalls holds a
  *       snapshot and its memory, but no thread.
  *   <li>An execution ends exactly once, and whatever ends it frees its snapshot, scanner and
- *       memory.
+ *       memory. A batch that the receiver has not read stays reserved until the call ends.
  *   <li>All that a plan takes comes out of the store's {@link
  *       io.arrowraft.server.flow.MemoryLedger}. Where that is short, an aggregation or a top-n
  *       sends what it has gathered and goes on with nothing; what it cannot do without is refused

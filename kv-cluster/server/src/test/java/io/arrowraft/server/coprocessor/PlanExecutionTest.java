@@ -199,6 +199,18 @@ class PlanExecutionTest {
         .hasSize(3);
   }
 
+  @Test
+  void heavyPlanCompletesWhileMuchLongerPlansHoldAllPermits() {
+    List<Aggregation> longest = List.of(new Aggregation(60_000), new Aggregation(60_000));
+    pool.run(20);
+    Aggregation heavy = new Aggregation(100);
+    pool.run(1_000);
+    boolean completed = heavy.receiver.completed;
+    pool.runAll();
+    assertThat(completed).isTrue();
+    assertThat(longest).allMatch(plan -> plan.receiver.completed);
+  }
+
   private List<Aggregation> aggregations(int count) {
     return Stream.generate(() -> new Aggregation(1_000)).limit(count).toList();
   }

@@ -27,6 +27,7 @@ import io.arrowraft.server.fakes.RecordingStream;
 import io.arrowraft.server.fakes.TestCall;
 import io.arrowraft.table.DataType;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +37,15 @@ import org.junit.jupiter.api.Test;
 class ExpensivePlansTest {
   private static final Expression NUMBER = column(0, DataType.BIGINT);
   private static final Expression DIGITS = call(ScalarFunction.TEXT_OF, DataType.STRING, NUMBER);
+
+  /** One row alone takes 10<sup>12</sup> steps, so only a check inside the kernel can stop it. */
+  private static final PlanRequest ENDLESS =
+      countWhere(
+          predicate(
+              ScalarFunction.LIKE,
+              Literal.of("a".repeat(2_000_000)),
+              Literal.of("%" + "a".repeat(1_000_000) + "b"),
+              Literal.of("!")));
 
   private final CoprocessorFixture table = new CoprocessorFixture();
 
@@ -80,23 +90,15 @@ class ExpensivePlansTest {
     assertThat(reservedBytes()).isEqualTo(before);
   }
 
-  /** One row alone takes 10<sup>12</sup> steps, so only a check inside the kernel can stop it. */
   @Test
   void freesBothThreadsWhenPathologicalLikePlansPassTheirDeadline() {
     table.load();
     long before = reservedBytes();
-    PlanRequest endless =
-        countWhere(
-            predicate(
-                ScalarFunction.LIKE,
-                Literal.of("a".repeat(2_000_000)),
-                Literal.of("%" + "a".repeat(1_000_000) + "b"),
-                Literal.of("!")));
     List<RecordingStream<Response>> streams =
         List.of(new RecordingStream<>(10), new RecordingStream<>(10));
     for (RecordingStream<Response> stream : streams) {
       table.open(
-          request(endless, 30),
+          request(ENDLESS, 30),
           stream,
           new TestCall().withDeadline(Deadline.after(Duration.ofSeconds(1), SystemTime.INSTANCE)));
     }
@@ -107,5 +109,52 @@ class ExpensivePlansTest {
     }
     assertThat(reservedBytes()).isEqualTo(before);
     assertThat(values(table.run(plan(scan(false)), 30).await(Integer.MAX_VALUE))).hasSize(ROWS);
+  }
+
+  @Test
+  void servesOtherPlansWhilePathologicalLikePlansHaveALongDeadline() {
+    table.load();
+    List<TestCall> calls = List.of(new TestCall(), new TestCall());
+    List<RecordingStream<Response>> streams = new ArrayList<>();
+    for (TestCall call : calls) {
+      RecordingStream<Response> stream = new RecordingStream<>(10);
+      streams.add(stream);
+      table.open(
+          request(ENDLESS, 30),
+          stream,
+          call.withDeadline(Deadline.after(Duration.ofHours(1), SystemTime.INSTANCE)));
+    }
+
+    try {
+      assertThat(values(table.run(plan(scan(false)), 30).await(Integer.MAX_VALUE))).hasSize(ROWS);
+      assertThat(streams.stream().flatMap(stream -> stream.sent().stream()))
+          .singleElement()
+          .matches(response -> response.getRegionError().hasServerIsBusy());
+    } finally {
+      calls.forEach(TestCall::cancel);
+      streams.forEach(stream -> stream.await(Integer.MAX_VALUE));
+    }
+  }
+
+  @Test
+  void keepsAnUnreadBatchReservedAfterItsPlanHasFailed() {
+    table.load();
+    long before = reservedBytes();
+    Expression large =
+        call(ScalarFunction.CONCAT, DataType.STRING, DIGITS, Literal.of("x".repeat(2 << 20)));
+    RecordingStream<Response> stalled = new RecordingStream<>(1);
+    TestCall call = new TestCall();
+    table.open(
+        request(plan(scan(false).then(new PlanStep.Projection(List.of(large)))), 30),
+        stalled,
+        call);
+    int batchBytes = stalled.await(1).get(0).getData().size();
+
+    call.cancel();
+    awaitFailure(stalled);
+    assertThat(reservedBytes() - before).isEqualTo(batchBytes).isGreaterThan(2 << 20);
+
+    call.end();
+    assertThat(reservedBytes()).isEqualTo(before);
   }
 }

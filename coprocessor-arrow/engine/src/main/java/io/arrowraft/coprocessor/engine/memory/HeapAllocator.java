@@ -3,6 +3,7 @@ package io.arrowraft.coprocessor.engine.memory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.apache.arrow.memory.OutOfMemoryException;
 
 /**
  * The engine's only source of arrays and buffers. Every method reserves the bytes in a {@link
@@ -43,9 +44,18 @@ public abstract sealed class HeapAllocator permits MemoryBudget, MemoryBudget.Sh
     return new int[length];
   }
 
+  /**
+   * @throws OutOfMemoryException if the budget has room but the heap does not. The budgets of a
+   *     store are independent, and all of them together can exceed a small heap.
+   */
   public final byte[] bytes(int length) {
     reserve((long) length * Byte.BYTES);
-    return new byte[length];
+    try {
+      return new byte[length];
+    } catch (OutOfMemoryError full) {
+      release(length);
+      throw new OutOfMemoryException("the heap has no space for " + length + " bytes", full);
+    }
   }
 
   /** A little-endian heap buffer. */
