@@ -14,6 +14,7 @@ class RegionHealthTest {
   void reportsTheLeaderWhileAMajorityIsConnected() {
     onlyConnected(1, 2);
 
+    assertThat(desk.json("/store/1").at("/status/leader_count").asInt()).isEqualTo(1);
     assertThat(desk.json("/region/id/100").at("/leader/store_id").asLong()).isEqualTo(1);
     assertThat(desk.json("/region/id/100").at("/down_peers/0/peer/store_id").asLong()).isEqualTo(3);
     assertThat(desk.gauge("arrowraft_pd_leaderless_regions")).isZero();
@@ -62,6 +63,7 @@ class RegionHealthTest {
   }
 
   private void assertLeaderless() {
+    assertThat(desk.json("/store/1").at("/status/leader_count").asInt(-1)).isZero();
     assertThat(desk.gauge("arrowraft_pd_leaderless_regions")).isEqualTo(1);
     assertThat(desk.json("/regions/check/no-leader").get("count").asInt()).isEqualTo(1);
     assertThat(desk.json("/region/id/100").get("leader")).isEmpty();

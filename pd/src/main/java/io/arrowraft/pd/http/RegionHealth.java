@@ -1,6 +1,8 @@
 package io.arrowraft.pd.http;
 
 import io.arrowraft.pd.region.RegionInfo;
+import io.arrowraft.pd.region.RegionTree;
+import io.arrowraft.pd.region.StorePeers;
 import io.arrowraft.pd.service.LeaderState;
 import io.arrowraft.pd.store.StoreStatus;
 import io.arrowraft.proto.metapb.Peer;
@@ -11,7 +13,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Corrects a region's last heartbeat with the current state of its stores.
@@ -55,6 +59,20 @@ final class RegionHealth {
         region.approximateBytes(),
         region.approximateKeys(),
         region.traffic());
+  }
+
+  /** Counts the regions that a store leads according to {@link #current}. Runs on the loop. */
+  int leadersOn(long store, RegionTree regions) {
+    StorePeers peers = regions.storePeers(store);
+    if (disconnected.isEmpty() && leaderless.getOrDefault(store, Set.of()).isEmpty()) {
+      return peers.leaders();
+    }
+    return (int)
+        IntStream.range(0, peers.leaders())
+            .mapToObj(place -> regions.find(peers.at(StorePeers.Kind.LEADER, place)))
+            .flatMap(Optional::stream)
+            .filter(region -> canLead(region, store))
+            .count();
   }
 
   private boolean canLead(RegionInfo region, long store) {

@@ -25,10 +25,10 @@ final class StoreJson {
     this.nowMillis = nowMillis;
   }
 
-  ObjectNode of(StoreView store) {
+  ObjectNode of(StoreView store, int leaders) {
     ObjectNode node = Json.object();
     node.set("store", meta(store.status()));
-    node.set("status", status(store));
+    node.set("status", status(store, leaders));
     return node;
   }
 
@@ -58,7 +58,7 @@ final class StoreJson {
     return node;
   }
 
-  private ObjectNode status(StoreView store) {
+  private ObjectNode status(StoreView store, int leaders) {
     StoreStats stats = store.status().stats();
     StorePeers held = store.storePeers();
     ObjectNode node =
@@ -66,7 +66,7 @@ final class StoreJson {
             .put("capacity", Json.amount(stats.getCapacity()))
             .put("available", Json.amount(stats.getAvailable()))
             .put("used_size", Json.amount(stats.getUsedSize()))
-            .put("leader_count", held.leaders())
+            .put("leader_count", leaders)
             .put("leader_weight", store.weight().leader())
             .put("leader_score", store.leaderScore(0))
             .put("leader_size", held.leaderMib())

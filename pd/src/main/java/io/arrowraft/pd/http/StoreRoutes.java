@@ -109,10 +109,11 @@ final class StoreRoutes {
   private List<ObjectNode> shown(Predicate<StoreStatus> wanted) {
     ClusterView view = leader.scheduling().view();
     StoreJson json = new StoreJson(view.config(), time.wallMillis());
+    RegionHealth health = new RegionHealth(leader);
     List<ObjectNode> shown = new ArrayList<>();
     for (StoreView store : view.stores()) {
       if (wanted.test(store.status())) {
-        shown.add(json.of(store));
+        shown.add(json.of(store, health.leadersOn(store.status().id(), leader.regions())));
       }
     }
     return shown;
