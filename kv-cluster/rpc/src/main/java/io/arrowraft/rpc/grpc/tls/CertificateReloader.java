@@ -43,10 +43,11 @@ final class CertificateReloader<T> implements AutoCloseable {
     return value;
   }
 
-  private void look() {
+  void look() {
     try {
       PemFiles now = PemFiles.read(options);
       if (!now.equals(seen)) {
+        now.requireIssuerTrustedLike(seen);
         value = make.apply(now);
         seen = now;
         LOG.atInfo().addKeyValue("certificate", options.certPath()).log("certificates read again");

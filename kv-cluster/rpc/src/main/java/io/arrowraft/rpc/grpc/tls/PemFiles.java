@@ -68,6 +68,33 @@ record PemFiles(SecurityOptions options, String ca, String cert, String key) {
     return chain;
   }
 
+  /**
+   * Rejects a certificate of an unknown issuer as the replacement of one that {@code ca-path}
+   * trusts. A changed {@code ca-path} is always accepted, so that an authority can be removed.
+   */
+  void requireIssuerTrustedLike(PemFiles previous) {
+    if (hasIdentity() && ca.equals(previous.ca) && previous.isTrusted() && !isTrusted()) {
+      throw new IllegalArgumentException(
+          "cert-path: the certificate in %s is not signed by an authority in %s. Add its authority to that file first."
+              .formatted(options.certPath(), options.caPath()));
+    }
+  }
+
+  private boolean isTrusted() {
+    List<X509Certificate> authorities = certificates("ca-path", options.caPath(), ca);
+    return certificates("cert-path", options.certPath(), cert).stream()
+        .anyMatch(each -> authorities.stream().anyMatch(issuer -> isSignedBy(each, issuer)));
+  }
+
+  private static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
+    try {
+      certificate.verify(issuer.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException mismatch) {
+      return false;
+    }
+  }
+
   private static void requireValid(String setting, String path, X509Certificate certificate) {
     Optional<String> problem = validityProblem(certificate);
     if (problem.isPresent()) {
