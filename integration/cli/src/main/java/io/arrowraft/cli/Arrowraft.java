@@ -80,6 +80,11 @@ public final class Arrowraft {
     }
     // After the subcommands, to which it applies only if they have been added.
     command.registerConverter(Path.class, Arrowraft::localPath);
+    command.setExecutionStrategy(
+        parsed -> {
+          ParentOptions.passOn(parsed);
+          return new CommandLine.RunLast().execute(parsed);
+        });
     return command.setExecutionExceptionHandler(
         (failure, failed, parsed) -> {
           FatalExit exit = FatalExit.of(parsed.commandSpec().name(), failure);

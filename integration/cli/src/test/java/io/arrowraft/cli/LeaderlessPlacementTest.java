@@ -17,6 +17,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code ctl} while the placement driver elects a leader. */
 class LeaderlessPlacementTest {
@@ -59,10 +62,14 @@ class LeaderlessPlacementTest {
     List<String> all = new ArrayList<>(List.of("ctl"));
     all.addAll(List.of(arguments));
     all.addAll(List.of("--pd", otherMembers + "127.0.0.1:" + server.getAddress().getPort()));
-    return Arrowraft.commandLine(all.toArray(String[]::new))
+    return run(all.toArray(String[]::new));
+  }
+
+  private int run(String... arguments) {
+    return Arrowraft.commandLine(arguments)
         .setOut(new PrintWriter(out))
         .setErr(new PrintWriter(err))
-        .execute(all.toArray(String[]::new));
+        .execute(arguments);
   }
 
   @Test
@@ -117,6 +124,29 @@ class LeaderlessPlacementTest {
     }
 
     assertThat(asked).containsExactly("GET /pd/api/v1/leader", "POST /pd/api/v1/schedulers/x");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ctl --pd %s scheduler pause x", "ctl scheduler --pd %s pause x"})
+  void usesTheAddressesThatPrecedeASubcommand(String line) {
+    String addresses = "127.0.0.1:1,127.0.0.1:" + server.getAddress().getPort();
+
+    assertThat(run(line.formatted(addresses).split(" "))).as(err.toString()).isZero();
+
+    assertThat(asked).containsExactly("GET /pd/api/v1/leader", "POST /pd/api/v1/schedulers/x");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "config --store 1 set log.level info, --store",
+    "scheduler --pd 127.0.0.1:1 pause x, --pd",
+    "region --key k sibling 1, --key"
+  })
+  void rejectsAnOptionThatTheSubcommandWouldIgnore(String line, String option) {
+    assertThat(ctl(line.split(" "))).isEqualTo(2);
+
+    assertThat(err.toString()).startsWith("The option " + option);
+    assertThat(asked).isEmpty();
   }
 
   @Test

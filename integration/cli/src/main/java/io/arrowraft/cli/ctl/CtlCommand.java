@@ -3,6 +3,7 @@ package io.arrowraft.cli.ctl;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -33,6 +34,11 @@ public final class CtlCommand implements Runnable {
           DroppedQuery.class,
           TimestampQuery.class,
           CommandLine.HelpCommand.class);
+
+  /** Accepted here so that they may precede the subcommand, which receives their values. */
+  @SuppressWarnings("UnusedVariable") // picocli reads it
+  @Mixin
+  private PdQuestions pd;
 
   @Spec private CommandSpec spec;
 

@@ -1,0 +1,65 @@
+package io.arrowraft.cli;
+
+import java.util.HashSet;
+import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * Passes options that precede a subcommand on to it. Only the last subcommand runs, so {@code ctl
+ * store --pd other:2379 delete 4} would otherwise change the cluster at the default address.
+ */
+final class ParentOptions {
+  private ParentOptions() {}
+
+  /**
+   * @throws ParameterException if the subcommand cannot use an option, or the option is repeated
+   */
+  static void passOn(ParseResult root) {
+    ParseResult last = root;
+    while (last.hasSubcommand()) {
+      last = last.subcommand();
+    }
+    if (last.commandSpec().helpCommand()
+        || root.asCommandLineList().stream().anyMatch(ParentOptions::printsHelp)) {
+      return;
+    }
+    Set<String> given = new HashSet<>();
+    last.matchedOptionsSet().forEach(option -> given.add(option.longestName()));
+    for (ParseResult parent = root; parent.hasSubcommand(); parent = parent.subcommand()) {
+      for (OptionSpec option : parent.matchedOptionsSet()) {
+        if (option.scopeType() == CommandLine.ScopeType.LOCAL) {
+          passOn(option, last.commandSpec(), given);
+        }
+      }
+    }
+  }
+
+  private static boolean printsHelp(CommandLine command) {
+    return command.isUsageHelpRequested() || command.isVersionHelpRequested();
+  }
+
+  private static void passOn(OptionSpec option, CommandSpec command, Set<String> given) {
+    String name = option.longestName();
+    OptionSpec own = command.findOption(name);
+    if (own == null) {
+      throw rejected(command, name, "does not apply to `%s`. Remove it.");
+    }
+    if (!given.add(name)) {
+      throw rejected(command, name, "is given more than once for `%s`. Remove one of them.");
+    }
+    if (!own.type().equals(option.type())) {
+      throw rejected(command, name, "must follow `%s`. Move it there.");
+    }
+    own.setValue(option.getValue());
+  }
+
+  private static ParameterException rejected(CommandSpec command, String name, String problem) {
+    return new ParameterException(
+        command.commandLine(),
+        "The option " + name + " " + problem.formatted(command.qualifiedName()));
+  }
+}
