@@ -152,7 +152,7 @@ class ExpensivePlansTest {
 
     call.cancel();
     awaitFailure(stalled);
-    assertThat(reservedBytes() - before).isEqualTo(batchBytes).isGreaterThan(2 << 20);
+    assertThat(reservedBytes() - before).isEqualTo(2L * batchBytes).isGreaterThan(2 << 20);
 
     call.end();
     assertThat(reservedBytes()).isEqualTo(before);
