@@ -128,7 +128,7 @@ public final class PdProcess implements AutoCloseable {
     DiskOptions disk =
         DiskOptions.defaults()
             .withManualWalFlush(config.settings().get(PdSettings.MANUAL_WAL_FLUSH));
-    directory = opened.add(DataDirectory.open(root, disk));
+    directory = opened.add(DataDirectory.open(root, disk, "pd"));
     long cacheBytes = config.settings().get(PdSettings.BLOCK_CACHE);
     RocksMemory memory = opened.add(new RocksMemory(cacheBytes, cacheBytes));
     RocksEngine state =

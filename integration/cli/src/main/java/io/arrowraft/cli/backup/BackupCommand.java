@@ -75,7 +75,7 @@ public final class BackupCommand implements Callable<Integer> {
       output.result("wrote ", written);
       if (written.rawKeys() > 0) {
         output.note(
-            "raw keys are as they were when they were read, and without their time to live");
+            "Raw keys are not a snapshot: each has the value and expiry that it had when it was read.");
       }
     }
     return 0;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.arrowraft.config.Setting;
+import io.arrowraft.pd.settings.PdSettings;
 import io.arrowraft.server.settings.StoreSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,9 +67,13 @@ final class SettingActions {
       }
       if (StoreSettings.CATALOG.find(storeKey).isPresent()) {
         Setting<?> declared = StoreSettings.CATALOG.require(storeKey);
+        String pdHint =
+            PdSettings.CATALOG.find(storeKey).isPresent()
+                ? " For the placement driver, set it in the configuration file and restart."
+                : "";
         throw new IllegalArgumentException(
             declared.isOnline()
-                ? storeKey + " is a setting of stores. Add --store ID or --store all."
+                ? storeKey + " is a setting of stores. Add --store ID or --store all." + pdHint
                 : storeKey
                     + " cannot be changed online. Set it in the configuration file and restart the"
                     + " server.");

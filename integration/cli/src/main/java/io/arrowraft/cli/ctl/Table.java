@@ -23,7 +23,7 @@ final class Table {
     }
     List<String> row = new ArrayList<>();
     for (Object cell : cells) {
-      String text = cell instanceof JsonNode node ? node.asText() : String.valueOf(cell);
+      String text = cell instanceof JsonNode node ? node.asText("") : String.valueOf(cell);
       row.add(text.isEmpty() ? EMPTY : text);
     }
     rows.add(row);

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -39,6 +40,7 @@ public final class PlacementEndpoints {
       split = "\\s*,\\s*",
       splitSynopsisLabel = ",",
       defaultValue = SharedDefaults.PD_ADDRESS,
+      converter = WithoutScheme.class,
       paramLabel = "HOST:PORT",
       description = "Addresses of the placement driver's members (default: ${DEFAULT-VALUE}).")
   private List<String> addresses;
@@ -143,6 +145,14 @@ public final class PlacementEndpoints {
           "The server at %s is not a placement driver. Check the address in --pd."
               .formatted(addresses.get(0)),
           malformed);
+    }
+  }
+
+  /** Accepts the URLs that {@code ctl member} prints. The TLS options decide on the protocol. */
+  static final class WithoutScheme implements ITypeConverter<String> {
+    @Override
+    public String convert(String address) {
+      return address.replaceFirst("^https?://", "");
     }
   }
 }

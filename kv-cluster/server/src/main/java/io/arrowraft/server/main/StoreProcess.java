@@ -165,7 +165,7 @@ public final class StoreProcess implements AutoCloseable {
             new RocksMemory(
                 settings.get(MemorySettings.BLOCK_CACHE),
                 settings.get(MemorySettings.WRITE_BUFFER_LIMIT)));
-    DataDirectory directory = opened.add(DataDirectory.open(root, config.disk()));
+    DataDirectory directory = opened.add(DataDirectory.open(root, config.disk(), "store"));
     RocksEngine data =
         opened.add(
             directory.openEngine(

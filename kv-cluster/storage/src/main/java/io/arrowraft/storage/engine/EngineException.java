@@ -44,8 +44,9 @@ public sealed class EngineException extends RuntimeException implements NodeFail
         case DATA_LOST ->
             "if the files were only moved, put them back. Otherwise replace this node. For a store,"
                 + " start a new one with an empty directory (`arrowraft store add` under `up`), then"
-                + " run `arrowraft store drain ID`. For a PD member, run `arrowraft ctl member"
-                + " delete NAME`, remove its directory and start it with --join (or restart"
+                + " run `arrowraft store drain ID`. For a PD member, look up its name with"
+                + " `arrowraft ctl member`, run `arrowraft ctl member delete NAME`,"
+                + " remove its directory and start it with --join (or restart"
                 + " `up`)";
         case IN_USE, FOREIGN_DIRECTORY, BUSY, CLOSED, STAGING -> "";
       };

@@ -93,9 +93,28 @@ public final class DataDirectory implements AutoCloseable {
    * @throws EngineException of kind IN_USE, FOREIGN_DIRECTORY (another format version) or IO
    */
   public static DataDirectory open(Path root, DiskOptions disk) {
+    return open(root, disk, Optional.empty());
+  }
+
+  /**
+   * Opens the directory of a node. The directory of another role is rejected before it is changed,
+   * and before the engines that it never had are reported as lost.
+   *
+   * @param role see {@link Owner#role}
+   * @throws EngineException of kind IN_USE, FOREIGN_DIRECTORY (another format version or role) or
+   *     IO
+   */
+  public static DataDirectory open(Path root, DiskOptions disk, String role) {
+    return open(root, disk, Optional.of(role));
+  }
+
+  private static DataDirectory open(Path root, DiskOptions disk, Optional<String> role) {
     DataDirectory directory = locked(LocalFiles.requireLocal(root));
     try {
       directory.owner = readMarker(root);
+      if (directory.owner != null && role.isPresent()) {
+        directory.mustAgree("role", directory.owner.role(), role.get());
+      }
       new ReservedSpace(root).adjust(disk.reservedBytes());
       directory.upgrade();
       return directory;
