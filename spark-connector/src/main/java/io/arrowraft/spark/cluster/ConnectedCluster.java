@@ -167,7 +167,8 @@ public final class ConnectedCluster implements TikvCluster {
   /** The safe point does not tell: it follows some time after claims are refused. */
   @Override
   public boolean keeps(long timestamp) {
-    return history().claim("spark-probe", timestamp, Duration.ZERO);
+    // Service safe points have owners, so a fixed id could be registered by another user.
+    return history().claim("spark-probe-" + timestamp, timestamp, Duration.ZERO);
   }
 
   @Override

@@ -257,7 +257,12 @@ final class TxnReadRequests {
               snapshot ->
                   locks(
                       TxnReads.locks(
-                          snapshot, start, end, maxTs, RequestGate.limit(request.getLimit()))));
+                          snapshot,
+                          start,
+                          end,
+                          maxTs,
+                          RequestGate.limit(request.getLimit()),
+                          gate.responseBytesMax())));
         });
   }
 

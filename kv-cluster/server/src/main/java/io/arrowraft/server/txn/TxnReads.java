@@ -21,6 +21,7 @@ import io.arrowraft.storage.mvcc.ScanStatistics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -154,7 +155,8 @@ public final class TxnReads {
             .withCancelled(cancelled);
     KeyValueBatch batch = buffers.take();
     try (MvccScanner scanner = new MvccScanner(snapshot.data(), range, options)) {
-      ScanResult result = collect(scanner, batch, entries, scan.limit(), snapshot.answer());
+      ScanResult result =
+          collect(scanner, batch, entries, scan.limit(), buffers.bytesMax(), snapshot.answer());
       if (result instanceof ScanResult.Full && entries.size() < scan.limit()) {
         throw new ResponseTooLargeException("scan", buffers.bytesMax(), middle(entries));
       }
@@ -208,9 +210,11 @@ public final class TxnReads {
       KeyValueBatch batch,
       List<ScanEntry> entries,
       int limit,
+      long bytesMax,
       Gathering answer) {
     int taken = 0;
     int blocked = 0;
+    long lockBytes = 0;
     while (true) {
       long before = batch.byteSize();
       int some = (int) Math.min(limit - blocked, batch.rows() + rowsAtOnce(batch));
@@ -225,7 +229,14 @@ public final class TxnReads {
       if (!(result instanceof ScanResult.Locked locked) || entries.size() == limit) {
         return result;
       }
-      entries.add(new ScanEntry.Blocked(locked.locks().get(0)));
+      LockedKey first = locked.locks().get(0);
+      long bytes = first.key().length() + first.lock().keyBytes();
+      answer.add(bytes);
+      lockBytes += bytes;
+      if (lockBytes > bytesMax) {
+        throw new ResponseTooLargeException("scan", bytesMax);
+      }
+      entries.add(new ScanEntry.Blocked(first));
       blocked++;
       scanner.skipLocked();
     }
@@ -238,16 +249,31 @@ public final class TxnReads {
         : Math.max(1, STEP_BYTES * batch.rows() / Math.max(1, batch.byteSize()));
   }
 
-  /** Locks of transactions that started at or before {@code maxTs}, in key order. */
+  /**
+   * Returns the locks of transactions that started at or before {@code maxTs}, in key order.
+   *
+   * @throws ResponseTooLargeException as soon as their primary and secondary keys exceed {@code
+   *     bytesMax}
+   */
   public static List<LockedKey> locks(
-      RegionSnapshot snapshot, Bytes start, Bytes end, long maxTs, int limit) {
+      RegionSnapshot snapshot, Bytes start, Bytes end, long maxTs, int limit, long bytesMax) {
     RegionBounds bounds = RegionBounds.of(snapshot.region());
     if (!start.isEmpty()) {
       bounds.requireContains(Memcomparable.encode(start));
     }
     KeyRange range = Memcomparable.encode(new KeyRange(start, end)).within(bounds.range());
     try (MvccReader reader = reader(snapshot)) {
-      return reader.locks(range, limit, lock -> !Timestamps.isAfter(lock.startTs(), maxTs));
+      AtomicLong bytes = new AtomicLong();
+      return reader.locks(
+          range,
+          limit,
+          lock -> {
+            boolean wanted = !Timestamps.isAfter(lock.startTs(), maxTs);
+            if (wanted && bytes.addAndGet(lock.keyBytes()) > bytesMax) {
+              throw new ResponseTooLargeException("lock scan", bytesMax);
+            }
+            return wanted;
+          });
     }
   }
 

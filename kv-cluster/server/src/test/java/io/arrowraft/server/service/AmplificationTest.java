@@ -15,6 +15,8 @@ import io.arrowraft.proto.kvrpcpb.Mutation;
 import io.arrowraft.proto.kvrpcpb.Op;
 import io.arrowraft.proto.kvrpcpb.PessimisticLockRequest;
 import io.arrowraft.proto.kvrpcpb.PrewriteResponse;
+import io.arrowraft.proto.kvrpcpb.ScanLockRequest;
+import io.arrowraft.proto.kvrpcpb.ScanRequest;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.server.fakes.TikvFixture;
 import java.util.Collections;
@@ -65,6 +67,27 @@ class AmplificationTest {
         BatchGetRequest.newBuilder().setContext(context()).setVersion(20).addAllKeys(SAME_KEY);
 
     assertThatThrownBy(() -> store.call(TikvGrpc.getKvBatchGetMethod(), request.build()))
+        .hasMessageContaining("responseBytesMax");
+  }
+
+  @Test
+  void scansCountLocksTowardsTheResponseLimit() {
+    for (int batch = 0; batch < 20; batch++) {
+      String prefix = "k" + batch + "-";
+      store.prewriteNow(
+          10,
+          LONG_PRIMARY,
+          IntStream.range(0, KEYS / 20)
+              .mapToObj(i -> put(prefix + i, "v"))
+              .toArray(Mutation[]::new));
+    }
+    var scan = ScanRequest.newBuilder().setContext(context()).setVersion(20).setLimit(KEYS);
+    var lockScan =
+        ScanLockRequest.newBuilder().setContext(context()).setMaxVersion(20).setLimit(KEYS);
+
+    assertThatThrownBy(() -> store.call(TikvGrpc.getKvScanMethod(), scan.build()))
+        .hasMessageContaining("responseBytesMax");
+    assertThatThrownBy(() -> store.call(TikvGrpc.getKvScanLockMethod(), lockScan.build()))
         .hasMessageContaining("responseBytesMax");
   }
 
