@@ -24,6 +24,19 @@ def test_a_write_that_fails_in_a_task_says_one_line(spark):
     assert "tpch.region has a row with primary key" in line
 
 
+def test_stream_creates_table_with_primary_key(spark, tmp_path):
+    spark.sql("DROP TABLE IF EXISTS streamed.keyed")
+    folder = tmp_path / "in"
+    folder.mkdir()
+    for name in ("a", "b"):
+        (folder / name).write_text(f"1,{name}\n")
+        rows = spark.readStream.schema("id INT, name STRING").csv(str(folder))
+        writer = rows.writeStream.option("checkpointLocation", str(tmp_path / "checkpoint"))
+        writer = writer.option("primary-key", "id").outputMode("update").trigger(availableNow=True)
+        assert writer.toTable("streamed.keyed").awaitTermination(300)
+        assert dict(spark.table("streamed.keyed").collect()) == {1: name}
+
+
 @pytest.mark.skipif(pyspark.__version__.startswith("4.1."), reason="Spark 4.1 has no changelog")
 def test_a_stream_keeps_a_copy_and_goes_on_from_its_checkpoint(spark, tmp_path):
     for table in ("source", "copy"):

@@ -4,6 +4,7 @@ import io.arrowraft.spark.catalyst.Trees;
 import io.arrowraft.spark.changes.ChangeRows;
 import io.arrowraft.spark.statement.StreamUpserts;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.Alias;
@@ -16,6 +17,7 @@ import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Literal$;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.expressions.ShiftLeft;
+import org.apache.spark.sql.catalyst.optimizer.InlineCTE;
 import org.apache.spark.sql.catalyst.plans.logical.CollectMetrics;
 import org.apache.spark.sql.catalyst.plans.logical.EventTimeWatermark;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
@@ -28,6 +30,7 @@ import org.apache.spark.sql.catalyst.plans.logical.ResolvedHint;
 import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
 import org.apache.spark.sql.catalyst.plans.logical.Union;
 import org.apache.spark.sql.catalyst.plans.logical.View;
+import org.apache.spark.sql.catalyst.plans.logical.WithCTE;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.execution.datasources.v2.StreamingDataSourceV2ScanRelation;
@@ -77,6 +80,10 @@ final class ChangeSequenceRule extends Rule<LogicalPlan> {
       return withSequence(project.child())
           .map(child -> project(Trees.list(project.projectList()), child.output().last(), child));
     }
+    if (plan instanceof WithCTE) {
+      LogicalPlan inlined = inliner().apply(plan);
+      return inlined instanceof WithCTE ? Optional.empty() : withSequence(inlined);
+    }
     List<LogicalPlan> children = Trees.list(plan.children());
     if (plan instanceof Union) {
       return unionWithSequence(plan, children);
@@ -86,6 +93,13 @@ final class ChangeSequenceRule extends Rule<LogicalPlan> {
       return Optional.empty();
     }
     return withSequence(streams.get(0)).flatMap(child -> passThrough(plan, child));
+  }
+
+  /** The optimizer's own rule, with all flags off. Their number differs between Spark versions. */
+  private static InlineCTE inliner() {
+    Object[] flags = new Object[InlineCTE.class.getConstructors()[0].getParameterCount()];
+    Arrays.fill(flags, false);
+    return Trees.make(InlineCTE.class, flags);
   }
 
   private static Optional<LogicalPlan> passThrough(LogicalPlan plan, LogicalPlan stream) {

@@ -4,18 +4,15 @@ import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.changelog.TableHistory.Route;
 import io.arrowraft.spark.changelog.TableHistory.Span;
 import io.arrowraft.spark.changes.ChangeTask;
+import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ChangelogOptions;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
-import java.io.InterruptedIOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.concurrent.CancellationException;
-import java.util.function.Supplier;
 import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
 import org.apache.spark.sql.connector.read.streaming.MicroBatchStream;
@@ -82,29 +79,21 @@ final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNo
     this.opened = plan.tableAt(history, openedAt);
   }
 
-  /** Spark stops a query by an interrupt, and reports a failure unless it sees this exception. */
-  static <T> T stoppable(Supplier<T> work) {
-    try {
-      return work.get();
-    } catch (CancellationException interrupted) {
-      InterruptedIOException stopped = new InterruptedIOException(interrupted.getMessage());
-      stopped.initCause(interrupted);
-      throw new UncheckedIOException(stopped);
-    }
-  }
-
   @Override
   public Offset initialOffset() {
-    return stoppable(() -> InitialOffset.loadOrStore(checkpoint, this::chooseStart));
+    return ClusterFailures.translated(
+        () -> InitialOffset.loadOrStore(checkpoint, this::chooseStart));
   }
 
   private ChangeOffset chooseStart() {
     ChangelogOptions options = plan.options();
     long start =
         interval.after().orElse(options.fromRows() ? 0 : options.startedAt().orElse(openedAt));
-    if (start == 0) {
+    if (start == 0 && options.fromRows()) {
       return ChangeOffset.BEFORE_ROWS;
     }
+    // Offset 0 is reserved for the current rows, which are not the changes since version 1.
+    start = Math.max(1, start);
     keep(start);
     return new ChangeOffset(start, clusterId, origin(start));
   }
@@ -165,7 +154,7 @@ final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNo
 
   @Override
   public void prepareForTriggerAvailableNow() {
-    last = OptionalLong.of(stoppable(this::triggerEnd));
+    last = OptionalLong.of(ClusterFailures.translated(this::triggerEnd));
   }
 
   private long triggerEnd() {
@@ -179,7 +168,7 @@ final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNo
 
   @Override
   public Offset latestOffset(Offset start, ReadLimit limit) {
-    return stoppable(() -> next(deserializeOffset(start.json())));
+    return ClusterFailures.translated(() -> next(deserializeOffset(start.json())));
   }
 
   /** Fails for an interval that cannot be read, so that Spark does not log it as a batch. */
@@ -225,7 +214,8 @@ final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNo
 
   @Override
   public InputPartition[] planInputPartitions(Offset start, Offset end) {
-    return stoppable(() -> tasks(deserializeOffset(start.json()), deserializeOffset(end.json())));
+    return ClusterFailures.translated(
+        () -> tasks(deserializeOffset(start.json()), deserializeOffset(end.json())));
   }
 
   private InputPartition[] tasks(ChangeOffset start, ChangeOffset end) {
@@ -259,7 +249,7 @@ final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNo
   /** Spark will not request changes up to this offset again. */
   @Override
   public void commit(Offset end) {
-    stoppable(
+    ClusterFailures.translated(
         () -> {
           keep(deserializeOffset(end.json()).version());
           return null;

@@ -4,6 +4,7 @@ import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.changes.ChangeRows;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.options.ChangelogOptions;
 import io.arrowraft.spark.scan.TimestampedScan;
 import io.arrowraft.table.TableSchema;
@@ -75,7 +76,7 @@ public final class ChangelogScanBuilder implements SupportsPushDownRequiredColum
 
     @Override
     public MicroBatchStream toMicroBatchStream(String checkpointLocation) {
-      return ChangeStream.stoppable(() -> new ChangeStream(plan, interval, checkpointLocation));
+      return ClusterFailures.translated(() -> new ChangeStream(plan, interval, checkpointLocation));
     }
   }
 }

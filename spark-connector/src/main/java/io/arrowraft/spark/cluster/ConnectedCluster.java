@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -105,6 +106,8 @@ public final class ConnectedCluster implements TikvCluster {
         return Optional.empty();
       }
       throw ClusterFailures.translate(refused);
+    } catch (CancellationException interrupted) {
+      throw ClusterFailures.translate(interrupted);
     }
   }
 

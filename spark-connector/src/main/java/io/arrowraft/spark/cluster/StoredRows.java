@@ -21,6 +21,7 @@ import io.arrowraft.table.TableSchemaCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -163,6 +164,8 @@ final class StoredRows implements RowTransaction {
         }
       } catch (ArrowraftException failure) {
         throw ClusterFailures.ofWrite(table, failure);
+      } catch (CancellationException interrupted) {
+        throw ClusterFailures.translate(interrupted);
       }
     }
   }
@@ -171,7 +174,7 @@ final class StoredRows implements RowTransaction {
   public void rollback() {
     try {
       client.await(transaction.rollback());
-    } catch (ArrowraftException failure) {
+    } catch (ArrowraftException | CancellationException failure) {
       LOG.warn("a statement's locks are left to expire: table={}", table.tableName(), failure);
     }
   }

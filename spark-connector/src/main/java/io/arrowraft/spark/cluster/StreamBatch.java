@@ -116,7 +116,7 @@ public record StreamBatch(
           .formatted(number - 1);
     }
     if (last < number - 1) {
-      return "the table lacks batches %d to %d, probably because it was restored from a backup. To write them again, delete the entries after batch %d from the checkpoint's folders 'offsets' and 'commits'."
+      return "the table lacks batches %d to %d, probably because it was restored from a backup. To write them again, delete the entries after batch %d from the checkpoint's folders 'offsets' and 'commits', together with their hidden .crc files."
           .formatted(last + 1, number - 1, last);
     }
     String reason =

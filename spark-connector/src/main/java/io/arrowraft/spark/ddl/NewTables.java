@@ -35,9 +35,20 @@ public final class NewTables {
     if (info.partitions().length > 0) {
       throw unsupported("tables are divided by key alone, so PARTITIONED BY has no meaning");
     }
+    return definition(
+        name,
+        info.columns(),
+        Arrays.stream(info.constraints()).map(KeyConstraint::of).toList(),
+        properties);
+  }
+
+  /** For callers without a {@link TableInfo}, whose builder differs between Spark versions. */
+  static TableDefinition definition(
+      TableName name,
+      Column[] declared,
+      List<KeyConstraint> constraints,
+      Map<String, String> properties) {
     Map<String, String> kept = kept(properties);
-    List<KeyConstraint> constraints =
-        Arrays.stream(info.constraints()).map(KeyConstraint::of).toList();
     Optional<KeyConstraint> primary =
         constraints.stream().filter(KeyConstraint::primary).findFirst();
     primary
@@ -49,14 +60,14 @@ public final class NewTables {
         Optional.ofNullable(properties.get(TableProperties.IDENTITY))
             .map(TableProperties::identity)
             .orElse(AutoId.NONE);
-    for (Column column : info.columns()) {
+    for (Column column : declared) {
       if (column.identityColumnSpec() != null) {
         key = key.isEmpty() ? List.of(column.name()) : key;
         autoId = identity(column, key);
       }
     }
     List<ColumnDefinition> columns = new ArrayList<>();
-    for (Column column : info.columns()) {
+    for (Column column : declared) {
       ReservedColumns.requireAllowed(name, column.name());
       boolean isKey = key.stream().anyMatch(column.name()::equalsIgnoreCase);
       boolean standsIn = (isKey && !autoId.equals(AutoId.NONE)) || ColumnDefaults.standsIn(column);

@@ -1,12 +1,12 @@
 package io.arrowraft.spark.ddl;
 
+import io.arrowraft.client.table.TableDefinition;
 import io.arrowraft.spark.cluster.StagedRows;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.spark.sql.connector.catalog.TableInfo;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
@@ -34,9 +34,10 @@ public final class StreamTables {
     }
     Map<String, String> properties = new TreeMap<>(table.properties());
     properties.putAll(TableProperties.ofOptions(options));
-    TableInfo info = new TableInfo.Builder().withColumns(ColumnDefaults.columns(table)).build();
-    try (StagedRows empty =
-        cluster.catalog().stage(NewTables.definition(table.tableName(), info, properties))) {
+    TableDefinition keyed =
+        NewTables.definition(
+            table.tableName(), ColumnDefaults.columns(table), List.of(), properties);
+    try (StagedRows empty = cluster.catalog().stage(keyed)) {
       empty.seal(List.of());
       empty.replaceIfEmpty();
     }

@@ -12,8 +12,12 @@ import io.arrowraft.pd.client.PdException;
 import io.arrowraft.spark.error.TikvException.Code;
 import io.arrowraft.table.KeyText;
 import io.arrowraft.table.TableSchema;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
+import org.apache.spark.sql.execution.streaming.runtime.QueryExecutionThread;
 
 /**
  * The one place where failures of the client become errors of Spark, on the driver and in tasks:
@@ -26,13 +30,23 @@ public final class ClusterFailures {
   public static <T> T translated(Supplier<T> call) {
     try {
       return call.get();
-    } catch (ArrowraftException | PdException | ReadFailedException failure) {
+    } catch (ArrowraftException
+        | PdException
+        | ReadFailedException
+        | CancellationException failure) {
       throw translate(failure);
     }
   }
 
   /** What Spark's user reads; failures of other kinds stay as they are. */
   public static RuntimeException translate(RuntimeException failure) {
+    if (failure instanceof CancellationException
+        && Thread.currentThread() instanceof QueryExecutionThread) {
+      // Spark stops a stream by an interrupt, and reports a failure unless it sees this exception.
+      InterruptedIOException stopped = new InterruptedIOException(failure.getMessage());
+      stopped.initCause(failure);
+      return new UncheckedIOException(stopped);
+    }
     if (failure instanceof ArrowraftException stalled && stalled.code() == ErrorCode.STALLED) {
       return TikvException.of(
           Code.OVERLOADED,

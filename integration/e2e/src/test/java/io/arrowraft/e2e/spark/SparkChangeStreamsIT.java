@@ -92,6 +92,16 @@ class SparkChangeStreamsIT extends SparkOverStreams {
   }
 
   @Test
+  void startingVersionOneFailsInsteadOfReturningCurrentRows() {
+    String table = keyedTable();
+    put(table, 1L, 10L);
+    put(table, 1L, 11L);
+    OldRows.awaitCollected(client, Timestamp.of(1, 0));
+    Dataset<Row> changes = spark().readStream().option("startingVersion", 1).changes("c." + table);
+    assertFails(() -> resume(changes), "garbage collection has passed them");
+  }
+
+  @Test
   void batchSecondsLimitsChangesOfOneMicroBatch() throws Exception {
     String table = keyedTable();
     long before = now();

@@ -257,6 +257,20 @@ class SparkStreamSinkIT extends SparkOverStreams {
   }
 
   @Test
+  void updateModeOrdersChangesThroughWithClause() throws Exception {
+    String source = keyedTable();
+    String sink = keyedTable();
+    changesSince(source, now()).createOrReplaceTempView("feed");
+    for (long n = 0; n <= 3; n++) {
+      put(source, 1L, n);
+    }
+    String query =
+        "WITH a AS (SELECT id, n FROM feed), b AS (SELECT id + 1, n FROM a) TABLE a UNION ALL TABLE b";
+    finish(update(spark().sql(query)).toTable("c." + sink));
+    assertThat(rows(sink)).containsExactly("1 3", "2 3");
+  }
+
+  @Test
   void updateModeOrdersChangesAcrossTablesJoinsAndPartitions() throws Exception {
     List<String> sources = List.of(keyedTable(), keyedTable());
     String sink = create(counters(newName()).primaryKey("id").uniqueIndex("by_n", "n"));
