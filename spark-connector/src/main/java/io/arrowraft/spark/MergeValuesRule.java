@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.HigherOrderFunction;
 import org.apache.spark.sql.catalyst.expressions.InSubquery;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.expressions.Nondeterministic;
@@ -48,9 +49,7 @@ final class MergeValuesRule extends Rule<LogicalPlan> {
 
   /** Replaces the unsupported parts of a value by columns, which it adds to {@code columns}. */
   private static Expression project(Expression value, List<NamedExpression> columns) {
-    if (!(value instanceof Nondeterministic
-        || value instanceof InSubquery
-        || value instanceof SubqueryExpression)) {
+    if (!(isRandom(value) || value instanceof InSubquery || value instanceof SubqueryExpression)) {
       return value.mapChildren(part -> project(part, columns));
     }
     Alias column =
@@ -63,5 +62,13 @@ final class MergeValuesRule extends Rule<LogicalPlan> {
             Trees.seq(List.of()));
     columns.add(column);
     return column.toAttribute();
+  }
+
+  /** A higher-order function moves as a whole, because it evaluates its lambda for each element. */
+  private static boolean isRandom(Expression value) {
+    return !value.deterministic()
+        && (value instanceof Nondeterministic
+            || value instanceof HigherOrderFunction
+            || value.children().forall(Expression::deterministic));
   }
 }

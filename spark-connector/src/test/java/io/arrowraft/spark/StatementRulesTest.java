@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.spark.catalyst.Trees;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.LambdaFunction;
 import org.apache.spark.sql.catalyst.expressions.Uuid;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.MergeRows;
@@ -50,6 +51,40 @@ class StatementRulesTest extends ShopPlans {
         .hasSize(2);
     assertThat(Trees.list(Trees.nodes(plan, MergeRows.class).get(0).expressions()))
         .allMatch(Expression::deterministic);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "WHEN MATCHED THEN UPDATE SET name = string(uniform(1, 9))",
+        "WHEN MATCHED THEN UPDATE SET name = string(shuffle(array(uuid(), uuid())))",
+        "WHEN NOT MATCHED AND s.id = 0 THEN INSERT (id, name) VALUES (s.id, uuid())"
+            + " WHEN NOT MATCHED THEN INSERT (id, name) VALUES (s.id, 'other')"
+      })
+  void mergeAcceptsRandomValuesInEveryKindOfClause(String clauses) {
+    LogicalPlan plan = merge(clauses);
+
+    assertThat(Trees.list(Trees.nodes(plan, MergeRows.class).get(0).expressions()))
+        .allMatch(Expression::deterministic);
+  }
+
+  @Test
+  void mergeEvaluatesARandomExpressionInALambdaForEachElement() {
+    LogicalPlan plan =
+        merge("WHEN MATCHED THEN UPDATE SET name = string(transform(array(1, 2), x -> uuid()))");
+
+    assertThat(
+            Trees.nodes(plan, LogicalPlan.class).stream()
+                .flatMap(node -> Trees.list(node.expressions()).stream())
+                .flatMap(value -> Trees.nodes(value, LambdaFunction.class).stream()))
+        .singleElement()
+        .matches(lambda -> !lambda.deterministic());
+  }
+
+  private LogicalPlan merge(String clauses) {
+    return plan("MERGE INTO customers t USING (SELECT id FROM range(3)) s ON t.id = s.id "
+            + clauses)
+        .optimizedPlan();
   }
 
   @ParameterizedTest
