@@ -7,12 +7,15 @@ import io.arrowraft.client.table.RowEdit;
 import io.arrowraft.client.table.TableHandle;
 import io.arrowraft.client.txn.DistributedShare;
 import io.arrowraft.client.txn.Transaction;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.spark.error.ClusterFailures;
+import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.write.TaskWriter;
+import io.arrowraft.table.KeyText;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.spark.TaskContext;
 
@@ -40,6 +43,7 @@ final class ShareWriter implements TaskWriter {
   private final ArrowraftClient client;
   private final TableSchema schema;
   private final TableHandle table;
+  private final int[] keyPositions;
   private final boolean onlyAdds;
   private final byte[] state;
   private final int task;
@@ -49,8 +53,10 @@ final class ShareWriter implements TaskWriter {
   private final InputDigest input = new InputDigest();
   private long editBytes;
 
-  /** The last row if that was an upsert, whose key the next one may have; else null. */
+  /** The latest upserted row and its key; null before the first. */
   private Object[] lastUpserted;
+
+  private Bytes lastUpsertedKey;
 
   private DistributedShare share;
   private CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
@@ -71,6 +77,8 @@ final class ShareWriter implements TaskWriter {
     this.client = client;
     this.schema = table.schema();
     this.table = table;
+    this.keyPositions =
+        schema.primaryKeyColumns().stream().mapToInt(key -> schema.indexOf(key.id())).toArray();
     this.onlyAdds = onlyAdds;
     this.state = state;
     this.task = task;
@@ -83,30 +91,24 @@ final class ShareWriter implements TaskWriter {
     translated(() -> add(new RowEdit.Insert(table.row(values)), values));
   }
 
-  /** Rows of one key stay in one part: the next part reads what was there before the statement. */
   @Override
   public void upsert(Object[] values) {
     input.add(InputDigest.Action.UPSERT, NONE, values);
     translated(
         () -> {
-          if (editBytes >= PART_BYTES) {
-            if (hasKeyOfLast(values)) {
-              edits.remove(edits.size() - 1);
-            } else {
-              send();
-            }
+          Bytes key =
+              table.rowKey(Arrays.stream(keyPositions).mapToObj(at -> values[at]).toArray());
+          if (!key.equals(lastUpsertedKey)) {
+            add(new RowEdit.Upsert(table.row(values)), values);
+            lastUpsertedKey = key;
+            lastUpserted = values;
+          } else if (!Arrays.deepEquals(values, lastUpserted)) {
+            throw TikvException.of(
+                TikvException.Code.KEY_EXISTS,
+                "The upsert into table %s has different rows with %s, and their order is unknown. Nothing was changed. Reduce the input to one row for each key, for example with row_number() or max_by()."
+                    .formatted(schema.tableName(), KeyText.of(schema, key.toByteArray())));
           }
-          edits.add(new RowEdit.Upsert(table.row(values)));
-          editBytes += bytesOf(values);
-          lastUpserted = values;
         });
-  }
-
-  private boolean hasKeyOfLast(Object[] values) {
-    return lastUpserted != null
-        && schema.primaryKeyColumns().stream()
-            .mapToInt(column -> schema.indexOf(column.id()))
-            .allMatch(at -> Objects.deepEquals(values[at], lastUpserted[at]));
   }
 
   @Override
@@ -124,7 +126,6 @@ final class ShareWriter implements TaskWriter {
   private void add(RowEdit edit, Object[] values) {
     sendIfLarge();
     edits.add(edit);
-    lastUpserted = null;
     editBytes += bytesOf(values);
   }
 

@@ -46,7 +46,8 @@ record WriteLayout(Mode mode, List<String> columns, int tasks, Optional<String> 
       return AS_THEY_COME;
     }
     if (mode == Mode.NONE) {
-      return undistributed(table, upsert, rowId(table));
+      // Upserts are sorted within each task, so that the writer finds the rows that share a key.
+      return upsert ? new WriteLayout(Mode.NONE, rowId(table), 0) : AS_THEY_COME;
     }
     if (mode == Mode.AUTO) {
       int regions = target.cluster().regions(List.of(TableKeys.tableRange(table.tableId()))).size();
@@ -83,11 +84,6 @@ record WriteLayout(Mode mode, List<String> columns, int tasks, Optional<String> 
         key,
         SparkSession.active().sparkContext().defaultParallelism(),
         StreamUpserts.sequenceColumn(target, rows));
-  }
-
-  /** A row that another one replaces must not get index entries, so the two have to meet. */
-  private static WriteLayout undistributed(TableSchema table, boolean upsert, List<String> key) {
-    return upsert && !table.indexes().isEmpty() ? new WriteLayout(Mode.NONE, key, 0) : AS_THEY_COME;
   }
 
   /**

@@ -14,7 +14,7 @@ public interface TaskWriter {
 
   /**
    * Stores a row in the place of whatever has its primary key. Rows with one key come to one task,
-   * one after the other, and the last of them counts.
+   * one after the other. Identical rows are written once, and different rows are an error.
    */
   void upsert(Object[] values);
 

@@ -129,12 +129,10 @@ final class RandomStatements {
     Source source = source();
     Set<List<Integer>> keys = new HashSet<>();
     source.rows().forEach(row -> keys.add(table.keyOf(row)));
-    if (keys.size() < source.rows().size()) {
-      return upsert(); // It is not defined which of two rows with the same key is kept.
-    }
+    Source distinct = new Source(source.sql(), source.rows().stream().distinct().toList());
     return new Statement(
         "INSERT INTO $t WITH (upsert = true) " + source.sql(),
-        adding(table.rows().stream().filter(row -> !keys.contains(table.keyOf(row))), source));
+        adding(table.rows().stream().filter(row -> !keys.contains(table.keyOf(row))), distinct));
   }
 
   private Statement overwrite() {

@@ -37,6 +37,10 @@ class SparkOverwritesIT extends SparkCases {
 
   private static final String READ = "SELECT id, v + 1 AS v FROM $t WHERE concurrently('$n')";
 
+  private static final String RECURSIVE_READ =
+      "WITH RECURSIVE r(id, v) AS (SELECT 1L, 0L UNION ALL"
+          + " SELECT r.id + 1, t.v FROM r JOIN $t t ON t.id = r.id) SELECT * FROM r";
+
   /** A table with the rows (1, 10) and (2, 20). In statements it is {@code $t} or {@code $x}. */
   private final class Target {
     final String name = "overwrites.t" + TABLES.incrementAndGet();
@@ -102,6 +106,7 @@ class SparkOverwritesIT extends SparkCases {
         conflictsWithInsert(
             "INSERT OVERWRITE $t SELECT 1, (SELECT max(v) FROM $t) FROM range(1)"
                 + " WHERE concurrently('$n')"),
+        conflictsWithInsert("INSERT OVERWRITE $t " + RECURSIVE_READ + " WHERE concurrently('$n')"),
         conflictsWithInsert(
             "through a view",
             t -> {

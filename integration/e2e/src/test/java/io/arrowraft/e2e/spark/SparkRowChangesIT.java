@@ -232,6 +232,28 @@ class SparkRowChangesIT extends SparkOverGuests {
   }
 
   @Test
+  void anUpsertRejectsDifferentRowsWithOneKey() {
+    String upsert =
+        "INSERT INTO %s WITH (upsert = true, distribution = '%s')"
+            + " SELECT /*+ COALESCE(1) */ * FROM VALUES %s";
+    String rows = "(5, 50, 'Gent'), (1, 11, 'Oslo'), (5, 50, 'Wien')";
+    for (String distribution : List.of("auto", "hash", "none")) {
+      assertFails(upsert.formatted("$t", distribution, rows), "TIKV_KEY_EXISTS", "primary key (5)");
+    }
+    assertGuests(AT_FIRST);
+
+    // This table has no index, and stores 0.0 and -0.0 under the same key.
+    String plain = "c.party.measurements";
+    sql("CREATE TABLE " + plain + " (k DOUBLE PRIMARY KEY, v INT)");
+    assertFails(
+        upsert.formatted(plain, "none", "(0D, 1), (1D, 1), (double('-0.0'), 2)"),
+        "TIKV_KEY_EXISTS",
+        "different rows");
+    sql(upsert.formatted(plain, "none", "(2D, 1), (1D, 1), (2D, 1)"));
+    assertThat(texts("TABLE " + plain)).containsExactlyInAnyOrder("1.0 1", "2.0 1");
+  }
+
+  @Test
   void rowsGoToTasksByTheirKeysUnlessToldOtherwise() {
     String insert =
         "EXPLAIN INSERT INTO $t WITH (distribution = '%s') SELECT id * 2, id, 'a' FROM range(9)";
