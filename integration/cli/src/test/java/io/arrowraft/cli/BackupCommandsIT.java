@@ -70,6 +70,10 @@ class BackupCommandsIT {
         assertThat(run(2, (command + url).split(" ", -1)))
             .contains("'" + url + "' looks like a URL");
       }
+      assertThat(run(1, "pd", "--config-check", "--set", "data-dir=" + url))
+          .contains(url, "not a URL");
+      assertThat(run(1, "store", "run", "--set", "storage.data-dir=" + url))
+          .contains(url, "not a URL");
       assertThat(Path.of(url).getName(0)).doesNotExist();
     }
     assertThat(run(1, "restore", "backup-2026-01-01T10:30", "--list")).contains("no directory");

@@ -1,5 +1,7 @@
 package io.arrowraft.config;
 
+import io.arrowraft.runtime.files.LocalFiles;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -113,6 +115,12 @@ public final class Setting<T> {
   /** Key-value pairs, empty by default: a table in TOML and JSON, otherwise {@code a=1,b=2}. */
   public static Builder<Map<String, String>> labels(String key) {
     return new Builder<>(key, SettingType.LABELS, "", settings -> Map.of());
+  }
+
+  /** Declares a local directory, without a default. */
+  public static Builder<String> directory(String key) {
+    return string(key, "")
+        .matching("a local path, not a URL", text -> !LocalFiles.looksLikeUrl(Path.of(text)));
   }
 
   /** The dotted name, such as {@code storage.block-cache.capacity}. */

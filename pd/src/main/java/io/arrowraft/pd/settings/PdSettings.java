@@ -33,7 +33,7 @@ public final class PdSettings {
           .description("Name of this member, unique within the cluster.");
 
   public static final Setting<String> DATA_DIR =
-      Setting.string("data-dir", "")
+      Setting.directory("data-dir")
           .description("Data directory of this member. It is created if it does not exist.");
 
   public static final Setting<String> HOST =

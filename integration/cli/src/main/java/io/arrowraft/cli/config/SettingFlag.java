@@ -3,6 +3,7 @@ package io.arrowraft.cli.config;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.Setting;
 import io.arrowraft.config.TlsSettings;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
@@ -60,7 +61,8 @@ public record SettingFlag(List<String> names, String label, Setting<?> setting, 
     } else if (defaults.get(setting) instanceof List) {
       option.paramLabel(label).type(List.class).auxiliaryTypes(String.class);
     } else {
-      option.paramLabel(label).type(String.class);
+      // Directories pass through the converter that all commands share.
+      option.paramLabel(label).type(label.equals("DIR") ? Path.class : String.class);
     }
     command.addOption(option.build());
   }

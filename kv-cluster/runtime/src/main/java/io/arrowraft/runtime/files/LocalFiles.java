@@ -26,11 +26,7 @@ public final class LocalFiles {
    * @throws IllegalArgumentException if it was
    */
   public static Path requireLocal(Path path) {
-    boolean url = SCHEME.matcher(path.toString()).matches();
-    for (Path name : path) {
-      url |= name.toString().endsWith(":");
-    }
-    if (url) {
+    if (looksLikeUrl(path)) {
       throw new IllegalArgumentException(
           "'"
               + path
@@ -38,6 +34,15 @@ public final class LocalFiles {
               + " or mounted file system, without a scheme");
     }
     return path;
+  }
+
+  /** Whether the path was probably created from a URL such as {@code s3://bucket/x}. */
+  public static boolean looksLikeUrl(Path path) {
+    boolean url = SCHEME.matcher(path.toString()).matches();
+    for (Path name : path) {
+      url |= name.toString().endsWith(":");
+    }
+    return url;
   }
 
   /** Creates a directory and its missing parents with mode 700. Existing ones are not changed. */

@@ -12,7 +12,7 @@ public final class StorageSettings {
   private static final DiskOptions DISK = DiskOptions.defaults();
 
   public static final Setting<String> DATA_DIR =
-      Setting.string("storage.data-dir", "")
+      Setting.directory("storage.data-dir")
           .description("Data directory of the store. It is created if it does not exist.");
 
   public static final Setting<Integer> API_VERSION =
