@@ -65,16 +65,23 @@ class SparkJoinKeysIT extends SparkOverCluster {
   /** As TPC-DS q64: a filter that stays with Spark makes it prune by every join above. */
   @Test
   void thePlanOfAChainOfJoinsDoesNotDoubleWithEach() {
+    // The 1,500 orders are close to the threshold of the other tests, and the placement driver's
+    // estimate of them changes when other tests split the shared cluster's regions.
+    read("tpch.orders", Map.of("pushdown.join-keys.rows.min", "1"))
+        .createOrReplaceTempView("all_orders");
     int joins = 8;
     StringBuilder chain =
         new StringBuilder(
-            "SELECT count(*) FROM (SELECT * FROM orders WHERE o_comment RLIKE 'fur+') o");
+            "SELECT count(*) FROM (SELECT * FROM all_orders WHERE o_comment RLIKE 'fur+') o");
     for (int i = 0; i < joins; i++) {
-      chain.append(" JOIN orders o%d ON o%d.o_orderkey = o.o_custkey + %d".formatted(i, i, i));
+      chain.append(" JOIN all_orders o%d ON o%d.o_orderkey = o.o_custkey + %d".formatted(i, i, i));
     }
 
-    assertThat(checked(chain.toString()).queryExecution().optimizedPlan().subqueriesAll().size())
-        .isBetween(1, joins);
+    Dataset<Row> query = spark().sql(chain.toString());
+
+    assertThat(query.collectAsList())
+        .isEqualTo(checked(chain.toString().replace("all_orders", "orders")).collectAsList());
+    assertThat(query.queryExecution().optimizedPlan().subqueriesAll().size()).isBetween(1, joins);
   }
 
   /**
