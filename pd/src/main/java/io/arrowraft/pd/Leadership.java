@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes over when this member becomes leader, schedules while it leads, and lets go when it no
- * longer does.
+ * Handles leadership changes: initialises the leader state after an election, runs periodic
+ * scheduling rounds, and stops both when this member steps down.
  */
 final class Leadership {
   private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
@@ -34,12 +34,14 @@ final class Leadership {
     this.random = random;
   }
 
-  /** The cluster's id, once this member has begun to serve. */
+  /**
+   * Returns a future that completes with the cluster id when this member first serves as leader.
+   */
   CompletableFuture<Long> firstServing() {
     return firstServing;
   }
 
-  /** This member has been elected. */
+  /** Called when this member is elected leader. */
   void elected() {
     loop.requireInLoop();
     generation++;
@@ -48,7 +50,7 @@ final class Leadership {
     takeOver(generation);
   }
 
-  /** This member no longer leads, or stops. */
+  /** Called when this member loses leadership or shuts down. */
   void deposed() {
     loop.requireInLoop();
     generation++;
@@ -59,9 +61,8 @@ final class Leadership {
   }
 
   /**
-   * Asks for the cluster's id through the log. The answer also proves that an entry of this term
-   * has been applied, and so that the state holds everything that earlier leaders have
-   * acknowledged.
+   * Proposes the cluster id through the log. Completion also proves that an entry of this term has
+   * been applied, so the state contains everything that earlier leaders acknowledged.
    */
   private void takeOver(long expected) {
     long known = leader.state().clusterId();
@@ -70,7 +71,8 @@ final class Leadership {
         .log()
         .propose(new PdCommand.InitialiseCluster(candidate))
         .whenComplete(
-            // As a task of its own: what fails in a callback of a future would go unnoticed.
+            // Run as a separate task, because an exception in a future's callback would be
+            // swallowed.
             (result, failure) -> loop.execute(() -> tookOver(expected, failure)));
   }
 
@@ -98,7 +100,7 @@ final class Leadership {
         .addKeyValue("stores", leader.state().stores().size())
         .addKeyValue("regions", leader.regions().size())
         .log("placement driver leads");
-    // So that ids are at hand when the first operator wants one.
+    // Prefetch ids so that the first operator does not have to wait for one.
     leader.ids().prepare();
     firstServing.complete(leader.state().clusterId());
     scheduleRound();

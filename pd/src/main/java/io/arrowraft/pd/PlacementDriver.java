@@ -48,14 +48,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member of the placement driver, wired from its ports. A process, an embedded cluster and the
- * simulator are three callers of this constructor. Started once, stopped once.
+ * One member of the placement driver. The server process, the embedded cluster and the simulator
+ * all use the same constructor with different dependencies. An instance can be started and stopped
+ * only once.
  */
 public final class PlacementDriver {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementDriver.class);
   private static final Duration STOP_GRACE = Duration.ofMillis(200);
 
-  /** A leader that stops waits for so long at most until another member leads. */
+  /** Maximum time that a stopping leader waits for the leadership transfer. */
   private static final Duration HAND_OVER_BOUND = Duration.ofMillis(1500);
 
   private static final int BLOCKING_TASKS_MAX = 64;
@@ -81,10 +82,10 @@ public final class PlacementDriver {
   private volatile PdHttp http;
 
   /**
-   * A member that does nothing before {@link #start}.
+   * Creates a member, which is idle until {@link #start} is called.
    *
-   * @param client reaches the other members; closed by the caller
-   * @param storage log and engine, opened and later closed by the caller
+   * @param client RPC client for the other members; closed by the caller
+   * @param storage log and engine, opened and closed by the caller
    */
   public PlacementDriver(
       PdConfig config,
@@ -145,10 +146,11 @@ public final class PlacementDriver {
   }
 
   /**
-   * Listens, loads the state and takes part.
+   * Binds the port, loads the state and joins the Raft group.
    *
-   * @return the cluster's id, once this member serves or follows one that does; fails if the port
-   *     is in use, the state cannot be read, or this member does not belong to the cluster
+   * @return a future that completes with the cluster id when this member serves as leader or
+   *     follows a leader; it fails if the port is in use, the state cannot be read, or this member
+   *     does not belong to the cluster
    */
   public CompletableFuture<Long> start() {
     List<RpcService> services =
@@ -185,21 +187,26 @@ public final class PlacementDriver {
     return started;
   }
 
-  /** Those whose requests name the cluster themselves, as clients', and newcomers' questions. */
+  /**
+   * Returns the calls exempt from the cluster identity check: client requests, which carry the
+   * cluster id themselves, and requests from members that have not joined yet.
+   */
   private static Set<String> open() {
     Set<String> open = new TreeSet<>(MemberService.OPEN);
     open.addAll(PdService.FOR_CLIENTS);
     return open;
   }
 
-  /** What hinders this member from serving, for people; empty if that is not known. */
+  /**
+   * Returns a human-readable reason why this member is not serving, or an empty string if unknown.
+   */
   public String hindrance() {
     return founding.hindrance();
   }
 
   /**
-   * {@code host:port} that clients should use; valid once {@link #start} has been called and has
-   * not failed.
+   * Returns the {@code host:port} advertised to clients. Valid only after {@link #start} has been
+   * called and has not failed.
    */
   public String address() {
     RpcServer bound = server;
@@ -209,25 +216,25 @@ public final class PlacementDriver {
     return config.advertise(bound.address());
   }
 
-  /** The leader as far as this member knows; called on its loop. */
+  /** Returns the leader known to this member. Must be called on the event loop. */
   Optional<Member> leader() {
     return book.leader();
   }
 
-  /** All members as far as this one knows; called on its loop. */
+  /** Returns all members known to this member. Must be called on the event loop. */
   List<Member> members() {
     return book.all();
   }
 
-  /** This member's id in its group; 0 before it is known. */
+  /** Returns this member's id in the Raft group, or 0 if it is not yet known. */
   public long memberId() {
     return log.memberId();
   }
 
   /**
-   * What operators are answered over HTTP. Asked for once.
+   * Creates the handler for the administrative HTTP API. Must be called only once.
    *
-   * @param pool writes the answers; refuses when it is full
+   * @param pool executor that writes the responses; rejects tasks when it is full
    */
   public HttpHandler http(Telemetry telemetry, Executor pool) {
     http =
@@ -243,8 +250,8 @@ public final class PlacementDriver {
   }
 
   /**
-   * Hands leadership to another member if there is one, takes part no longer and stops listening.
-   * The caller closes log, engine and loops afterwards.
+   * Transfers leadership to another member if there is one, leaves the Raft protocol and closes the
+   * server. The caller closes the log, engine and loops afterwards.
    */
   public CompletableFuture<Void> stop() {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -282,7 +289,7 @@ public final class PlacementDriver {
                     }));
   }
 
-  /** What the replicated state asks of this member. */
+  /** Implements the callbacks that the replicated state invokes on this member. */
   private final class Around implements Callbacks {
     @Override
     public String address() {
@@ -326,7 +333,7 @@ public final class PlacementDriver {
 
     @Override
     public void membersChanged() {
-      // A follower is there for its clients when it can tell them who leads.
+      // A follower counts as started once it can direct clients to the leader.
       if (book.clusterId() != 0
           && book.leader().filter(member -> member.id() != log.memberId()).isPresent()) {
         started.complete(book.clusterId());

@@ -1,23 +1,23 @@
 /**
- * The placement driver: it knows where everything is, decides where it should be, and gives out
- * time and ids.
+ * The placement driver tracks region locations, schedules replicas, and allocates timestamps and
+ * ids.
  *
- * <p>{@link io.arrowraft.pd.PlacementDriver} wires one member from its ports. What must survive is
- * in the replicated state ({@link io.arrowraft.pd.state}); everything else ({@link
+ * <p>{@link io.arrowraft.pd.PlacementDriver} assembles one member from its dependencies. Durable
+ * data is kept in the replicated state ({@link io.arrowraft.pd.state}). Everything else ({@link
  * io.arrowraft.pd.region}, {@link io.arrowraft.pd.store}, {@link io.arrowraft.pd.schedule}) is
- * rebuilt from reports when a leadership begins.
+ * rebuilt from heartbeats when a member becomes leader.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>A member acts only while it leads, holds its lease, and has applied an entry of its own
- *       term.
- *   <li>A cluster has one id for ever, drawn at random at its first start.
- *   <li>After a restart routing is known from the records at once, and leaders as soon as stores
- *       have reconnected.
+ *   <li>A member acts only while it is the leader, holds the lease, and has applied an entry of its
+ *       own term.
+ *   <li>The cluster id is generated randomly at the first start and never changes.
+ *   <li>After a restart, routing information is available immediately from the persisted records.
+ *       Region leaders become known when the stores reconnect.
  * </ol>
  *
- * <p>Threading: one event loop owns all state of a member. The replicated log may use loops of its
- * own and hands over on that one.
+ * <p>Threading: one event loop owns all state of a member. The replicated log may use other loops
+ * internally, but delivers its results on that loop.
  */
 package io.arrowraft.pd;

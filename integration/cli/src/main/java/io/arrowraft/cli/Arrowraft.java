@@ -65,9 +65,9 @@ public final class Arrowraft {
   }
 
   /**
-   * The command for some arguments.
+   * Builds the command line parser, with only the subcommands needed for {@code arguments}.
    *
-   * @param arguments none: it understands all
+   * @param arguments the command line arguments; if there are none, all subcommands are added
    */
   static CommandLine commandLine(String... arguments) {
     Arrowraft root = new Arrowraft();
@@ -78,7 +78,8 @@ public final class Arrowraft {
     if (ctl != null) {
       Subcommands.add(ctl, CtlCommand.COMMANDS, words, 1);
     }
-    // After the subcommands, to which it applies only if they have been added.
+    // Register after adding the subcommands, because a converter applies only to subcommands
+    // already added.
     command.registerConverter(Path.class, Arrowraft::localPath);
     command.setExecutionStrategy(
         parsed -> {
@@ -113,7 +114,7 @@ public final class Arrowraft {
     return message == null || message.isBlank() ? failure.toString() : message;
   }
 
-  /** Its own message is the path, and often nothing else. */
+  /** Describes a file system error. The exception's own message often contains only the path. */
   private static String describe(FileSystemException failure) {
     String reason =
         failure instanceof FileAlreadyExistsException

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** One member of the placement driver in this process. */
+/** Runs one placement driver member in this process. */
 @Command(
     name = "pd",
     mixinStandardHelpOptions = true,

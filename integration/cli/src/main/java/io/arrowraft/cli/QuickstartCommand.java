@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The whole path in one command. */
+/** The {@code quickstart} command, which runs an end-to-end demonstration. */
 @Command(
     name = "quickstart",
     mixinStandardHelpOptions = true,

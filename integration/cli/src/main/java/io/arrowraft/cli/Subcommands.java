@@ -5,8 +5,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
- * Builder of a command's subcommands, of those alone that are asked for: to look at all of them
- * takes longer than most of them do.
+ * Adds only the requested subcommand to a command, because inspecting all of them takes longer than
+ * most commands take to run.
  */
 final class Subcommands {
   private static final String HELP = "help";
@@ -14,10 +14,11 @@ final class Subcommands {
   private Subcommands() {}
 
   /**
-   * Adds the one that is named; all, for their names to be shown, where none is.
+   * Adds the subcommand named in the arguments. If none matches, adds all of them so that the help
+   * can list them.
    *
-   * @param words arguments that are no options
-   * @param position of the subcommand's name among them
+   * @param words the arguments that are not options
+   * @param position the index of the subcommand's name in {@code words}
    */
   static void add(CommandLine command, List<Class<?>> all, List<String> words, int position) {
     String word = position < words.size() ? words.get(position) : HELP;

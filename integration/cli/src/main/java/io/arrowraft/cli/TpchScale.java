@@ -3,14 +3,14 @@ package io.arrowraft.cli;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/** The scale factors of TPC-H that one machine can be asked for. */
+/** The range of TPC-H scale factors that is supported on one machine. */
 final class TpchScale {
   private static final double MIN = 0.001;
   private static final double MAX = 10;
 
   private TpchScale() {}
 
-  /** Refuses any other, by the option's name. */
+  /** Rejects a scale factor outside the range, with an error that names the option. */
   static void require(CommandLine command, String option, double scale) {
     if (!(scale >= MIN && scale <= MAX)) {
       throw new ParameterException(

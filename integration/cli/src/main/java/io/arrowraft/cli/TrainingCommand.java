@@ -14,14 +14,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * The training run of the JVM's archive: a short life of a whole cluster in this process, from
- * which the JVM learns what the processes of `up` and the commands beside them load, and from JDK
- * 25 on what is hot in them. The launcher asks for it once after each build; a store then starts
- * with a fraction of the processor time.
+ * The training run for the JVM's class archive. Briefly runs a whole cluster in this process, so
+ * that the JVM records which classes the processes of {@code up} and related commands load and,
+ * from JDK 25 on, which methods are hot. The launcher runs it once after each build. With the
+ * archive, a store starts in a fraction of the CPU time.
  */
 @Command(name = "train", hidden = true)
 final class TrainingCommand implements Callable<Integer> {
-  /** Enough for replicas to talk to each other. */
+  /** The minimum needed to exercise communication between replicas. */
   private static final int STORES = 2;
 
   private static final int PAIRS = 20;

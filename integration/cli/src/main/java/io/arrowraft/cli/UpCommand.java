@@ -30,7 +30,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs a cluster of separate processes on this machine until it is told to stop. */
+/** Runs a cluster of separate processes on this machine until it is stopped. */
 @Command(
     name = "up",
     mixinStandardHelpOptions = true,
@@ -200,7 +200,8 @@ final class UpCommand implements Callable<Integer> {
       supervisor.announce();
     } catch (Exception failure) {
       if (!isRemoved(stopper)) {
-        // Stopped while it started: what failed had its processes taken away.
+        // A signal arrived during startup. The failure was caused by the shutdown hook stopping the
+        // processes.
         return supervisor.awaitEnd();
       }
       supervisor.close();
@@ -230,7 +231,10 @@ final class UpCommand implements Callable<Integer> {
             .validate(storeCount, pdCount);
   }
 
-  /** False once a signal has come, after which hooks can't be taken back. */
+  /**
+   * Removes a shutdown hook. Returns false if shutdown has already begun, when hooks can no longer
+   * be removed.
+   */
   private static boolean isRemoved(Thread hook) {
     try {
       return Runtime.getRuntime().removeShutdownHook(hook);
@@ -241,7 +245,7 @@ final class UpCommand implements Callable<Integer> {
 
   private static void stopBySignal(ClusterSupervisor supervisor) {
     supervisor.close();
-    // A stop that was asked for is a success, whatever signal asked.
+    // A requested stop exits with 0, regardless of the signal.
     Runtime.getRuntime().halt(0);
   }
 }

@@ -1,11 +1,12 @@
 /**
- * The {@code arrowraft} command: one class a sub-command, each a thin shell over {@code embedded},
- * {@code server.main} and {@code pd.main}.
+ * The {@code arrowraft} command. Each subcommand is one class that thinly wraps {@code embedded},
+ * {@code server.main} or {@code pd.main}.
  *
  * <ol>
- *   <li>Exit code 0 means done, 1 that it failed with an explanation on standard error, 2 that the
- *       words were wrong.
- *   <li>What a user can mend is told in one line; a stack trace appears only with {@code --debug}.
+ *   <li>Exit code 0 means success, 1 a failure that is explained on standard error, and 2 invalid
+ *       arguments.
+ *   <li>An error that the user can fix is reported in one line. A stack trace is printed only with
+ *       {@code --debug}.
  * </ol>
  */
 package io.arrowraft.cli;

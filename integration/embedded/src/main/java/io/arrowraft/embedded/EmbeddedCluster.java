@@ -39,13 +39,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running cluster in this process, on free loopback ports. Safe for use by any thread. */
+/** A cluster that runs in the current process, on free loopback ports. Thread-safe. */
 public final class EmbeddedCluster implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
   private static final String HOST = "127.0.0.1";
   private static final Duration RULE_BOUND = Duration.ofSeconds(30);
 
-  /** What is closed at the end, the last opened first. */
+  /** Resources to close, in reverse order of opening. */
   private final OpenResources opened = new OpenResources();
 
   private final List<StoreProcess> stores = new ArrayList<>();
@@ -56,9 +56,10 @@ public final class EmbeddedCluster implements AutoCloseable {
   private EmbeddedCluster() {}
 
   /**
-   * Starts a cluster and waits until it serves.
+   * Starts a cluster and waits until it is ready to serve requests.
    *
-   * @throws RuntimeException naming the directory if it is in use or damaged
+   * @throws RuntimeException if a data directory is in use or corrupt; the message names the
+   *     directory
    */
   public static EmbeddedCluster start(EmbeddedOptions options) {
     EmbeddedCluster cluster = new EmbeddedCluster();
@@ -72,8 +73,8 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   /**
-   * {@code host:port} of the placement driver, or of all its members with commas between: what
-   * clients are given.
+   * Returns the address to pass to clients: a comma-separated list of the {@code host:port} of each
+   * placement driver member.
    */
   public String pdAddress() {
     return String.join(",", pdAddresses());
@@ -83,29 +84,32 @@ public final class EmbeddedCluster implements AutoCloseable {
     return pds.stream().map(PdProcess::address).toList();
   }
 
-  /** {@code host:port} of each store. */
+  /** Returns the {@code host:port} of each store. */
   public List<String> storeAddresses() {
     return stores.stream().map(store -> store.node().address()).toList();
   }
 
-  /** What the coprocessors of all stores have counted together. */
+  /** Returns the coprocessor counters, summed over all stores. */
   public CoprocessorCounters.Values coprocessorCounters() {
     return stores.stream()
         .map(store -> store.node().services().coprocessorCounters().values())
         .reduce(CoprocessorCounters.Values.NONE, CoprocessorCounters.Values::plus);
   }
 
-  /** Syncs of the Raft logs of all stores since the start. */
+  /** Returns the total number of Raft log syncs on all stores since startup. */
   public long logSyncs() {
     return stores.stream().mapToLong(StoreProcess::logSyncs).sum();
   }
 
-  /** Replicas of all stores that do not sleep; a region that nobody uses sleeps after a while. */
+  /**
+   * Returns the number of replicas on all stores that are not hibernating. An idle region
+   * hibernates after some time.
+   */
   public long awakeReplicas() {
     return total("arrowraft_store_awake_replicas");
   }
 
-  /** Plans that run or wait in all stores. */
+  /** Returns the number of running or waiting coprocessor plans on all stores. */
   public long openPlans() {
     return total("arrowraft_coprocessor_open_plans");
   }
@@ -115,9 +119,9 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   /**
-   * Does nothing while every node is well.
+   * Checks that no node has failed.
    *
-   * @throws IllegalStateException if a node has met a fault and stopped
+   * @throws IllegalStateException if a node has stopped because of a fatal fault
    */
   public void check() {
     Throwable failed = fault.get();
@@ -217,11 +221,11 @@ public final class EmbeddedCluster implements AutoCloseable {
                   this::onFault,
                   Telemetry.unexposed(new SimpleMeterRegistry()))));
     }
-    // Together, since most of them have to be there before any of them serves.
+    // Wait only after starting all members, because none can serve without a majority.
     pds.forEach(PdProcess::awaitServing);
   }
 
-  /** Members have to know one another's ports before they listen. */
+  /** Picks free ports in advance, because members need each other's addresses before they start. */
   private static List<InitialMember> membersOnFreePorts(int count) {
     List<ServerSocket> held = new ArrayList<>();
     try {

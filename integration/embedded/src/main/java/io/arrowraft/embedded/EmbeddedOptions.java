@@ -66,12 +66,12 @@ public record EmbeddedOptions(
     }
   }
 
-  /** Three stores, three replicas and one placement driver. */
+  /** Returns options for three stores, three replicas and one placement driver. */
   public static EmbeddedOptions defaults(Path directory) {
     return new EmbeddedOptions(directory, 3, 0, 3, 1, SecurityOptions.none(), Map.of(), Map.of());
   }
 
-  /** Sets the number of stores, and as many replicas as they allow, up to three. */
+  /** Sets the number of stores, and sets the replica count to the same number, up to three. */
   @Override
   public EmbeddedOptions withStores(int count) {
     return with().stores(count).replicas(Math.min(3, count)).build();

@@ -1,12 +1,13 @@
 /**
- * A whole cluster inside one process: a placement driver and stores, each with its own RocksDB
- * directory and its own port, talking real gRPC. For programs that want a database without an
- * operator, and for tests.
+ * Runs a complete cluster in one process, for tests and for applications that need a database
+ * without separate administration. The placement driver and the stores each have their own RocksDB
+ * directory and port, and communicate over gRPC.
  *
  * <ol>
- *   <li>It is the same wiring as that of separate processes; only the memory of RocksDB is shared.
- *   <li>A node that meets a fault fails every later call of {@link
- *       io.arrowraft.embedded.EmbeddedCluster#check}.
+ *   <li>Nodes are assembled in the same way as in separate processes, but share the memory of one
+ *       JVM.
+ *   <li>After a fatal fault in any node, every call to {@link
+ *       io.arrowraft.embedded.EmbeddedCluster#check} fails.
  * </ol>
  */
 package io.arrowraft.embedded;

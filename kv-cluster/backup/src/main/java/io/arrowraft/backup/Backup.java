@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * One backup into a directory: decides whether it is resumed, incremental or full, and sees to its
- * claims on old versions. Runs on the caller's thread, which waits.
+ * Runs one backup into a directory. Decides whether the backup is resumed, incremental or full, and
+ * manages its service safe points. Blocks the calling thread.
  */
 public final class Backup {
   private final ArrowraftClient client;
@@ -35,10 +35,10 @@ public final class Backup {
   }
 
   /**
-   * Adds a backup to a directory, or finishes the one that was interrupted there.
+   * Adds a backup to a directory, or completes an interrupted backup in it.
    *
-   * @throws BackupException if the directory is in use, or holds anything else than backups of the
-   *     same data
+   * @throws BackupException if the directory is in use or contains anything other than backups of
+   *     the same data
    */
   public static BackupSummary run(
       ArrowraftClient client, Path directory, BackupOptions options, BackupListener listener)
@@ -46,7 +46,7 @@ public final class Backup {
     return new Backup(client, directory, options, listener).run();
   }
 
-  /** The finished backups of a directory, the oldest first. */
+  /** Returns the completed backups in a directory, oldest first. */
   public static List<BackupSummary> list(Path directory) throws IOException {
     BackupDirectory backups = new BackupDirectory(directory);
     List<BackupSummary> all = new ArrayList<>();
@@ -61,7 +61,7 @@ public final class Backup {
     if (only.isEmpty()) {
       requireNoKeyspaces();
     } else if (!directory.unfinished().exists()) {
-      // A wrong name leaves no directory behind.
+      // Validate the table names first, so that a wrong name leaves no directory behind.
       SavedCatalog.read(client, client.await(client.timestamp()), options.tables());
     }
     try (Closeable lock = directory.lock()) {
@@ -74,7 +74,8 @@ public final class Backup {
       Manifest done =
           new BackupWriter(client, directory.unfinished(), begun, options.fileBytes(), listener)
               .write(before.filter(base -> base.timestamp() == begun.base()));
-      // In this order, so that whichever backup is the newest after a crash has its claim.
+      // This order ensures that, after a crash at any point, the newest backup has its service safe
+      // point.
       if (!options.hold().isZero()) {
         GcClaim.after(client, done).require(options.hold());
       }
@@ -122,7 +123,10 @@ public final class Backup {
     return before.map(Manifest::number).orElse(0) + 1;
   }
 
-  /** The checkpoint of an interrupted backup; one that cannot go on is removed. */
+  /**
+   * Returns the checkpoint of an interrupted backup. If that backup cannot be resumed, deletes it
+   * and returns empty.
+   */
   private Optional<Manifest> resume(Optional<Manifest> before) throws IOException {
     BackupFolder folder = directory.unfinished();
     if (folder.hasManifest()) {
@@ -189,7 +193,10 @@ public final class Backup {
     return begun;
   }
 
-  /** Where the chain is broken a full backup is of more use than an error. */
+  /**
+   * Returns whether an incremental backup is possible. A broken chain leads to a full backup
+   * instead of an error.
+   */
   private boolean canBuildOn(Manifest before, Timestamp now) throws IOException {
     Optional<String> obstacle = gapIn(before);
     if (obstacle.isEmpty()

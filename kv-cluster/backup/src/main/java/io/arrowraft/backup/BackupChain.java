@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A backup with those before it that it builds on, which are read as they are needed. For one
- * thread.
+ * A backup and the earlier backups that it depends on, whose manifests are loaded lazily. Not
+ * thread-safe.
  */
 final class BackupChain {
   private final BackupDirectory directory;
   private final List<Manifest> newestFirst = new ArrayList<>();
 
-  /** What one backup has of a part. */
+  /** One backup's data for a part. */
   record Layer(BackupFolder folder, Manifest manifest, Part part) {}
 
   BackupChain(BackupDirectory directory, Manifest newest) {
@@ -23,7 +23,7 @@ final class BackupChain {
     newestFirst.add(newest);
   }
 
-  /** The layers of a part from the newest down to one that is whole. */
+  /** Returns the layers of a part, from the newest back to the most recent full copy. */
   List<Layer> layers(PartId id) throws IOException {
     List<Layer> layers = new ArrayList<>();
     Part part;
@@ -35,7 +35,7 @@ final class BackupChain {
     return layers;
   }
 
-  /** The layers of several parts. */
+  /** Returns the layers of all the given parts. */
   List<Layer> layers(List<Part> parts) throws IOException {
     List<Layer> layers = new ArrayList<>();
     for (Part part : parts) {
@@ -44,7 +44,7 @@ final class BackupChain {
     return layers;
   }
 
-  /** Reads all files of some layers, and says what is wrong with them. */
+  /** Verifies all files of the layers and returns the problems found. */
   static List<String> check(List<Layer> layers, BackupListener listener) throws IOException {
     listener.begin(
         "checking files", layers.stream().mapToLong(layer -> layer.part().files().size()).sum());

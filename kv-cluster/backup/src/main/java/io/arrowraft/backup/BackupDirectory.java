@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A directory of backups, numbered from 1, each in a folder of its own. */
+/** A directory of backups. Backups are numbered from 1, and each has a separate folder. */
 record BackupDirectory(Path path) {
   private static final Pattern FINISHED = Pattern.compile("backup-(\\d{6,9})");
   private static final String LOCK = "backup.lock";
@@ -35,12 +35,12 @@ record BackupDirectory(Path path) {
     return new BackupFolder(path.resolve(String.format(Locale.ROOT, "backup-%06d", number)));
   }
 
-  /** Where a backup is while it is written. */
+  /** Returns the folder of the backup in progress. */
   BackupFolder unfinished() {
     return new BackupFolder(path.resolve(UNFINISHED));
   }
 
-  /** Of the finished backups. */
+  /** Returns the numbers of the completed backups. */
   TreeSet<Integer> numbers() throws IOException {
     return names().stream()
         .map(FINISHED::matcher)
@@ -49,7 +49,7 @@ record BackupDirectory(Path path) {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** As {@link #numbers}, where there must be one. */
+  /** Like {@link #numbers}, but fails if there is no completed backup. */
   TreeSet<Integer> requireNumbers() throws IOException {
     if (!Files.isDirectory(path)) {
       throw new BackupException(
@@ -68,7 +68,7 @@ record BackupDirectory(Path path) {
     return numbers;
   }
 
-  /** The checked manifest of a finished backup. */
+  /** Reads and verifies the manifest of a completed backup. */
   Manifest manifest(int number) throws IOException {
     Manifest manifest = folder(number).checkedManifest();
     if (manifest.number() != number) {
@@ -82,8 +82,8 @@ record BackupDirectory(Path path) {
   }
 
   /**
-   * Makes the directory if there is none, and keeps other backups out until the result is closed or
-   * the process ends.
+   * Creates the directory if necessary and locks it against other backups until the result is
+   * closed or the process exits.
    */
   Closeable lock() throws IOException {
     if (!Files.isDirectory(path)) {
@@ -118,7 +118,7 @@ record BackupDirectory(Path path) {
     }
   }
 
-  /** Makes the unfinished backup a finished one. */
+  /** Seals the backup in progress and atomically renames its folder to the final name. */
   void finish(Manifest manifest) throws IOException {
     unfinished().seal(manifest);
     Files.move(
@@ -126,7 +126,7 @@ record BackupDirectory(Path path) {
     BackupFolder.sync(path);
   }
 
-  /** Without what a file system has when it is new. */
+  /** Lists the directory's entries, ignoring {@code lost+found}. */
   private List<String> names() throws IOException {
     try (Stream<Path> entries = Files.list(path)) {
       return entries

@@ -1,6 +1,9 @@
 package io.arrowraft.backup;
 
-/** A refusal of a backup or restore. Its message says what is wrong and what to do. */
+/**
+ * Thrown when a backup or restore cannot proceed. The message describes the problem and how to fix
+ * it.
+ */
 public final class BackupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The folder of one backup: its manifest, its checksums and its files of data. */
+/** The folder of one backup, which contains its manifest, checksums and data files. */
 record BackupFolder(Path path) {
   private static final String MANIFEST = "manifest.json";
   private static final String SUMS = "SHA256SUMS";
@@ -38,7 +38,7 @@ record BackupFolder(Path path) {
     return Files.exists(path.resolve(MANIFEST));
   }
 
-  /** Where a file is. */
+  /** Resolves a file name, rejecting names that point outside the folder. */
   Path file(String name) {
     if (name.startsWith("/") || List.of(name.split("/")).contains("..")) {
       throw new BackupException(
@@ -51,7 +51,7 @@ record BackupFolder(Path path) {
     return path.resolve(name);
   }
 
-  /** The manifest of a finished backup, if it agrees with the checksums. */
+  /** Reads the manifest of a completed backup and verifies it against the checksums. */
   Manifest checkedManifest() throws IOException {
     for (Path needed : List.of(path, file(MANIFEST), file(SUMS))) {
       if (Files.notExists(needed)) {
@@ -70,7 +70,9 @@ record BackupFolder(Path path) {
     return manifest;
   }
 
-  /** The manifest as it is; an unfinished backup has no checksum of it. */
+  /**
+   * Reads the manifest without verifying its checksum, which an unfinished backup does not have.
+   */
   Manifest manifest() throws IOException {
     byte[] text = Files.readAllBytes(file(MANIFEST));
     try {
@@ -91,7 +93,7 @@ record BackupFolder(Path path) {
     }
   }
 
-  /** What is wrong with a file, as far as that shows without reading it. */
+  /** Checks only that a file exists and has the expected size. Returns the problem, if any. */
   Optional<String> glance(Part.DataFile expected) throws IOException {
     Path file = file(expected.path());
     if (Files.notExists(file)) {
@@ -104,7 +106,7 @@ record BackupFolder(Path path) {
             file + " is damaged: it has " + bytes + " bytes instead of " + expected.bytes());
   }
 
-  /** What is wrong with a file. */
+  /** Checks a file's existence, size and checksum. Returns the problem, if any. */
   Optional<String> check(Part.DataFile expected) throws IOException {
     Optional<String> obvious = glance(expected);
     Path file = file(expected.path());
@@ -113,7 +115,7 @@ record BackupFolder(Path path) {
         : Optional.of(file + " is damaged: its checksum differs");
   }
 
-  /** Makes a file that was written durable, and describes it. */
+  /** Syncs a newly written file to disk and returns its manifest entry. */
   Part.DataFile written(String name, long entries, Bytes lastKey) throws IOException {
     Path file = file(name);
     for (Path each = file; !each.equals(path); each = each.getParent()) {
@@ -127,19 +129,19 @@ record BackupFolder(Path path) {
         HexFormat.of().formatHex(lastKey.unsafeArray()));
   }
 
-  /** Replaces the manifest, all at once. */
+  /** Atomically replaces the manifest. */
   void checkpoint(Manifest manifest) throws IOException {
     LocalFiles.createPrivateDirectories(path);
     replace(MANIFEST, Manifest.JSON.writeValueAsString(manifest) + "\n");
   }
 
-  /** Writes the last manifest, and the checksums. */
+  /** Writes the final manifest and the checksums. */
   void seal(Manifest manifest) throws IOException {
     checkpoint(manifest);
     replace(SUMS, sums(manifest));
   }
 
-  /** Removes what was written after a checkpoint. */
+  /** Deletes the files that were written after a checkpoint. */
   void trimTo(Manifest checkpoint) throws IOException {
     Set<Path> kept = new TreeSet<>(List.of(file(MANIFEST)));
     checkpoint.parts().forEach(part -> part.files().forEach(each -> kept.add(file(each.path()))));
@@ -157,7 +159,7 @@ record BackupFolder(Path path) {
     }
   }
 
-  /** Each folder behind what it holds. */
+  /** Lists the contents recursively, with children before their parent folder. */
   private List<Path> contents() throws IOException {
     try (Stream<Path> all = Files.walk(path)) {
       return all.sorted(Comparator.reverseOrder()).toList();

@@ -1,22 +1,25 @@
 package io.arrowraft.backup;
 
 /**
- * A listener to the progress of a backup or restore. Called by one thread at a time; what it throws
- * ends the work, which can be resumed.
+ * Receives progress updates from a backup or restore. Called by one thread at a time. An exception
+ * thrown by the listener aborts the operation, which can be resumed later.
  */
 public interface BackupListener {
   BackupListener SILENT = new BackupListener() {};
 
   /**
-   * A phase begins, and the one before has ended.
+   * Called when a phase starts, which also ends the previous phase.
    *
-   * @param expected about how many steps it has
+   * @param expected the approximate number of steps in the phase
    */
   default void begin(String phase, long expected) {}
 
-  /** So many steps of the phase are done. Must not wait: this may be the client's loop. */
+  /**
+   * Reports the number of completed steps in the current phase. Must not block, because it may run
+   * on the client's event loop.
+   */
   default void reached(long steps) {}
 
-  /** Something that the user should know. */
+  /** Reports an informational message for the user. */
   default void note(String text) {}
 }

@@ -8,14 +8,14 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /**
- * Settings of a backup.
+ * Options for a backup.
  *
- * @param tables which to copy; none for the whole cluster
- * @param full whether to copy everything even where the changes since the backup before would do
- * @param hold how long garbage collection is held at this backup afterwards, so that the next one
- *     can be incremental; zero for not at all
- * @param fileBytes keys and values of a file before compression, about; as much is done again after
- *     an interruption
+ * @param tables the tables to back up; empty for the whole cluster
+ * @param full whether to take a full backup even if an incremental one is possible
+ * @param hold how long to hold back garbage collection at this backup's timestamp after it
+ *     completes, so that the next backup can be incremental; zero to disable
+ * @param fileBytes approximate uncompressed size of the keys and values in one file; also the
+ *     amount of work repeated after an interruption
  */
 @RecordBuilder
 public record BackupOptions(
@@ -30,7 +30,7 @@ public record BackupOptions(
     }
   }
 
-  /** The whole cluster, incrementally if that can be, in files of 64 MiB. */
+  /** Returns the defaults: the whole cluster, incremental if possible, in 64 MiB files. */
   public static BackupOptions defaults() {
     return new BackupOptions(List.of(), false, RowFormat.PAIRS, Duration.ZERO, 64 << 20);
   }

@@ -4,13 +4,13 @@ import io.arrowraft.keys.Timestamp;
 import java.util.List;
 
 /**
- * Summary of a backup, or of what was restored of it. Counts are of the data at its timestamp,
- * wherever in the chain it lies.
+ * A summary of a backup, or of the part of it that was restored. Counts describe all data at the
+ * backup's timestamp, including data stored in earlier backups of the chain.
  *
- * @param number in its directory, from 1
- * @param incremental whether it needs the backup before it
- * @param keys transactional ones outside of tables
- * @param fileBytes of its own files
+ * @param number the backup's number in its directory, starting at 1
+ * @param incremental whether the backup depends on the previous one
+ * @param keys number of transactional keys outside tables
+ * @param fileBytes total size of this backup's own files
  */
 public record BackupSummary(
     int number,

@@ -17,11 +17,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The writer of a backup's parts, one after the other, from its checkpoint on. Runs on the caller's
- * thread, which waits.
+ * Writes the parts of a backup sequentially, starting from its checkpoint. Blocks the calling
+ * thread.
  */
 final class BackupWriter {
-  /** Each page comes within the client's timeout, so these take a fraction of the claim's life. */
+  /**
+   * Each page is read within the client's timeout, so this many pages take only a fraction of the
+   * service safe point's TTL.
+   */
   private static final int PAGES_PER_RENEWAL = 32;
 
   private final ArrowraftClient client;
@@ -52,9 +55,9 @@ final class BackupWriter {
   }
 
   /**
-   * Writes what is missing.
+   * Writes the remaining parts.
    *
-   * @param base the backup that this one builds on
+   * @param base the base backup, if this backup is incremental
    * @return the manifest with all parts
    */
   Manifest write(Optional<Manifest> base) throws IOException {
@@ -77,9 +80,10 @@ final class BackupWriter {
   }
 
   /**
-   * Two things change the past, and so are not among the changes since: an import that ran during
-   * the backup before, whose pairs come in at the timestamp of its beginning, and a range that is
-   * deleted with all its versions. Both show in the keys.
+   * Returns whether a part can be backed up incrementally, by comparing key digests at the base
+   * timestamp. Two operations rewrite history and so do not appear as changes: an import that ran
+   * during the previous backup, whose pairs carry the import's start timestamp, and a range
+   * deletion that removes all versions. Both alter the digest.
    */
   private boolean canBuildOn(Part before) {
     if (before.id().equals(PartId.RAW)) {
@@ -116,7 +120,7 @@ final class BackupWriter {
     }
   }
 
-  /** The part with one more file. */
+  /** Writes the next file of a part and returns the updated part. */
   private Part writeFile(Part part, Iterator<ClusterReader.Found> found) throws IOException {
     FileFormat format = begun.formatOf(part.id());
     String name =
@@ -165,7 +169,7 @@ final class BackupWriter {
     listener.reached(keysRead);
   }
 
-  /** How many keys there are, as the placement driver has heard. */
+  /** Estimates the number of keys from the placement driver's statistics. */
   private long estimate() {
     Stream<KeyRange> ranges =
         begun.only().isEmpty()

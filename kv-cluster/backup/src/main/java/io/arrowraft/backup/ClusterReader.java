@@ -20,18 +20,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A reader of ranges of a cluster, in key order. The next page is on its way while one is worked
- * on. Its iterators wait, on the thread that asks them.
+ * Reads key ranges from a cluster in key order, prefetching the next page while the current one is
+ * processed. Its iterators block the calling thread.
  *
- * @param eachPage runs on that thread
+ * @param eachPage called on that thread for each page
  */
 record ClusterReader(ArrowraftClient client, Runnable eachPage) {
   private static final int PAGE_PAIRS = 1024;
 
   /**
-   * An entry as it was found.
+   * An entry read from the cluster.
    *
-   * @param growth 1 if its key has come, -1 if it has gone, else 0
+   * @param growth 1 if the key was inserted, -1 if it was deleted, otherwise 0
    */
   record Found(FileFormat.Entry entry, int growth) {
     static Found of(CommittedChange change) {
@@ -45,14 +45,14 @@ record ClusterReader(ArrowraftClient client, Runnable eachPage) {
     }
   }
 
-  /** What is left of ranges from a key on. */
+  /** Returns the parts of the ranges at or after {@code key}. */
   static List<KeyRange> from(Bytes key, List<KeyRange> ranges) {
     return ranges.stream()
         .flatMap(range -> range.intersection(new KeyRange(key, Bytes.EMPTY)).stream())
         .toList();
   }
 
-  /** The transactional pairs with a prefix. */
+  /** Scans the transactional pairs whose keys start with a prefix. */
   Iterator<KeyValue> under(Bytes prefix, Timestamp at) {
     return scan(
         List.of(KeyRange.prefix(prefix.unsafeArray())),
@@ -60,7 +60,7 @@ record ClusterReader(ArrowraftClient client, Runnable eachPage) {
         pair -> pair);
   }
 
-  /** The digest of the transactional keys; no value is sent for it. */
+  /** Computes the digest of the transactional keys with a key-only scan. */
   KeyDigest digest(List<KeyRange> ranges, Timestamp at, Runnable eachKey) {
     Iterator<Bytes> keys =
         scan(
@@ -76,7 +76,8 @@ record ClusterReader(ArrowraftClient client, Runnable eachPage) {
   }
 
   /**
-   * All pairs of a part; raw ones have no timestamp, and are as they are when their page is read.
+   * Scans all pairs of a part. Raw pairs are not versioned, so they reflect the time at which their
+   * page is read.
    */
   Iterator<Found> whole(PartId part, List<KeyRange> ranges, Timestamp at) {
     return part.equals(PartId.RAW)
@@ -92,7 +93,7 @@ record ClusterReader(ArrowraftClient client, Runnable eachPage) {
             this::page);
   }
 
-  /** A page of raw pairs as they are saved, without those that have gone since the scan. */
+  /** Adds expiry times to a page of raw pairs, omitting pairs that no longer exist. */
   private CompletableFuture<ScanPage> withExpiry(ScanPage page) {
     CompletableFuture<Timestamp> time = client.timestamp();
     List<CompletableFuture<Optional<KeyValue>>> asked =
@@ -116,7 +117,7 @@ record ClusterReader(ArrowraftClient client, Runnable eachPage) {
             time, (found, now) -> found.map(ttl -> SavedRawPair.of(pair, ttl, now).encode()));
   }
 
-  /** Of each key the last change between two timestamps. */
+  /** Returns the last change of each key between two timestamps. */
   Iterator<Found> changes(List<KeyRange> ranges, Timestamp after, Timestamp upTo) {
     return new Pages<>(
         ranges.stream()

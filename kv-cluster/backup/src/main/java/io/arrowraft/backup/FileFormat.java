@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A format of files of entries. Writers and readers are for one thread at a time. */
+/** A format of backup data files. Writers and readers are used by one thread at a time. */
 interface FileFormat {
-  /** How the files' names end. */
+  /** Returns the file name extension. */
   String ending();
 
   Writer create(Path file) throws IOException;
@@ -20,7 +20,7 @@ interface FileFormat {
   }
 
   interface Reader extends Closeable {
-    /** The next entry, which must be there: the manifest says how many there are. */
+    /** Reads the next entry, which must exist. The manifest records the number of entries. */
     Entry read() throws IOException;
   }
 

@@ -6,19 +6,20 @@ import io.arrowraft.keys.Timestamps;
 import java.time.Duration;
 
 /**
- * A claim on the versions that reads at a timestamp need. Unlike the client's {@code GcBarrier} it
- * is meant to outlive its process: the next run finds it by its name.
+ * A service safe point that protects the versions needed by reads at a timestamp. Unlike the
+ * client's {@code GcBarrier}, it is meant to outlive the process, and the next run finds it by
+ * name.
  *
- * @param service as {@code ctl gc} shows it
+ * @param service the service name, as shown by {@code ctl gc}
  */
 record GcClaim(ArrowraftClient client, String service, Timestamp at) {
-  /** How long a backup that was interrupted can be resumed for sure. */
+  /** How long an interrupted backup is guaranteed to be resumable. */
   static final Duration WHILE_RUNNING = Duration.ofHours(1);
 
   /**
-   * Of a backup that is not finished.
+   * Returns the service safe point of a backup in progress.
    *
-   * @param base of the backup that it builds on; 0 for none
+   * @param base the timestamp of the base backup, or 0 if there is none
    */
   static GcClaim running(ArrowraftClient client, long timestamp, long base) {
     return new GcClaim(
@@ -29,12 +30,17 @@ record GcClaim(ArrowraftClient client, String service, Timestamp at) {
     return running(client, backup.timestamp(), backup.base());
   }
 
-  /** Of a finished backup, for the next one. */
+  /**
+   * Returns the service safe point that a completed backup keeps for the next incremental backup.
+   */
   static GcClaim after(ArrowraftClient client, Manifest backup) {
     return new GcClaim(client, "backup-" + backup.timestamp(), backup.at());
   }
 
-  /** Takes or renews it; false if garbage collection has passed. */
+  /**
+   * Registers or renews the service safe point. Returns false if garbage collection has already
+   * passed its timestamp.
+   */
   boolean hold(Duration time) {
     return !client
         .await(client.placement().holdSafePoint(service, time, at))
@@ -42,7 +48,7 @@ record GcClaim(ArrowraftClient client, String service, Timestamp at) {
         .isAfter(at);
   }
 
-  /** As {@link #hold}, where nothing can be done without it. */
+  /** Like {@link #hold}, but throws if garbage collection has already passed the timestamp. */
   void require(Duration time) {
     if (!hold(time)) {
       throw new BackupException(

@@ -4,14 +4,14 @@ import io.arrowraft.keys.Bytes;
 import java.util.zip.CRC32;
 
 /**
- * A digest of a set of keys, which can follow insertions and deletions.
+ * A digest of a set of keys that can be updated incrementally for insertions and deletions.
  *
- * @param crcSum of the CRC-32 of each key, modulo 2^32
+ * @param crcSum the sum of the CRC-32 of each key, modulo 2^32
  */
 record KeyDigest(long count, long crcSum) {
   static final KeyDigest EMPTY = new KeyDigest(0, 0);
 
-  /** With a key that has come (1), gone (-1) or stayed (0). */
+  /** Returns the digest after a key was inserted (1), deleted (-1) or updated (0). */
   KeyDigest plus(Bytes key, int growth) {
     CRC32 crc = new CRC32();
     crc.update(key.unsafeArray());

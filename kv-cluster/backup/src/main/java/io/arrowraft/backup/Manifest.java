@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The table of contents of one backup, as {@code manifest.json} has it. While the backup is
- * unfinished it is its checkpoint: all parts but the last are done.
+ * The manifest of one backup, stored in {@code manifest.json}. While the backup is in progress, the
+ * manifest is also its checkpoint, and all listed parts except the last are complete.
  *
- * @param cluster id of the one that was copied
- * @param base timestamp of the backup before, if this one may build on it; else 0
- * @param only the tables that were asked for; none for the whole cluster
+ * @param cluster the id of the source cluster
+ * @param base the timestamp of the previous backup if this backup may depend on it, otherwise 0
+ * @param only the requested tables; empty for the whole cluster
  */
 record Manifest(
     int version,
@@ -50,7 +50,7 @@ record Manifest(
     return parts.stream().filter(part -> part.id().equals(id)).findFirst();
   }
 
-  /** The parts that it has when it is finished, in their order. */
+  /** Returns the parts that the completed backup will contain, in order. */
   List<PartId> plan() {
     List<PartId> plan = new ArrayList<>();
     for (SavedTable table : catalog.tables()) {
@@ -71,7 +71,7 @@ record Manifest(
         : new PairFormat();
   }
 
-  /** Where the files of a part go, below the backup's folder. */
+  /** Returns the directory for a part's files, relative to the backup's folder. */
   String folderOf(PartId id) {
     return switch (id.kind()) {
       case ROWS -> catalog.table(id.table()).folder() + "/rows";

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * The pairs of a part in key order, merged from its layers: the newest entry of a key counts. One
- * file of each layer is open. For one thread at a time.
+ * Merges the layers of a part into pairs in key order. The newest entry of each key takes
+ * precedence. Keeps one file open per layer, and is used by one thread at a time.
  *
  * <pre>
  * backup 2         b deleted   c=4
@@ -31,15 +31,15 @@ final class MergedPairs implements Closeable {
   private boolean begun;
 
   /**
-   * @param layers the newest first
-   * @param from keys below it are left out
+   * @param layers the layers, newest first
+   * @param from the first key to return; smaller keys are skipped
    */
   MergedPairs(List<BackupChain.Layer> layers, Bytes from) {
     this.from = from;
     layers.forEach(layer -> cursors.add(new Cursor(layer, cursors.size())));
   }
 
-  /** The next pair; null at the end. */
+  /** Returns the next pair, or null at the end. */
   KeyValue next() {
     if (!begun) {
       begun = true;
@@ -82,7 +82,7 @@ final class MergedPairs implements Closeable {
       this.age = age;
     }
 
-    /** Joins the heads with its next entry, if it has one. */
+    /** Reads the next entry, if there is one, and adds this cursor to the merge heap. */
     void advance() {
       try {
         if (entriesLeft == 0) {

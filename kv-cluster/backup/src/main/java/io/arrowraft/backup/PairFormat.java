@@ -16,8 +16,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The format of pairs as they are stored: in gzip, for each the lengths of key and value, then
- * both.
+ * A gzip-compressed file format for key-value pairs in their stored encoding. Each entry consists
+ * of the key length, the value length, the key and the value.
  *
  * <pre>
  * 00000001 00000002 6b 76 31    k is v1
@@ -35,7 +35,8 @@ final class PairFormat implements FileFormat {
 
   @Override
   public Writer create(Path file) throws IOException {
-    // The inner buffer takes gzip's header, so nothing fails before somebody can close the file.
+    // The inner buffer absorbs the gzip header, so no write can fail before the caller is able to
+    // close the file.
     return new PairWriter(
         new DataOutputStream(
             new BufferedOutputStream(

@@ -17,9 +17,10 @@ import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Types;
 
 /**
- * A table's column in Parquet. Values are the canonical ones of {@link DataType}, or null.
+ * Maps a table column to Parquet. Values use the canonical Java types of {@link DataType}, or are
+ * null.
  *
- * @param field its position
+ * @param field the column's position in the Parquet schema
  */
 record ParquetColumn(String name, DataType type, int field) {
   PrimitiveType parquetType() {

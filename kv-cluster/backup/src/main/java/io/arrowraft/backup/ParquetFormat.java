@@ -26,11 +26,11 @@ import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Types;
 
 /**
- * The format of rows as Parquet: the table's columns, then {@code _key}, under which the row is
- * stored, and {@code _deleted}. A deleted row has these two alone.
+ * Stores table rows as Parquet. The table's columns are followed by {@code _key}, the row's storage
+ * key, and {@code _deleted}. A deleted row has values only in these two columns.
  */
 final class ParquetFormat implements FileFormat {
-  /** A restore has one in memory for each backup of a chain. */
+  /** A restore keeps one row group in memory for each backup in the chain. */
   private static final long ROW_GROUP_BYTES = 16 << 20;
 
   private final TableSchema schema;
@@ -128,7 +128,7 @@ final class ParquetFormat implements FileFormat {
     };
   }
 
-  /** Parquet's way to a reader that needs no file system of Hadoop. */
+  /** Builds a Parquet reader that does not need a Hadoop file system. */
   private static final class GroupReaderBuilder extends ParquetReader.Builder<Group> {
     GroupReaderBuilder(Path file) {
       super(new LocalInputFile(file), new PlainParquetConfiguration());

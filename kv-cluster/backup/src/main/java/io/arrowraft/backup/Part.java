@@ -5,22 +5,23 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A sorted run of pairs in a backup: the rows of a table, an index, the other transactional keys,
- * or the raw ones.
+ * A sorted run of pairs in a backup: the rows of a table, one index, the transactional keys outside
+ * tables, or the raw keys.
  *
- * @param whole whether the files hold all pairs; else the changes since the backup before
- * @param keys all that there are at the backup's timestamp, changed or not
- * @param files in key order
+ * @param whole whether the files contain all pairs, as opposed to only the changes since the
+ *     previous backup
+ * @param keys the digest of all keys at the backup's timestamp, whether or not they changed
+ * @param files the data files, in key order
  */
 record Part(PartId id, boolean whole, KeyDigest keys, List<DataFile> files) {
   /**
-   * A file of a part.
+   * A data file of a part.
    *
-   * @param path below the backup's folder
-   * @param lastKey in hex
+   * @param path the path relative to the backup's folder
+   * @param lastKey the file's last key, in hex
    */
   record DataFile(String path, long bytes, String sha256, long entries, String lastKey) {
-    /** The first key behind it. */
+    /** Returns the file's exclusive end key. */
     Bytes end() {
       return Bytes.ofHex(lastKey).next();
     }
@@ -35,7 +36,7 @@ record Part(PartId id, boolean whole, KeyDigest keys, List<DataFile> files) {
         id, whole, keysAfterIt, Stream.concat(files.stream(), Stream.of(file)).toList());
   }
 
-  /** The first key behind its files. */
+  /** Returns the exclusive end key of the part's files, or an empty key if it has no files. */
   Bytes end() {
     return files.isEmpty() ? Bytes.EMPTY : files.get(files.size() - 1).end();
   }

@@ -8,11 +8,11 @@ import io.arrowraft.table.TableKeys;
 import java.util.List;
 
 /**
- * Identity of a part, the same from one backup to the next. A table that is renamed keeps its id;
- * one that is truncated or replaced has a new one, and so has new parts.
+ * Identifies a part across backups. A renamed table keeps its id. A truncated or replaced table
+ * gets a new id and therefore new parts.
  *
- * @param table 0 outside of tables
- * @param index 0 outside of indexes
+ * @param table the table id, or 0 for keys outside tables
+ * @param index the index id, or 0 if the part is not an index
  */
 record PartId(Kind kind, long table, long index) {
   static final PartId KEYS = new PartId(Kind.KEYS, 0, 0);
@@ -31,10 +31,10 @@ record PartId(Kind kind, long table, long index) {
   }
 
   /**
-   * Where its keys are, in order.
+   * Returns the part's key ranges, in order.
    *
-   * @param lastTableId the last that the cluster has given out: what lies under those is of tables,
-   *     living, dropped or in the making
+   * @param lastTableId the last table id that the cluster has allocated; keys under allocated ids
+   *     belong to tables, whether live, dropped or being created
    */
   List<KeyRange> ranges(long lastTableId) {
     return switch (kind) {

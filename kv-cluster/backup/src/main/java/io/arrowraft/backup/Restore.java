@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** One restore from a directory of backups, by import. Runs on the caller's thread, which waits. */
+/** Restores a backup by importing its data. Blocks the calling thread. */
 public final class Restore {
-  /** Resuming, since the range is not empty after the first checkpoint. */
+  /** Uses resume mode because the target range is not empty after the first checkpoint. */
   private static final ImportOptions IMPORT = ImportOptions.defaults().ofSortedPairs().resuming();
 
   private final ArrowraftClient client;
@@ -35,11 +35,11 @@ public final class Restore {
   }
 
   /**
-   * Restores a backup, or goes on where the same restore was interrupted. The directory is only
-   * read.
+   * Restores a backup, or resumes the same restore if it was interrupted. Does not modify the
+   * backup directory.
    *
-   * @throws BackupException before anything is changed, if a file is damaged or missing, or
-   *     something would be overwritten
+   * @throws BackupException if a file is corrupt or missing, or if existing data would be
+   *     overwritten; thrown before the cluster is modified
    */
   public static BackupSummary run(
       ArrowraftClient client, Path directory, RestoreOptions options, BackupListener listener)
@@ -53,9 +53,9 @@ public final class Restore {
   }
 
   /**
-   * Reads all files that a restore would need, without a cluster.
+   * Verifies all files that a restore would need. Does not require a cluster.
    *
-   * @throws BackupException naming those that are damaged or missing
+   * @throws BackupException listing the files that are corrupt or missing
    */
   public static BackupSummary check(Path directory, RestoreOptions options, BackupListener listener)
       throws IOException {
@@ -66,10 +66,10 @@ public final class Restore {
   }
 
   /**
-   * Gives up the cluster's unfinished restore. The space of its tables comes back as that of
-   * dropped ones does; keys outside of tables stay.
+   * Aborts the cluster's unfinished restore. The space of its tables is reclaimed as for dropped
+   * tables. Restored keys outside tables remain.
    *
-   * @return which restore it was, for people; empty if there was none
+   * @return a human-readable description of the aborted restore, or empty if there was none
    */
   public static Optional<String> abort(ArrowraftClient client) {
     DeleteRangeTasks reclaims = new DeleteRangeTasks(client.transactions());
@@ -87,7 +87,8 @@ public final class Restore {
   }
 
   private BackupSummary run(Path directory) throws IOException {
-    // The claim looks again; but nobody should wait for all files to be read, and be refused then.
+    // claim() repeats this check. Checking here reports a conflict before the slow verification of
+    // all files.
     target
         .requireRoom(client.await(client.snapshot()))
         .ifPresent(
@@ -141,7 +142,7 @@ public final class Restore {
     }
   }
 
-  /** The record as it is to be after one more import. */
+  /** Runs one import and returns the record for the next checkpoint. */
   private RestoreRecord importSome(RestoreRecord restore, PartId part, MergedPairs pairs) {
     RestoreSource source = new RestoreSource(client, restore, part, pairs, checkpointBytes);
     LongConsumer progress = imported -> listener.reached(restore.position().pairs() + imported);

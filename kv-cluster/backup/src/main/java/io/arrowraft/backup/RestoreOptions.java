@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Settings of a restore.
+ * Options for a restore.
  *
- * @param backup number of the backup in its directory; empty for the newest
- * @param tables which to restore; none for all that the backup holds
- * @param as another name, if there is one table
- * @param checkpointBytes keys and values between two checkpoints, about; as much is done again
- *     after an interruption
+ * @param backup the backup's number in its directory; empty for the newest
+ * @param tables the tables to restore; empty for the entire backup
+ * @param as a new name for the restored table; requires exactly one table
+ * @param checkpointBytes approximate size of the keys and values between two checkpoints; also the
+ *     amount of work repeated after an interruption
  */
 @RecordBuilder
 public record RestoreOptions(
@@ -30,7 +30,10 @@ public record RestoreOptions(
     }
   }
 
-  /** All of the newest backup, with a checkpoint after each region. */
+  /**
+   * Returns the defaults: the entire newest backup, with a checkpoint after each region's worth of
+   * data.
+   */
   public static RestoreOptions defaults() {
     return new RestoreOptions(
         Optional.empty(), List.of(), Optional.empty(), ImportOptions.defaults().regionBytes());

@@ -12,11 +12,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The choice of what is restored of a backup, and under which names.
+ * Describes which parts of a backup are restored and under which names.
  *
- * @param tables by their new names
- * @param namespaces that are made unless they are there, with their properties
- * @param parts in the order in which they are restored; what others can see at once is last
+ * @param tables the tables, keyed by their target names
+ * @param namespaces the namespaces to create if they do not exist, with their properties
+ * @param parts the parts in restore order; parts that are immediately visible to other clients come
+ *     last
  */
 record RestorePlan(
     Manifest manifest,
@@ -80,7 +81,7 @@ record RestorePlan(
     return tables;
   }
 
-  /** Reads every file that is needed, and names all that are damaged or missing. */
+  /** Verifies every required file, and fails with a list of all corrupt or missing ones. */
   void checkFiles(BackupListener listener) throws IOException {
     List<String> problems = BackupChain.check(chain.layers(parts), listener);
     if (!problems.isEmpty()) {
@@ -113,7 +114,7 @@ record RestorePlan(
   /**
    * Fails unless a part has as many rows, index entries or keys as the manifest records.
    *
-   * @param where says where they were counted, as the start of a sentence
+   * @param where a phrase for the error message that describes where they were counted
    */
   void requireCount(Part part, long count, String where, String remedy) {
     if (count != part.keys().count()) {
@@ -129,7 +130,10 @@ record RestorePlan(
     }
   }
 
-  /** The same for two runs that do the same, wherever the directory lies. */
+  /**
+   * Returns an identifier that is equal for two runs of the same restore, regardless of the
+   * directory's location.
+   */
   String identity() {
     return manifest.cluster()
         + "/"

@@ -10,12 +10,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The record of a cluster's unfinished restore, in that cluster, as JSON.
+ * The state of an unfinished restore, stored as JSON in the target cluster.
  *
- * @param identity of its plan
- * @param description for whoever finds it in the way
- * @param owner the run that carries it out: the start of the transaction that made it its own
- * @param tableIds the new id of each table, by its id in the backup
+ * @param identity the identity of the restore plan
+ * @param description a human-readable description, shown when this restore blocks another one
+ * @param owner identifies the run that owns the restore: the start timestamp of the transaction
+ *     that took ownership
+ * @param tableIds maps each table's id in the backup to its new id
  */
 record RestoreRecord(
     int version,
@@ -27,16 +28,16 @@ record RestoreRecord(
   static final int VERSION = 1;
 
   /**
-   * Where a restore goes on.
+   * The position at which a restore continues.
    *
-   * @param part among those of the plan
-   * @param key of that part, as the backup has it, in hex
-   * @param pairs how many lie before it, in all parts
+   * @param part the index of the part in the plan
+   * @param key the next key of that part, as stored in the backup, in hex
+   * @param pairs the number of pairs before this position, across all parts
    */
   record Position(int part, String key, long pairs) {
     static final Position START = new Position(0, "", 0);
 
-    /** The first key that is left of a part that is not done. */
+    /** Returns the first remaining key of an unfinished part. */
     Bytes in(int somePart) {
       return somePart == part ? Bytes.ofHex(key) : Bytes.EMPTY;
     }
@@ -46,7 +47,7 @@ record RestoreRecord(
     return reader.get(MetaKeys.restore()).thenApply(stored -> stored.map(RestoreRecord::decode));
   }
 
-  /** Fails unless the restore is still that of this record's owner. */
+  /** Fails if this record's owner no longer owns the restore. */
   CompletableFuture<Void> requireOwn(TransactionalReader reader) {
     return find(reader)
         .thenAccept(

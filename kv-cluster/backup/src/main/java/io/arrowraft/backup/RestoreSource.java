@@ -14,12 +14,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
 /**
- * The source of one import of a restore: the pairs of a part from one checkpoint to the next. Asked
- * by the client's encoders, one at a time. An import knows no time to live, so raw pairs that
- * expire are held back, and put after it.
+ * Supplies one import of a restore with the pairs of a part between two checkpoints. Called by the
+ * client's encoder threads, one at a time. Imports do not support TTLs, so raw pairs that expire
+ * are buffered and written with puts after the import.
  */
 final class RestoreSource implements PairSource {
-  /** What the objects of a pair that is held back take of the heap, about. */
+  /** Estimated heap overhead of a buffered pair. */
   private static final int HELD_PAIR_BYTES = 128;
 
   private final ArrowraftClient client;
@@ -43,14 +43,15 @@ final class RestoreSource implements PairSource {
     this.bytesLeft = bytes;
   }
 
-  /** Where the pairs go. */
+  /** Returns the target key range. */
   KeyRange range() {
     return KeyRange.prefix(prefix);
   }
 
   /**
-   * The import has its commit timestamp by now. If the restore is still this run's, then whatever
-   * this run sends, however late, is older than all that is written after another run has finished.
+   * Checks that this run still owns the restore. The import already has its commit timestamp at
+   * this point. If the check passes, any data that this run sends, however late, is older than all
+   * writes made after another run has completed the restore.
    */
   @Override
   public CompletableFuture<Void> prepare() {
@@ -85,16 +86,17 @@ final class RestoreSource implements PairSource {
     }
     lastKey = pair.key();
     bytesLeft -= pair.key().length() + pair.value().length();
-    // Values hold no table id: those of indexes name rows by their handles.
+    // Only the key prefix needs rewriting. Values contain no table id, and index values refer to
+    // rows by handle.
     byte[] key = pair.key().toByteArray();
     System.arraycopy(prefix, 0, key, 0, prefix.length);
     return new KeyValue(Bytes.wrap(key), pair.value());
   }
 
   /**
-   * Stores what was held back, once the import has ended; the caller's thread waits.
+   * Writes the buffered expiring pairs after the import has finished. Blocks the calling thread.
    *
-   * @param progress told how many of these pairs are done with
+   * @param progress receives the number of these pairs processed so far
    */
   void putExpiring(LongConsumer progress) {
     for (int from = 0; from < expiring.size(); from += SavedRawPair.IN_FLIGHT_MAX) {
@@ -110,7 +112,7 @@ final class RestoreSource implements PairSource {
     }
   }
 
-  /** Where the restore is once these pairs are in. */
+  /** Returns the restore position after this source's pairs have been written. */
   RestoreRecord.Position after(long imported) {
     RestoreRecord.Position before = restore.position();
     long done = before.pairs() + imported + expiring.size();

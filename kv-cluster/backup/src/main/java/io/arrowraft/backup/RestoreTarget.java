@@ -23,14 +23,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The cluster that a plan is restored into: whether it has room, and the transactions that begin
- * and end the restore. Runs on the caller's thread, which waits.
+ * The target cluster of a restore. Checks for conflicts with existing data and runs the
+ * transactions that start and complete the restore. Blocks the calling thread.
  */
 record RestoreTarget(ArrowraftClient client, RestorePlan plan) {
   /**
-   * Refuses a restore that would overwrite something, or meet another one.
+   * Rejects a restore that would overwrite existing data or conflict with another restore.
    *
-   * @return the record of the same restore, if it was begun before
+   * @return the record of this restore, if it was started earlier
    */
   Optional<RestoreRecord> requireRoom(TransactionalReader reader) {
     Optional<RestoreRecord> begun = client.await(RestoreRecord.find(reader));
@@ -68,7 +68,10 @@ record RestoreTarget(ArrowraftClient client, RestorePlan plan) {
     }
   }
 
-  /** A run that was interrupted may have left pairs of the backup behind its checkpoint. */
+  /**
+   * Fails if the part's ranges contain keys that are not from this restore. An interrupted run may
+   * have written pairs of the backup beyond its checkpoint, and these are allowed.
+   */
   private void requireNoOtherKeys(
       TransactionalReader reader, PartId part, Bytes from, boolean resumed) {
     List<KeyRange> ranges =
@@ -98,14 +101,16 @@ record RestoreTarget(ArrowraftClient client, RestorePlan plan) {
     }
   }
 
-  /** A moment of expiry does not come back exactly, and is not compared. */
+  /** Compares two pairs, ignoring expiry times because they are not restored exactly. */
   private static boolean same(PartId part, KeyValue saved, KeyValue found) {
     return part.equals(PartId.RAW)
         ? SavedRawPair.decode(saved).pair().equals(SavedRawPair.decode(found).pair())
         : saved.equals(found);
   }
 
-  /** Begins the restore, or takes it over from whoever has, living or not. */
+  /**
+   * Starts the restore, or takes it over from its current owner, even if that run is still active.
+   */
   RestoreRecord claim(Path directory) {
     return client.transact(
         transaction ->
@@ -140,7 +145,7 @@ record RestoreTarget(ArrowraftClient client, RestorePlan plan) {
         });
   }
 
-  /** Ends the restore: all tables come into being at once. */
+  /** Completes the restore by making all tables visible atomically. */
   void publish(RestoreRecord restore) {
     client.transact(
         transaction -> {
@@ -150,7 +155,7 @@ record RestoreTarget(ArrowraftClient client, RestorePlan plan) {
               .forEach(
                   (name, properties) -> {
                     Bytes key = MetaKeys.namespace(name);
-                    // Written in any case, so that it is not dropped meanwhile.
+                    // Always write the namespace, so that it cannot be dropped concurrently.
                     transaction.put(
                         key,
                         client

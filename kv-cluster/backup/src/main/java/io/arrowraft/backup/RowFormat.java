@@ -1,9 +1,9 @@
 package io.arrowraft.backup;
 
-/** Format of the files that hold the rows of tables. Both can be restored. */
+/** The file format for table rows. Both formats can be restored. */
 public enum RowFormat {
-  /** Keys and values as they are stored: the quicker one. */
+  /** Keys and values in their stored encoding. This is the faster format. */
   PAIRS,
-  /** A column for each of the table's. */
+  /** Parquet files with one column per table column. */
   PARQUET
 }

@@ -20,13 +20,15 @@ import java.util.stream.Collectors;
 /**
  * The namespaces and tables of a backup.
  *
- * @param namespaces the properties of each, by name
- * @param lastTableId the last that the cluster had given out
+ * @param namespaces the properties of each namespace, by name
+ * @param lastTableId the last table id that the cluster had allocated
  */
 record SavedCatalog(
     Map<String, Map<String, String>> namespaces, List<SavedTable> tables, long lastTableId) {
 
-  /** Reads it from a cluster: of the tables named, or of all if none is. */
+  /**
+   * Reads the catalog from a cluster, restricted to the tables in {@code only} unless it is empty.
+   */
   static SavedCatalog read(ArrowraftClient client, Timestamp at, List<TableName> only) {
     Snapshot snapshot = client.snapshotAt(at);
     ClusterReader reader = new ClusterReader(client, () -> {});
@@ -82,7 +84,7 @@ record SavedCatalog(
                         + some(tables.stream().map(SavedTable::name).toList())));
   }
 
-  /** The first of some names, for a message. */
+  /** Formats up to ten names for a message. */
   static String some(List<?> names) {
     int shown = 10;
     return names.isEmpty()

@@ -10,12 +10,13 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A raw pair with its moment of expiry, which in a file stands before the value.
+ * A raw pair with its expiry time, which precedes the value in a backup file.
  *
- * @param expiresAtSeconds since 1970, by the placement driver's clock; 0 for never
+ * @param expiresAtSeconds seconds since the Unix epoch on the placement driver's clock, or 0 if the
+ *     pair never expires
  */
 record SavedRawPair(KeyValue pair, long expiresAtSeconds) {
-  /** Times to live are read and written by a request for each key: so many at once. */
+  /** Maximum number of concurrent requests. Reading or writing a TTL takes one request per key. */
   static final int IN_FLIGHT_MAX = 256;
 
   static SavedRawPair of(KeyValue pair, Duration ttl, Timestamp now) {
@@ -38,7 +39,7 @@ record SavedRawPair(KeyValue pair, long expiresAtSeconds) {
     return expiresAtSeconds != 0;
   }
 
-  /** Stores a pair that expires for the time that it has left, if any. */
+  /** Writes the pair with its remaining TTL, unless it has already expired. */
   CompletableFuture<Void> putUnlessExpired(RawClient raw, Timestamp now) {
     long left = expiresAtSeconds - now.physicalMillis() / 1000;
     return left > 0

@@ -15,12 +15,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A table in a backup, as its readers saw it: columns and indexes that were on their way in or out
- * are left out. A restore goes by {@code definition}; columns, key and indexes repeat it for other
- * programs.
+ * A table's metadata in a backup, as visible to readers: columns and indexes that were being added
+ * or dropped are omitted. A restore uses {@code definition}. The columns, primary key and indexes
+ * repeat that information for other applications.
  *
- * @param lastRowId the last number that its counter had given out
- * @param definition as the cluster stores it, in Base64
+ * @param lastRowId the last row id allocated by the table's counter
+ * @param definition the schema as the cluster stores it, in Base64
  * @param streams the table's stream markers in hex, by stream id; omitted if there are none
  */
 record SavedTable(
@@ -39,9 +39,10 @@ record SavedTable(
   }
 
   /**
-   * A column.
+   * A column of a saved table.
    *
-   * @param ifAbsent what rows from before the column read as, as text, bytes in hex; null for NULL
+   * @param ifAbsent the value for rows that predate the column, as a string (hex for binary
+   *     values); null for NULL
    */
   record SavedColumn(long id, String name, String type, boolean nullable, String ifAbsent) {
     static SavedColumn of(Column column) {
@@ -93,18 +94,21 @@ record SavedTable(
     return TableSchemaCodec.decode(Base64.getDecoder().decode(definition));
   }
 
-  /** Its definition in the cluster that it is restored into. */
+  /** Returns the table's schema with the id and name that it has in the target cluster. */
   TableSchema schemaAs(long newId, TableName newName) {
     return settled(schema(), newId, newName);
   }
 
-  /** A name that every file system takes, and no other table has. */
+  /** Returns a folder name that is unique to the table and valid on every file system. */
   String folder() {
     String plain = name.replaceAll("[^A-Za-z0-9._-]", "_");
     return "tables/" + plain.substring(0, Math.min(plain.length(), FOLDER_LENGTH_MAX)) + "-" + id;
   }
 
-  /** Ids of columns stay used up, since rows may hold values under them. */
+  /**
+   * Returns the schema without in-progress changes. Allocated column ids stay reserved, because
+   * rows may still hold values for them.
+   */
   private static TableSchema settled(TableSchema schema, long id, TableName name) {
     Evolution evolution = schema.evolution();
     return new TableSchema(

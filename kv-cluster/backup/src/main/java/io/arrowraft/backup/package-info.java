@@ -1,22 +1,22 @@
 /**
- * Backup of a cluster into a directory, and restore from it, by way of the client. The format is in
- * {@code integration/docs/backup.md}.
+ * Backs up a cluster to a directory and restores it, using the client API. The format is described
+ * in {@code integration/docs/backup.md}.
  *
  * <ol>
- *   <li>All transactional data of a backup, definitions and counters included, is read at one
- *       timestamp, also when the backup is resumed.
- *   <li>A backup's folder gets its final name when all in it is durable, and never changes
- *       afterwards.
- *   <li>A part holds changes alone only if the cluster still has, at the timestamp before, the keys
- *       that the backups have of it.
- *   <li>A restore changes nothing before every file that it needs has been checked, and every name
- *       and key found free.
- *   <li>Tables are restored under new ids, which nobody knows until one transaction writes all
- *       definitions.
- *   <li>A run of a restore imports only at timestamps at which the restore was its own.
+ *   <li>All transactional data in a backup, including schemas and counters, is read at one
+ *       timestamp, even if the backup is resumed.
+ *   <li>A backup's folder is renamed to its final name once all its contents are durable, and is
+ *       never modified afterwards.
+ *   <li>A part is backed up incrementally only if the cluster's keys at the previous backup's
+ *       timestamp still match the keys recorded in the backups.
+ *   <li>A restore modifies nothing until it has verified every required file and checked that no
+ *       table name or key conflicts with existing data.
+ *   <li>Tables are restored under new ids, and are invisible until a single transaction writes all
+ *       their schemas.
+ *   <li>A restore run imports only at timestamps at which it owned the restore.
  * </ol>
  *
- * <p>Threading: both run on the caller's thread and wait there. While that waits for an import, the
- * client's encoders read the files.
+ * <p>Threading: backup and restore run on the caller's thread and block it. During an import, the
+ * client's encoder threads read the files.
  */
 package io.arrowraft.backup;

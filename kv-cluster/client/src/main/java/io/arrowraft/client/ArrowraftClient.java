@@ -43,8 +43,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * A client of one cluster. Everything is asynchronous; {@link #await} waits for a result at the
- * edge of a program that wants to.
+ * A client for one cluster. Operations are asynchronous; use {@link #await} to block for a result.
  */
 public final class ArrowraftClient implements AutoCloseable {
   private static final Duration ESTIMATE_WITHIN = Duration.ofSeconds(1);
@@ -72,18 +71,18 @@ public final class ArrowraftClient implements AutoCloseable {
   private volatile Throwable fatal;
 
   /**
-   * A client over ports, whose owner keeps them: for simulated clusters and for processes that
-   * share threads and connections.
+   * Creates a client on an environment and a transport that the caller continues to own. Intended
+   * for simulated clusters and for processes that share threads and connections.
    */
   public ArrowraftClient(Environment environment, RpcClient rpc, ClientOptions options) {
     this(environment, rpc, options, () -> {});
   }
 
   /**
-   * A client over ports.
+   * Creates a client on the given environment and transport.
    *
-   * @param afterClose gives back the ports once this client has closed; runs on the thread that
-   *     called {@link #close()}
+   * @param afterClose releases the environment and the transport after this client has closed; runs
+   *     on the thread that called {@link #close()}
    */
   public ArrowraftClient(
       Environment environment, RpcClient rpc, ClientOptions options, Runnable afterClose) {
@@ -105,16 +104,19 @@ public final class ArrowraftClient implements AutoCloseable {
   }
 
   /**
-   * Connects over gRPC with threads of its own, and waits for the placement driver's first answer.
+   * Connects over gRPC and waits for the first response from the placement driver. The client
+   * starts and owns its threads.
    *
-   * @throws RoutingException {@link ErrorCode#PLACEMENT_UNREACHABLE} if nobody answers at the
-   *     addresses
+   * @throws RoutingException with {@link ErrorCode#PLACEMENT_UNREACHABLE} if no placement driver
+   *     responds at the configured addresses
    */
   public static ArrowraftClient connect(ClientOptions options) {
     return GrpcClients.connect(options);
   }
 
-  /** About how many rows a range holds, as the placement driver has heard; 0 if it cannot say. */
+  /**
+   * Returns the placement driver's estimate of the row count of a range, or 0 if none is available.
+   */
   private CompletableFuture<Long> rowsIn(KeyRange range) {
     return Async.within(
             pd.rangeStatistics(
@@ -126,32 +128,38 @@ public final class ArrowraftClient implements AutoCloseable {
         .handle((statistics, failure) -> failure == null ? statistics.approximateKeys() : 0L);
   }
 
-  /** Raw keys. */
+  /** Returns the API for raw (non-transactional) keys. */
   public RawClient raw() {
     return raw;
   }
 
-  /** Tables by name. */
+  /** Returns the API for creating and opening tables by name. */
   public Tables tables() {
     return tables;
   }
 
-  /** Loads past transactions, for ranges that nobody else uses. */
+  /**
+   * Returns the bulk import API, which bypasses transactions and requires exclusive use of the key
+   * range.
+   */
   public Imports imports() {
     return imports;
   }
 
-  /** Work next to the data. */
+  /** Returns the API for coprocessor requests, which execute on the stores that hold the data. */
   public CoprocessorCalls coprocessor() {
     return coprocessor;
   }
 
-  /** Transactions, for who needs more than the short cuts here. */
+  /** Returns the full transaction API, for which this class has only a few convenience methods. */
   public Transactions transactions() {
     return transactions;
   }
 
-  /** The placement driver: stores, regions, timestamps, safe points. */
+  /**
+   * Returns the placement driver client, which provides stores, regions, timestamps and safe
+   * points.
+   */
   public PdClient placement() {
     return pd;
   }
@@ -160,49 +168,56 @@ public final class ArrowraftClient implements AutoCloseable {
     return options;
   }
 
-  /** An optimistic transaction that starts now. */
+  /** Begins an optimistic transaction. */
   public CompletableFuture<Transaction> begin() {
     return transactions.begin();
   }
 
-  /** A transaction that starts now and locks what it is about to change. */
+  /** Begins a pessimistic transaction, which locks keys before it modifies them. */
   public CompletableFuture<PessimisticTransaction> beginPessimistic() {
     return transactions.beginPessimistic();
   }
 
-  /** {@link Transactions#beginDistributed}: a transaction whose writes come from many processes. */
+  /**
+   * Begins a transaction whose writes come from multiple processes. See {@link
+   * Transactions#beginDistributed}.
+   */
   public CompletableFuture<DistributedTransaction> beginDistributed(
       Timestamp start, int shares, List<KeyRange> ranges) {
     return transactions.beginDistributed(start, shares, ranges);
   }
 
-  /** {@link Transactions#joinDistributed}: takes part in one that was begun elsewhere. */
+  /**
+   * Joins a distributed transaction that another process began. See {@link
+   * Transactions#joinDistributed}.
+   */
   public CompletableFuture<DistributedTransaction> joinDistributed(byte[] state) {
     return transactions.joinDistributed(state);
   }
 
-  /** A new timestamp, greater than that of every commit that has been acknowledged. */
+  /** Returns a new timestamp that is greater than the timestamp of every acknowledged commit. */
   public CompletableFuture<Timestamp> timestamp() {
     return transactions.timestamp();
   }
 
-  /** The data as of now. */
+  /** Returns a snapshot of the current data. */
   public CompletableFuture<Snapshot> snapshot() {
     return transactions.timestamp().thenApply(transactions::snapshotAt);
   }
 
-  /** The data as of {@code timestamp}. */
+  /** Returns a snapshot of the data as of {@code timestamp}. */
   public Snapshot snapshotAt(Timestamp timestamp) {
     return transactions.snapshotAt(timestamp);
   }
 
   /**
-   * Keeps what reads at {@code timestamp} need from being collected until the result is closed, for
-   * reads that take longer than the cluster's {@code gc-life-time}; for a day at most. As {@link
-   * GcBarrier#take}.
+   * Protects the versions visible at {@code timestamp} from garbage collection until the returned
+   * barrier is closed, for at most one day. Use this for reads that take longer than the cluster's
+   * {@code gc-life-time}. See {@link GcBarrier#take}.
    *
-   * @param service names the claim among those of all clients
-   * @param timeToLive how long the claim outlives this process; it is renewed meanwhile
+   * @param service name of the service safe point, unique across all clients
+   * @param timeToLive how long the service safe point remains after this process dies; it is
+   *     renewed while the process runs
    */
   public CompletableFuture<GcBarrier> holdVersions(
       String service, Timestamp timestamp, Duration timeToLive) {
@@ -210,21 +225,27 @@ public final class ArrowraftClient implements AutoCloseable {
   }
 
   /**
-   * As {@link #holdVersions(String, Timestamp, Duration)}.
+   * Same as {@link #holdVersions(String, Timestamp, Duration)}, with a custom maximum duration.
    *
-   * @param atMost when it is let go of if nobody closes it
+   * @param atMost time after which the barrier is released even if it has not been closed
    */
   public CompletableFuture<GcBarrier> holdVersions(
       String service, Timestamp timestamp, Duration timeToLive, Duration atMost) {
     return GcBarrier.take(pd, calls.loop(), service, timestamp, timeToLive, atMost);
   }
 
-  /** {@link Transactions#retrying}: for bodies that are asynchronous themselves. */
+  /**
+   * Runs an asynchronous body in an optimistic transaction, with retries. See {@link
+   * Transactions#retrying}.
+   */
   public <T> CompletableFuture<T> retrying(Function<Transaction, CompletableFuture<T>> body) {
     return transactions.retrying(body);
   }
 
-  /** {@link Transactions#retryingPessimistic}: for bodies that are asynchronous themselves. */
+  /**
+   * Runs an asynchronous body in a pessimistic transaction, with retries. See {@link
+   * Transactions#retryingPessimistic}.
+   */
   public <T> CompletableFuture<T> retryingPessimistic(
       Function<PessimisticTransaction, CompletableFuture<T>> body) {
     return transactions.retryingPessimistic(body);
@@ -240,25 +261,25 @@ public final class ArrowraftClient implements AutoCloseable {
   }
 
   /**
-   * Splits regions so that each of {@code keys} begins one.
+   * Splits regions so that each of {@code keys} is the start key of a region.
    *
-   * @param space decides what the keys are
-   * @return complete once the stores have done so
+   * @param space the key space that the keys belong to
+   * @return a future that completes when the stores have performed the splits
    */
   public CompletableFuture<Void> split(KeySpace space, List<Bytes> keys) {
     return new RegionSplits(calls).split(space, keys);
   }
 
   /**
-   * Waits for a result. Not to be called on the client's own threads, that is, in what hangs on its
-   * futures.
+   * Blocks until a result is available. Must not be called on the client's threads, which includes
+   * callbacks attached to its futures.
    *
-   * @throws ArrowraftException as the stage fails, if it takes longer than any operation may, or at
-   *     once if called on the client's loop
+   * @throws ArrowraftException if the stage fails or takes longer than any operation is allowed to;
+   *     thrown immediately if called on the client's event loop
    */
   public <T> T await(CompletionStage<T> stage) {
     Duration bound = options.timeouts().operation().multipliedBy(3);
-    // Operations that wait for an overloaded cluster outlast the bound; they have their own
+    // Operations waiting for an overloaded cluster may exceed this timeout; they enforce their own
     // deadline.
     CompletableFuture<T> result = stage.toCompletableFuture();
     while (true) {
@@ -272,7 +293,10 @@ public final class ArrowraftClient implements AutoCloseable {
     }
   }
 
-  /** As {@link #await(CompletionStage)} with a bound of its own, for bulk loads and the like. */
+  /**
+   * Same as {@link #await(CompletionStage)}, with an explicit timeout for long operations such as
+   * bulk loads.
+   */
   public <T> T await(CompletionStage<T> stage, Duration bound) {
     if (calls.loop().inLoop()) {
       throw new InvalidRequestException(
@@ -317,8 +341,9 @@ public final class ArrowraftClient implements AutoCloseable {
   }
 
   /**
-   * Refuses new operations, lets those that run, and commits that go on in the background, end
-   * within the bound of the options, ends the rest as of unknown outcome, and lets go of the ports.
+   * Closes the client. New operations are rejected. Running operations and background commits may
+   * finish within the configured close timeout; any operation still running then fails with an
+   * unknown outcome. Finally, the client's streams and its placement driver client are closed.
    * Idempotent.
    */
   public synchronized CompletableFuture<Void> closeAsync() {
@@ -331,7 +356,8 @@ public final class ArrowraftClient implements AutoCloseable {
               calls.loop(),
               () -> new IllegalStateException("commits in the background did not end in time"))
           .whenComplete(
-              // Whoever meets the locks that are left resolves them, so late is no failure.
+              // A timeout is not an error: other transactions resolve any remaining locks when they
+              // encounter them.
               (idle, late) -> calls.loop().run(this::end));
     }
     return closing;

@@ -19,24 +19,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Factory of clients on real threads and gRPC connections: each has an event loop, a few encoder
- * threads that end when idle, and the transport's I/O threads. Closing it ends them all.
+ * Creates clients that use real threads and gRPC connections. Each client has an event loop, a few
+ * encoder threads that exit when idle, and the transport's I/O threads. Closing the client stops
+ * all of them.
  */
 public final class GrpcClients {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcClients.class);
 
   private GrpcClients() {}
 
-  /** As {@link #connect(ClientOptions, MeterRegistry)}, without metrics. */
+  /** Same as {@link #connect(ClientOptions, MeterRegistry)}, without metrics. */
   public static ArrowraftClient connect(ClientOptions options) {
     return connect(options, new CompositeMeterRegistry());
   }
 
   /**
-   * Connects and waits for the placement driver's first answer.
+   * Connects to the cluster and waits for the first response from the placement driver.
    *
-   * @param meters takes the client's metrics
-   * @throws RoutingException if nobody answers at the addresses
+   * @param meters registry for the client's metrics
+   * @throws RoutingException if no placement driver responds at the configured addresses
    */
   public static ArrowraftClient connect(ClientOptions options, MeterRegistry meters) {
     CompletableFuture<Throwable> fault = new CompletableFuture<>();
@@ -45,7 +46,7 @@ public final class GrpcClients {
           fault.complete(cause);
           LOG.error("a part of the client has stopped: component={}", component, cause);
         };
-    // First, since it refuses certificates that are missing or make no sense.
+    // Create the transport first, because it throws if the certificates are missing or invalid.
     GrpcRpcClient rpc =
         new GrpcRpcClient(
             "arrowraft", GrpcTransportOptions.defaults().withSecurity(options.security()));
@@ -58,7 +59,8 @@ public final class GrpcClients {
             rpc,
             options,
             () -> {
-              // In this order: what the loop still sends must find the transport's threads alive.
+              // Close the loops first: they may still send requests, which needs the transport's
+              // threads.
               loops.close();
               rpc.close();
             });

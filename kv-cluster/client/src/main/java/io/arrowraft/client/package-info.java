@@ -1,19 +1,20 @@
 /**
- * The Java client: raw keys, transactions, tables, and the way to the coprocessor.
+ * The Java client, with APIs for raw keys, transactions, tables and coprocessor requests.
  *
- * <p>Begin at {@link io.arrowraft.client.ArrowraftClient}. Its parts: {@code raw}, {@code txn},
- * {@code table}, {@code bulk}, {@code coprocessor}; under them {@code region} (routes and retries),
- * {@code retry} (waits and deadlines), {@code error} (what can go wrong), {@code options}.
+ * <p>The entry point is {@link io.arrowraft.client.ArrowraftClient}. The APIs are in {@code raw},
+ * {@code txn}, {@code table}, {@code bulk} and {@code coprocessor}. They are built on {@code
+ * region} (routing and retries), {@code retry} (backoff and deadlines), {@code error} (exceptions)
+ * and {@code options}.
  *
  * <ol>
- *   <li>Everything is asynchronous; {@link io.arrowraft.client.ArrowraftClient#await} is the one
- *       place that waits, always within a bound.
- *   <li>All state lives on one event loop of the client; only {@code GrpcClients} knows threads and
- *       sockets.
+ *   <li>All operations are asynchronous. Use {@link io.arrowraft.client.ArrowraftClient#await} to
+ *       block; it always has a timeout.
+ *   <li>All state is confined to the client's event loop. Only {@code GrpcClients} creates threads
+ *       and sockets.
  *   <li>Every failure is an {@link io.arrowraft.client.error.ArrowraftException}.
  * </ol>
  *
- * <p>Threading: safe for use by any thread. Futures complete on the client's loop: what hangs on
- * them must not wait.
+ * <p>Threading: the client is thread-safe. Futures complete on the client's event loop, so their
+ * callbacks must not block.
  */
 package io.arrowraft.client;

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** An immutable byte string, ordered as unsigned bytes: a key at a boundary. */
+/** An immutable byte string, compared as unsigned bytes. Represents keys at API boundaries. */
 public final class Bytes implements Comparable<Bytes> {
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
@@ -14,12 +14,12 @@ public final class Bytes implements Comparable<Bytes> {
     this.value = value;
   }
 
-  /** Copies {@code value}. */
+  /** Returns a byte string that holds a copy of {@code value}. */
   public static Bytes copyOf(byte[] value) {
     return value.length == 0 ? EMPTY : new Bytes(value.clone());
   }
 
-  /** Takes {@code value} over: the caller must not change it afterwards. */
+  /** Wraps {@code value} without copying it. The caller must not modify the array afterwards. */
   public static Bytes wrap(byte[] value) {
     return value.length == 0 ? EMPTY : new Bytes(value);
   }
@@ -44,17 +44,20 @@ public final class Bytes implements Comparable<Bytes> {
     return value[index];
   }
 
-  /** A copy of the bytes. */
+  /** Returns a copy of the bytes. */
   public byte[] toByteArray() {
     return value.clone();
   }
 
-  /** The bytes themselves, which the caller must not change: for hot paths that only read. */
+  /** Returns the backing array, for read-only use on hot paths. The caller must not modify it. */
   public byte[] unsafeArray() {
     return value;
   }
 
-  /** The smallest byte string that is greater than this one: this one with a zero byte appended. */
+  /**
+   * Returns the smallest byte string greater than this one, which is this one with a zero byte
+   * appended.
+   */
   public Bytes next() {
     return new Bytes(Arrays.copyOf(value, value.length + 1));
   }
@@ -79,7 +82,7 @@ public final class Bytes implements Comparable<Bytes> {
     return Arrays.hashCode(value);
   }
 
-  /** Upper-case hexadecimal, as TiKV's tools print keys. */
+  /** Returns the bytes in upper-case hexadecimal, the format in which TiKV's tools print keys. */
   @Override
   public String toString() {
     return HexFormat.of().withUpperCase().formatHex(value);

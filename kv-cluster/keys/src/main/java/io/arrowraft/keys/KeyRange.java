@@ -5,13 +5,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The keys from {@code start} to {@code end}.
+ * A half-open range of keys, {@code [start, end)}.
  *
  * @param start inclusive; empty for the beginning of the key space
  * @param end exclusive; empty for the end of the key space
  */
 public record KeyRange(Bytes start, Bytes end) {
-  /** Every key. */
+  /** The range that covers the whole key space. */
   public static final KeyRange ALL = new KeyRange(Bytes.EMPTY, Bytes.EMPTY);
 
   public KeyRange {
@@ -19,27 +19,30 @@ public record KeyRange(Bytes start, Bytes end) {
     Objects.requireNonNull(end, "end");
   }
 
-  /** Takes both arrays over: the caller must not change them afterwards. */
+  /** Creates a range without copying the arrays. The caller must not modify them afterwards. */
   public static KeyRange of(byte[] start, byte[] end) {
     return new KeyRange(Bytes.wrap(start), Bytes.wrap(end));
   }
 
-  /** The one key {@code key}. */
+  /** Returns the range that contains only {@code key}. */
   public static KeyRange point(byte[] key) {
     return point(Bytes.wrap(key));
   }
 
-  /** The one key {@code key}. */
+  /** Returns the range that contains only {@code key}. */
   public static KeyRange point(Bytes key) {
     return new KeyRange(key, key.next());
   }
 
-  /** Every key that begins with {@code prefix}. */
+  /** Returns the range of all keys that begin with {@code prefix}. */
   public static KeyRange prefix(byte[] prefix) {
     return new KeyRange(Bytes.copyOf(prefix), prefixEnd(prefix));
   }
 
-  /** The smallest key above all that begin with {@code prefix}; empty if there is none. */
+  /**
+   * Returns the smallest key greater than every key that begins with {@code prefix}, or an empty
+   * key if there is none.
+   */
   public static Bytes prefixEnd(byte[] prefix) {
     for (int i = prefix.length - 1; i >= 0; i--) {
       if (prefix[i] != (byte) 0xFF) {
@@ -51,7 +54,7 @@ public record KeyRange(Bytes start, Bytes end) {
     return Bytes.EMPTY;
   }
 
-  /** Whether no key can be in the range. */
+  /** Returns whether the range contains no keys. */
   public boolean isEmpty() {
     return !end.isEmpty() && start.compareTo(end) >= 0;
   }
@@ -65,14 +68,17 @@ public record KeyRange(Bytes start, Bytes end) {
         && (end.isEmpty() || Arrays.compareUnsigned(key, end.unsafeArray()) < 0);
   }
 
-  /** The part of this range that lies within {@code other}; {@link #isEmpty} if there is none. */
+  /**
+   * Returns this range clipped to {@code other}. If they do not overlap, the result {@link #isEmpty
+   * is empty}.
+   */
   public KeyRange within(KeyRange other) {
     Bytes from = start.compareTo(other.start) >= 0 ? start : other.start;
     boolean endsFirst = !end.isEmpty() && (other.end.isEmpty() || end.compareTo(other.end) <= 0);
     return new KeyRange(from, endsFirst ? end : other.end);
   }
 
-  /** The keys in both ranges, or nothing if there is none. */
+  /** Returns the intersection of the two ranges, or an empty optional if they do not overlap. */
   public Optional<KeyRange> intersection(KeyRange other) {
     KeyRange both = within(other);
     return both.isEmpty() ? Optional.empty() : Optional.of(both);

@@ -4,10 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * TiKV's order-preserving encoding of byte strings. A string is cut into groups of eight bytes, the
- * last one padded with zeros; each group is followed by a marker, 0xFF minus the number of padding
- * bytes. The last group is always padded, if need be one of nothing else, so that no encoding is a
- * prefix of another and a version can follow a key without mixing with those of other keys:
+ * TiKV's order-preserving encoding of byte strings. A string is split into groups of eight bytes,
+ * and the last group is padded with zeros. Each group is followed by a marker byte: 0xFF minus the
+ * number of padding bytes.
+ *
+ * <p>The last group always contains padding, even if that requires an extra group. As a result no
+ * encoding is a prefix of another, and the versions appended to one key never interleave with the
+ * versions of another key.
  *
  * <pre>
  * ""         00 00 00 00 00 00 00 00 F7
@@ -30,8 +33,8 @@ public final class Memcomparable {
   }
 
   /**
-   * Writes the encoding of a part of {@code plain} into {@code target}, which has {@link
-   * #encodedLength} bytes of room from {@code at} on.
+   * Encodes a slice of {@code plain} into {@code target}, which must have {@link #encodedLength}
+   * bytes available at offset {@code at}.
    */
   public static void encode(byte[] plain, int from, int count, byte[] target, int at) {
     int to = at;
@@ -44,25 +47,25 @@ public final class Memcomparable {
     }
   }
 
-  /** Encodes a bound of a range, in which an empty key means "none" and stays empty. */
+  /** Encodes a range boundary. An empty key means "unbounded" and stays empty. */
   public static byte[] encodeBound(Bytes key) {
     return key.isEmpty() ? key.toByteArray() : encode(key);
   }
 
-  /** The encodings of the keys in a range. */
+  /** Encodes both boundaries of a range. */
   public static KeyRange encode(KeyRange range) {
     return KeyRange.of(encodeBound(range.start()), encodeBound(range.end()));
   }
 
-  /** How long the encoding of a string of {@code length} bytes is. */
+  /** Returns the encoded length of a string of {@code length} bytes. */
   public static int encodedLength(int length) {
     return (length / GROUP + 1) * MARKED;
   }
 
   /**
-   * Decodes what fills the first {@code length} bytes of {@code encoded}.
+   * Decodes the first {@code length} bytes of {@code encoded}.
    *
-   * @throws IllegalArgumentException if that is no encoding
+   * @throws IllegalArgumentException if these bytes are not exactly one valid encoding
    */
   public static Bytes decode(byte[] encoded, int length) {
     byte[] plain = new byte[decodedLength(encoded, length)];
@@ -73,9 +76,9 @@ public final class Memcomparable {
   }
 
   /**
-   * The length of the string whose encoding fills the first {@code length} bytes.
+   * Returns the decoded length of the first {@code length} bytes of {@code encoded}.
    *
-   * @throws IllegalArgumentException if they are no encoding
+   * @throws IllegalArgumentException if these bytes are not exactly one valid encoding
    */
   public static int decodedLength(byte[] encoded, int length) {
     if (length == 0 || endOf(encoded, length) != length) {
@@ -85,15 +88,18 @@ public final class Memcomparable {
     return claimedLength(encoded, length);
   }
 
-  /** As {@link #decodedLength}, by the last marker alone and unchecked. */
+  /**
+   * Like {@link #decodedLength}, but reads only the last marker and does not validate the encoding.
+   */
   public static int claimedLength(byte[] encoded, int length) {
     return length / MARKED * GROUP - (FULL - (encoded[length - 1] & 0xFF));
   }
 
   /**
-   * Where the encoding ends that {@code key} begins with, or -1 if it begins with none.
+   * Returns the end offset of the encoding at the start of {@code key}, or -1 if {@code key} does
+   * not start with a valid encoding.
    *
-   * @param length how many bytes of {@code key} count
+   * @param length number of bytes of {@code key} to examine
    */
   private static int endOf(byte[] key, int length) {
     for (int group = 0; group + MARKED <= length; group += MARKED) {
@@ -117,8 +123,9 @@ public final class Memcomparable {
   }
 
   /**
-   * The key that a stored key belongs to: cut where its encoding ends, so that whatever follows (a
-   * version's timestamp) can never be divided from it. What begins with no encoding stays as it is.
+   * Strips the suffix (a version's timestamp) that follows the encoded part of a stored key. Used
+   * as a boundary, the result never separates a key from its versions. A key that does not start
+   * with a valid encoding is returned unchanged.
    */
   public static byte[] withoutSuffix(byte[] key) {
     int end = endOf(key, key.length);
@@ -126,8 +133,9 @@ public final class Memcomparable {
   }
 
   /**
-   * The smallest key whose encoding is not below {@code bound}: the key itself for a whole
-   * encoding; but a bound may be any bytes, as a split of raw data makes it.
+   * Returns the smallest key whose encoding is greater than or equal to {@code bound}. If {@code
+   * bound} is a complete encoding, this is the decoded key. The bound may also be arbitrary bytes,
+   * such as a split key of raw data.
    */
   public static Bytes lowerBound(Bytes bound) {
     byte[] source = bound.unsafeArray();
@@ -142,7 +150,7 @@ public final class Memcomparable {
         length += GROUP;
         continue;
       }
-      // Zeros at the end are padding as far as anybody can tell, and a padded key is the smaller.
+      // Trailing zeros are indistinguishable from padding, and the padded key sorts first.
       int needed = available;
       while (needed > 0 && source[at + needed - 1] == 0) {
         needed--;
@@ -155,14 +163,14 @@ public final class Memcomparable {
     return Bytes.wrap(Arrays.copyOf(plain, length));
   }
 
-  /** Whether {@code key} is the whole encoding of some string. */
+  /** Returns whether {@code key} is exactly one valid encoding. */
   public static boolean isEncoded(byte[] key) {
     return key.length > 0 && endOf(key, key.length) == key.length;
   }
 
   /**
-   * The bound that divides encoded keys as {@code bound} does, and is an encoding itself: the first
-   * one from there on. Empty stays empty.
+   * Returns the smallest valid encoding greater than or equal to {@code bound}. It partitions
+   * encoded keys in the same way as {@code bound}. An empty bound stays empty.
    */
   public static Bytes encodedBound(Bytes bound) {
     return bound.isEmpty() || isEncoded(bound.unsafeArray())
@@ -171,8 +179,9 @@ public final class Memcomparable {
   }
 
   /**
-   * A bound that divides the neighbours {@code before} and {@code key}: an encoding where one lies
-   * between them, else {@code key}. Texts that are alike in their first eight bytes have none.
+   * Returns a boundary that separates the adjacent keys {@code before} and {@code key}: a valid
+   * encoding if one exists between them, otherwise {@code key}. None exists between plain strings
+   * that share their first eight bytes.
    */
   public static byte[] boundBetween(byte[] before, byte[] key) {
     if (isEncoded(key)) {
@@ -183,9 +192,10 @@ public final class Memcomparable {
   }
 
   /**
-   * The offset behind the encoding that begins at {@code at}, whose padding is not looked at.
+   * Returns the offset just past the encoding that starts at {@code at}. Does not validate the
+   * padding.
    *
-   * @throws IllegalArgumentException if it does not end before {@code end}
+   * @throws IllegalArgumentException if the encoding extends past {@code end}
    */
   public static int skip(ByteBuffer buffer, int at, int end) {
     for (int next = at + MARKED; next <= end; next += MARKED) {
@@ -198,9 +208,9 @@ public final class Memcomparable {
   }
 
   /**
-   * Decodes the encoding that begins at {@code at}.
+   * Decodes the encoding that starts at {@code at}.
    *
-   * @throws IllegalArgumentException if there is none before {@code end}
+   * @throws IllegalArgumentException if the encoding is invalid or extends past {@code end}
    */
   public static byte[] decode(ByteBuffer buffer, int at, int end) {
     byte[] encoded = new byte[skip(buffer, at, end) - at];

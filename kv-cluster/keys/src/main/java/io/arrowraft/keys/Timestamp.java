@@ -3,25 +3,25 @@ package io.arrowraft.keys;
 import java.util.Comparator;
 
 /**
- * A point in the cluster's order of events: physical milliseconds since the epoch and a counter
- * within each, as {@link Timestamps} lays them out.
+ * A cluster-wide timestamp, consisting of physical milliseconds since the epoch and a logical
+ * counter. {@link Timestamps} defines the layout.
  *
- * @param value the 64 bits, ordered as unsigned
+ * @param value the 64-bit value, compared as unsigned
  */
 public record Timestamp(long value) implements Comparable<Timestamp> {
   private static final Comparator<Timestamp> ORDER =
       Comparator.comparing(Timestamp::value, Long::compareUnsigned);
 
-  /** Before everything. */
+  /** The smallest timestamp. */
   public static final Timestamp ZERO = new Timestamp(0);
 
-  /** After everything: a read at it sees the newest versions. */
+  /** The largest timestamp. A read at this timestamp sees the newest versions. */
   public static final Timestamp MAX = new Timestamp(-1L);
 
   /**
-   * The timestamp with these parts.
+   * Creates a timestamp from its physical and logical parts.
    *
-   * @param logical 18 bits
+   * @param logical the logical counter, which must fit in 18 bits
    */
   public static Timestamp of(long physicalMillis, long logical) {
     if (physicalMillis < 0 || physicalMillis > Timestamps.physicalMillis(-1L)) {
@@ -41,12 +41,12 @@ public record Timestamp(long value) implements Comparable<Timestamp> {
     return Timestamps.logical(value);
   }
 
-  /** The timestamp right after this one. */
+  /** Returns the timestamp immediately after this one. */
   public Timestamp next() {
     return new Timestamp(value + 1);
   }
 
-  /** The timestamp right before this one. */
+  /** Returns the timestamp immediately before this one. */
   public Timestamp previous() {
     return new Timestamp(value - 1);
   }

@@ -3,8 +3,9 @@ package io.arrowraft.keys;
 import java.time.Instant;
 
 /**
- * The layout of timestamps as plain numbers, for hot loops and wire messages: unsigned, physical
- * milliseconds since the epoch times 2^18, plus a counter. {@link Timestamp} is the typed form.
+ * Utilities for timestamps held as primitive longs, for hot loops and wire messages. A timestamp is
+ * unsigned and equals the physical milliseconds since the epoch times 2^18, plus a logical counter.
+ * {@link Timestamp} is the typed equivalent.
  */
 public final class Timestamps {
   /** The greatest timestamp; reading at it means reading the latest committed data. */
@@ -12,7 +13,7 @@ public final class Timestamps {
 
   private static final int LOGICAL_BITS = 18;
 
-  /** How many timestamps one millisecond has. */
+  /** The number of timestamps per millisecond. */
   public static final int LOGICAL_COUNT = 1 << LOGICAL_BITS;
 
   private Timestamps() {}
@@ -25,12 +26,12 @@ public final class Timestamps {
     return isAfter(left, right) ? left : right;
   }
 
-  /** The physical part in milliseconds. */
+  /** Returns the physical part, in milliseconds since the epoch. */
   public static long physicalMillis(long timestamp) {
     return timestamp >>> LOGICAL_BITS;
   }
 
-  /** The counter within the millisecond. */
+  /** Returns the logical counter within the millisecond. */
   public static long logical(long timestamp) {
     return timestamp & (LOGICAL_COUNT - 1);
   }
@@ -40,10 +41,10 @@ public final class Timestamps {
   }
 
   /**
-   * Whether something has lived longer than it was given, judged by physical time.
+   * Returns whether a time-to-live has expired, comparing physical time only.
    *
-   * @param sinceTs when its life began
-   * @param ttlMillis unsigned, as on the wire: -1 is for ever
+   * @param sinceTs the timestamp at which the time-to-live started
+   * @param ttlMillis unsigned, as on the wire; -1 never expires
    */
   public static boolean isExpired(long sinceTs, long ttlMillis, long nowTs) {
     long age = physicalMillis(nowTs) - physicalMillis(sinceTs);
@@ -51,8 +52,8 @@ public final class Timestamps {
   }
 
   /**
-   * For people to read: the number with the time that it stands for, such as {@code
-   * 467349436723200000 (2026-07-01T12:30:00Z)}.
+   * Formats a timestamp for display, with its wall-clock time. Example: {@code 467349436723200000
+   * (2026-07-01T12:30:00Z)}.
    */
   public static String describe(long timestamp) {
     return Long.toUnsignedString(timestamp)
@@ -61,7 +62,7 @@ public final class Timestamps {
         + ")";
   }
 
-  /** The last timestamp of a millisecond. */
+  /** Returns the last timestamp of the given millisecond. */
   public static long lastOf(long physicalMillis) {
     return of(physicalMillis, LOGICAL_COUNT - 1);
   }

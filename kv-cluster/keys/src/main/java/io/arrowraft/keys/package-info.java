@@ -1,16 +1,16 @@
 /**
- * The vocabulary of an ordered key space, shared by clients, stores and placement drivers: a byte
- * string, a range of them, the encoding that lets a version follow a key, and a timestamp.
+ * Basic types of the ordered key space, shared by clients, stores and placement drivers: byte
+ * strings, key ranges, timestamps, and the encoding that allows a version to be appended to a key.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>Order is always that of unsigned bytes.
- *   <li>The end of a range is exclusive, and an empty one means that there is no bound.
- *   <li>{@link io.arrowraft.keys.Memcomparable} keeps the order of what it encodes, and no encoding
- *       is a prefix of another.
- *   <li>Nothing here changes after it was made; only {@code unsafeArray} lets a hot path see an
- *       array, to read it.
+ *   <li>Keys are always compared as unsigned bytes.
+ *   <li>The end of a range is exclusive. An empty end means that the range is unbounded.
+ *   <li>{@link io.arrowraft.keys.Memcomparable} preserves order, and no encoding is a prefix of
+ *       another.
+ *   <li>All types are immutable. Only {@code unsafeArray} exposes a backing array, for read-only
+ *       use on hot paths.
  * </ol>
  */
 package io.arrowraft.keys;

@@ -5,9 +5,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * An entry to apply.
+ * A committed entry to apply.
  *
- * @param proposal what was attached, if this replica proposed the entry in its present life
+ * @param proposal the object attached to the proposal, if this replica proposed the entry since it
+ *     was last opened
  */
 public record CommittedEntry<P>(Entry entry, Optional<P> proposal) {
   public CommittedEntry {

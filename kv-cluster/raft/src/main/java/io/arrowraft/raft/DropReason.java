@@ -1,11 +1,14 @@
 package io.arrowraft.raft;
 
-/** Reason why an accepted proposal is not handed back with its entry. */
+/** The reason why an accepted proposal is not returned with its committed entry. */
 public enum DropReason {
-  /** Another leader's entry took its place: it was not carried out and never will be. */
+  /** Another leader's entry replaced the proposal, which will never be applied. */
   SUPERSEDED,
-  /** A snapshot covers its place: whether it was carried out is not known here. */
+  /**
+   * A snapshot covers the proposal's index, so this replica cannot determine whether it was
+   * applied.
+   */
   UNKNOWN,
-  /** The group was closed: it may or may not be carried out. */
+  /** The group was closed. The proposal may or may not be applied. */
   CLOSED
 }

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Hibernation of a group: when it falls asleep, and how long it has slept. Owned by the group's
- * loop.
+ * Decides when a group hibernates and tracks how long it has been hibernating. Confined to the
+ * group's loop.
  */
 final class GroupHibernation {
   private final RaftNode node;
@@ -21,7 +21,9 @@ final class GroupHibernation {
   private long sinceNanos;
 
   /**
-   * @param told hears of each beginning and end of a rest
+   * Creates the hibernation tracker of one group.
+   *
+   * @param told notified whenever hibernation starts or ends
    */
   GroupHibernation(RaftNode node, TimeSource time, RaftGroupConfig config, Consumer<Boolean> told) {
     this.node = node;
@@ -32,10 +34,10 @@ final class GroupHibernation {
   }
 
   /**
-   * A tick is due.
+   * Counts idle ticks and starts hibernation once the threshold is reached.
    *
-   * @param busy something was asked since the last tick, or is under way
-   * @return whether the group falls asleep instead
+   * @param busy whether a request arrived since the last tick or is still in progress
+   * @return true if the group started hibernating, in which case the tick is skipped
    */
   boolean onTick(boolean busy) {
     if (restTicks == 0) {
@@ -52,9 +54,9 @@ final class GroupHibernation {
   }
 
   /**
-   * Looks whether something has changed.
+   * Checks whether the node has entered or left hibernation, and notifies the listener if so.
    *
-   * @param busy what is under way here would wait in vain for ticks
+   * @param busy whether work that depends on ticks is in progress, in which case the node is woken
    */
   void observe(boolean busy) {
     if (busy && node.isHibernating()) {
@@ -69,32 +71,38 @@ final class GroupHibernation {
     told.accept(hibernating);
   }
 
-  /** Wakes the group, if it sleeps, and tells the other replicas at once. */
+  /** Wakes the group if it is hibernating, and notifies the other replicas immediately. */
   void wakeOthers(Outbox mail) {
     if (node.isHibernating()) {
       node.wake();
-      // A group at rest has nothing to persist or apply, so its log is not touched.
+      // A hibernating group has nothing to persist or apply, so this Ready does not touch the log.
       node.ready().messages().forEach(mail::send);
     }
   }
 
-  /** A store may be gone: the sleeping group wakes if that concerns it. */
+  /**
+   * Wakes the hibernating group if the suspected store hosts its leader or, on the leader, any of
+   * its peers.
+   */
   void suspect(long store, GroupRole role, StateMachine<?> owner) {
     if (owner.storeOf(node.leaderId()) == store) {
       node.leaderLost(ticksSlept());
     } else if (role.isLeader()
         && node.membership().peers().stream().anyMatch(peer -> owner.storeOf(peer) == store)) {
-      // For the placement driver, which asks leaders who is missing.
+      // The placement driver relies on active leaders to report peers that are down.
       node.wake();
     }
   }
 
-  /** How long the group has slept; nothing if it is awake. */
+  /** Returns how long the group has been hibernating, or zero if it is awake. */
   Duration slept() {
     return hibernating ? Duration.ofNanos(tickNanos).multipliedBy(ticksSlept()) : Duration.ZERO;
   }
 
-  /** Whole tick intervals that have passed for certain; the next tick may follow at once. */
+  /**
+   * Returns a lower bound on the elapsed tick intervals. One is subtracted because the next tick
+   * may come immediately.
+   */
   private long ticksSlept() {
     return Math.max(0, (time.nanos() - sinceNanos) / tickNanos - 1);
   }

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongConsumer;
 
-/** One group's view of the shared log: its bounds, and its recent entries in memory. */
+/** One group's view of the shared log. Tracks the log's bounds and caches its recent entries. */
 final class GroupLog implements RaftStorage {
-  /** Where snapshots come from. */
+  /** Supplies snapshots to send to peers. */
   @FunctionalInterface
   interface Snapshots {
     Optional<Snapshot> snapshot(long peer, long indexMin);
@@ -40,10 +40,13 @@ final class GroupLog implements RaftStorage {
   private long truncatedTerm;
   private long lastIndex;
 
-  /** Entries up to here can be read from the store. */
+  /** The highest index that can be read from the log store. */
   private long writtenIndex;
 
-  /** Where entries arrive that had to be read, and who is told that a peer's are there. */
+  /**
+   * The loop on which asynchronous log reads complete, and the callback that is invoked when a
+   * peer's entries are available.
+   */
   record Fetching(EventLoop loop, LongConsumer fetched) {}
 
   GroupLog(
@@ -80,8 +83,8 @@ final class GroupLog implements RaftStorage {
   }
 
   /**
-   * Whether the entry that was applied last is in the log. One of another term in its place belongs
-   * to a log that diverged before the snapshot, and is not committed.
+   * Returns whether the log contains the last applied entry. An entry with a different term at that
+   * index is uncommitted and belongs to a log that diverged before the snapshot.
    */
   private boolean holdsApplied(GroupLogState state, GroupStart start) {
     long applied = start.applied();
@@ -96,7 +99,7 @@ final class GroupLog implements RaftStorage {
     hardState = changed;
   }
 
-  /** What to write for this Ready. From now on reads see it. */
+  /** Builds the log write for a Ready. Its contents are visible to reads immediately. */
   LogWrite write(Ready ready, Runnable durable) {
     ready.hardState().ifPresent(this::noteHardState);
     long deleteFrom = 0;
@@ -125,8 +128,9 @@ final class GroupLog implements RaftStorage {
   }
 
   /**
-   * Entries up to this one can be read from the store, so memory may forget them. Unless it has
-   * been replaced meanwhile: then what is here instead is not written yet.
+   * Records that entries up to {@code last} can be read from the store, so that they can be evicted
+   * from the cache. If {@code last} has since been replaced, the written index does not advance,
+   * because the replacement is not written yet.
    */
   void written(Entry last) {
     boolean present =
@@ -139,19 +143,22 @@ final class GroupLog implements RaftStorage {
     recent.evictUpTo(writtenIndex);
   }
 
-  /** Lets go of what the store can give back, if all groups together hold too much. */
+  /** Evicts written entries if the cache is over its limit, and expires idle read windows. */
   void trim() {
     recent.evictUpTo(writtenIndex);
     windows.tick();
   }
 
-  /** The group is closed: what it holds counts no longer. */
+  /** Releases the group's cached entries, so that they no longer count toward the shared limit. */
   void close() {
     recent.clear();
     windows.clear();
   }
 
-  /** Forgets entries up to the index; empty if there is nothing to forget. */
+  /**
+   * Truncates the log up to the index. Returns the write that deletes the entries, or empty if they
+   * are already compacted.
+   */
   Optional<LogWrite> compact(long index) {
     if (index <= truncatedIndex) {
       return Optional.empty();
@@ -255,7 +262,8 @@ final class GroupLog implements RaftStorage {
     } else if (!(failure instanceof RejectedExecutionException)
         && generation == windows.generation()
         && low - 1 > truncatedIndex) {
-      // Neither replaced nor compacted meanwhile: it cannot be read.
+      // The entries were neither replaced nor compacted during the read, so this is a real read
+      // error.
       throw failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
     }
   }

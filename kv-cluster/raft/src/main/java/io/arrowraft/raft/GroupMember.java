@@ -2,7 +2,10 @@ package io.arrowraft.raft;
 
 import io.arrowraft.raft.transport.RaftEnvelope;
 
-/** A group as its loop sees it: a {@link RaftGroup}, or an owner that looks at messages first. */
+/**
+ * The interface through which a loop drives a group. Implemented by {@link RaftGroup}, or by an
+ * owner that inspects messages before forwarding them.
+ */
 public interface GroupMember {
   void tick();
 
@@ -11,8 +14,8 @@ public interface GroupMember {
   void reportUnreachable(long peer);
 
   /**
-   * While the group sleeps: a store does not answer, or has been started anew. Means nothing to one
-   * that never sleeps.
+   * Notifies a hibernating group that a store is unresponsive or has restarted. Groups that never
+   * hibernate can ignore it.
    */
   default void suspect(long store) {}
 }

@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Reporter of what happens to a group, to the log and to metrics. Owned by the group's loop. */
+/** Records a group's events in logs and metrics. Confined to the group's loop. */
 final class GroupMonitor {
   private static final Logger log = LoggerFactory.getLogger(GroupMonitor.class);
 
@@ -37,7 +37,10 @@ final class GroupMonitor {
     }
   }
 
-  /** Whoever sends one will send many. */
+  /**
+   * Records a rejected message. Only the first is logged as a warning, because a faulty sender
+   * usually sends many.
+   */
   void onRefused(RefusedMessageException refused) {
     meters.onRefused();
     log.atLevel(toldOfRefusal ? Level.DEBUG : Level.WARN)

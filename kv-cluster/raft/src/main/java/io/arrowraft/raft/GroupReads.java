@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The linearizable reads of one replica, by read index and by lease. Owned by the group's loop, but
- * for what is marked otherwise.
+ * Manages the linearizable reads of one replica, using read index or the leader lease. Confined to
+ * the group's loop unless noted otherwise.
  */
 final class GroupReads {
   private static final Logger LOG = LoggerFactory.getLogger(GroupReads.class);
@@ -27,7 +27,10 @@ final class GroupReads {
   private final LeaseRounds rounds;
   private long ticks;
 
-  /** Whether something here waits for the state machine. Written on the loop. */
+  /**
+   * Whether a read or the lease is waiting for the applied index to advance. Written only on the
+   * loop.
+   */
   private volatile boolean appliedAwaited = true;
 
   GroupReads(RaftGroupConfig config, RaftNode node, GroupLog log, GroupServices services) {
@@ -42,7 +45,7 @@ final class GroupReads {
     lease.applied(node.applied());
   }
 
-  /** Any thread. */
+  /** May be called from any thread. */
   LeaderLease lease() {
     return lease;
   }
@@ -51,28 +54,28 @@ final class GroupReads {
     return rounds;
   }
 
-  /** Any thread. */
+  /** May be called from any thread. */
   boolean awaitsApplied() {
     return appliedAwaited;
   }
 
-  /** Reads that are not answered yet. */
+  /** Returns the number of pending reads. */
   int size() {
     return pending.size();
   }
 
-  /** A tick is due; says whether the lease was used since the last one. */
+  /** Counts a tick and returns whether the lease was used since the previous tick. */
   boolean onTick() {
     ticks++;
     return lease.takeUsed();
   }
 
-  /** Fails the reads that have waited too long. */
+  /** Fails the reads that have timed out. */
   void expire() {
     pending.expire(ticks - config.readTicksMax());
   }
 
-  /** Asks for a read index; false if the read has failed at once. */
+  /** Requests a read index. Returns false if the read failed immediately. */
   boolean begin(byte[] question, Consumer<ReadOutcome> done) {
     appliedAwaited = true;
     byte[] context = pending.add(ticks, question, done);
@@ -86,10 +89,12 @@ final class GroupReads {
   }
 
   /**
-   * Puts the question of another replica to the leader's owner. Whatever the owner does to let
-   * later writes know of the read comes before its confirmation.
+   * Passes the payload of another replica's read index request to the leader's state machine. This
+   * happens before the read is confirmed, so that the state machine can record the read for later
+   * writes.
    *
-   * @return the request without its question, for the node; empty if the owner's answer was sent
+   * @return the request without its payload, to pass to the node; empty if the request was dropped
+   *     or the state machine's response has already been sent
    */
   Optional<Message> ask(
       Message.ReadIndexRequest asked, long self, StateMachine<?> owner, Outbox mail) {
@@ -115,7 +120,7 @@ final class GroupReads {
     return Optional.empty();
   }
 
-  /** To be called before any message of the Ready is sent. */
+  /** Updates the lease. Must be called before any message of the Ready is sent. */
   void beforeSending(Ready ready) {
     lease.committed(node.committed());
     rounds.onReady(ready, time.nanos());
@@ -133,12 +138,13 @@ final class GroupReads {
     }
   }
 
-  /** The node's applied index has moved. */
+  /** Updates the lease and completes waiting reads after the applied index has advanced. */
   void onApplied(GroupRole role) {
     long applied = node.applied();
     lease.applied(applied);
     if (role.isLeader() && !rounds.hasAppliedInTerm()) {
-      // Asked only until the answer is yes: the entry may be on disk alone.
+      // Look up the term only until an entry of this term is applied, because the lookup may read
+      // from disk.
       rounds.onAppliedInTerm(log.term(applied));
     }
     pending.applied(applied);

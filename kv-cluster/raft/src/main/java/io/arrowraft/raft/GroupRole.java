@@ -4,7 +4,9 @@ import io.arrowraft.raft.core.RaftRole;
 import java.util.Objects;
 
 /**
- * @param leaderPeer the leader of the term; 0 if unknown
+ * A replica's role, term and known leader.
+ *
+ * @param leaderPeer the leader of the term, or 0 if unknown
  */
 public record GroupRole(RaftRole role, long term, long leaderPeer) {
   public GroupRole {

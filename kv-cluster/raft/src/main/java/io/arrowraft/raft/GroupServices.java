@@ -8,14 +8,15 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 /**
- * Services that a group works with.
+ * The dependencies of a Raft group.
  *
- * @param loop owns the group
- * @param random draws election timeouts; used on the loop only
- * @param transport for messages sent from the loop
- * @param promises for messages sent from the log's thread, when what they promise is durable
- * @param storeId the node this replica is on, as peers address it
- * @param meters shared by the groups of a node
+ * @param loop the loop that owns the group
+ * @param random the source of election timeouts; used only on the loop
+ * @param transport the transport for messages sent from the loop
+ * @param promises the transport for votes and acknowledgements, which are sent from the log's
+ *     thread once their write is durable
+ * @param storeId the ID by which peers address this replica's node
+ * @param meters metrics shared by all groups of a node
  */
 public record GroupServices(
     EventLoop loop,
@@ -36,12 +37,12 @@ public record GroupServices(
     Objects.requireNonNull(meters, "meters");
   }
 
-  /** The same over another log store. */
+  /** Returns a copy that uses a different log store. */
   public GroupServices withLogs(LogStore other) {
     return new GroupServices(loop, time, random, other, transport, promises, storeId, meters);
   }
 
-  /** With one transport for all messages. */
+  /** Creates services that use one transport for all messages. */
   public GroupServices(
       EventLoop loop,
       TimeSource time,

@@ -5,16 +5,16 @@ import io.arrowraft.raft.log.GroupLogState;
 import java.util.Objects;
 
 /**
- * Starting point of a group: what its owner knows when it opens it.
+ * The initial state with which a group is opened.
  *
- * @param peerId this replica, never reused within the group
- * @param membership as of {@code applied}
- * @param applied the index that the owner's state machine has durably applied
- * @param appliedTerm the term of that entry
- * @param newLog the log to begin with if the log store has none: {@link GroupLogState#BOOTSTRAP}
- *     for a first member, {@link GroupLogState#EMPTY} for a newcomer
- * @param ranBefore whether this replica may have run before on this data: then it votes for nobody
- *     within one election timeout, since a lease may rest on what it acknowledged
+ * @param peerId this replica's ID, never reused within the group
+ * @param membership the membership as of {@code applied}
+ * @param applied the index that the state machine has durably applied
+ * @param appliedTerm the term of the entry at {@code applied}
+ * @param newLog the initial log if the log store has none: {@link GroupLogState#BOOTSTRAP} for an
+ *     initial member, {@link GroupLogState#EMPTY} for a peer added later
+ * @param ranBefore whether this replica may have run on this data before. If so, it withholds its
+ *     vote for one election timeout, because a lease may depend on its earlier acknowledgements
  */
 public record GroupStart(
     long groupId,
@@ -29,7 +29,7 @@ public record GroupStart(
     Objects.requireNonNull(newLog, "newLog");
   }
 
-  /** A first member of a new group. */
+  /** Returns the state for an initial member of a new group. */
   public static GroupStart bootstrap(long groupId, long peerId, Membership membership) {
     return new GroupStart(
         groupId,
@@ -42,13 +42,14 @@ public record GroupStart(
   }
 
   /**
-   * A replica that waits for its first snapshot; until it has it, it promises nothing to a lease.
+   * Returns the state for a replica that waits for its first snapshot. It does not count toward a
+   * leader lease until then.
    */
   public static GroupStart newcomer(long groupId, long peerId) {
     return new GroupStart(groupId, peerId, Membership.EMPTY, 0, 0, GroupLogState.EMPTY, false);
   }
 
-  /** A replica that is opened again. */
+  /** Returns the state for reopening an existing replica. */
   public static GroupStart restart(
       long groupId, long peerId, Membership membership, long applied, long appliedTerm) {
     return new GroupStart(

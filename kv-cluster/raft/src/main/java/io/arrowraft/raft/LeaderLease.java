@@ -3,9 +3,9 @@ package io.arrowraft.raft;
 import io.arrowraft.runtime.TimeSource;
 
 /**
- * Tells any thread whether this replica certainly leads. To read under it: check, take a snapshot
- * of the data, check again with the time as of then. The second check is the one that counts: a
- * process may have been stopped in between.
+ * A thread-safe view of the leader lease, which guarantees that this replica is the leader. To read
+ * under the lease, check it, take a snapshot of the data, and check it again. The second check is
+ * essential, because the process may have been paused in between.
  */
 public final class LeaderLease {
   private record Grant(long term, long untilNanos) {}
@@ -16,7 +16,7 @@ public final class LeaderLease {
   private volatile Grant grant = NONE;
   private volatile boolean used;
 
-  /** Moves on before anybody else hears how far entries are committed. */
+  /** The commit index. Updated before any other replica can learn of it. */
   private volatile long committed;
 
   private volatile long applied;
@@ -26,8 +26,8 @@ public final class LeaderLease {
   }
 
   /**
-   * The term in which this replica leads for certain, having applied an entry of it; 0 if it does
-   * not.
+   * Returns the term for which this replica holds a valid lease, or 0 if it holds none. A lease
+   * requires that an entry of that term has been applied.
    */
   public long term() {
     Grant current = grant;
@@ -37,15 +37,16 @@ public final class LeaderLease {
     return current.term() != 0 && time.nanos() - current.untilNanos() < 0 ? current.term() : 0;
   }
 
-  /** Nanoseconds until the lease ends; 0 if there is none. */
+  /** Returns the remaining lease time in nanoseconds, or 0 if there is no lease. */
   public long remainingNanos() {
     Grant current = grant;
     return current.term() == 0 ? 0 : Math.max(0, current.untilNanos() - time.nanos());
   }
 
   /**
-   * Whether everything is known to be applied here that anybody can know to be committed: a
-   * follower may apply an entry first, and show it to its readers.
+   * Returns whether this replica has applied every entry that any replica can know to be committed.
+   * This matters because a follower may apply an entry, and expose it to readers, before the leader
+   * does.
    */
   public boolean coversCommitted() {
     return committed <= applied;
@@ -59,7 +60,7 @@ public final class LeaderLease {
     applied = index;
   }
 
-  /** Whether anybody has asked since the last call. */
+  /** Returns whether the lease has been checked since the previous call, and resets the flag. */
   boolean takeUsed() {
     boolean was = used;
     if (was) {

@@ -4,7 +4,7 @@ import io.arrowraft.raft.core.RaftRole;
 import io.arrowraft.raft.core.Ready;
 import java.util.ArrayDeque;
 
-/** Turns acknowledged heartbeat rounds into a lease. */
+/** Derives the leader lease from acknowledged heartbeat rounds. */
 final class LeaseRounds {
   private static final int ROUNDS_MAX = 128;
 
@@ -25,7 +25,9 @@ final class LeaseRounds {
   }
 
   /**
-   * @param nowNanos read before any message of this Ready is sent
+   * Records the rounds started and acknowledged in a Ready, and renews or revokes the lease.
+   *
+   * @param nowNanos a time taken before any message of this Ready is sent
    */
   void onReady(Ready ready, long nowNanos) {
     if (ready.role() != RaftRole.LEADER || ready.term() != term) {
@@ -60,7 +62,10 @@ final class LeaseRounds {
     lease.revoke();
   }
 
-  /** An entry of the term is applied: the state machine has all that was acknowledged before. */
+  /**
+   * Enables the lease once an entry of the current term is applied, at which point the state
+   * machine contains all previously acknowledged writes.
+   */
   void onAppliedInTerm(long appliedTerm) {
     if (appliedTerm == term && !appliedInTerm) {
       appliedInTerm = true;
@@ -81,7 +86,10 @@ final class LeaseRounds {
     }
   }
 
-  /** Leadership may be taken away from now on; rounds sent before prove nothing. */
+  /**
+   * Revokes the lease and discards all rounds sent so far, because leadership may now move at any
+   * time.
+   */
   void distrust() {
     sent.clear();
     confirmed = false;

@@ -9,11 +9,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Stored entries that were read for peers that lag, one run of them for each. Reading them takes
- * the disk's time, so it happens elsewhere; here is what has come of it. Owned by the group's loop.
+ * Caches log entries that were read from disk for lagging peers, as one contiguous window per peer.
+ * The reads themselves run on another thread. Confined to the group's loop.
  */
 final class LogWindows {
-  /** A run that nobody has asked for in so many ticks is forgotten. */
+  /** A window that is unused for this many ticks is evicted. */
   private static final int IDLE_TICKS_MAX = 20;
 
   private final TreeMap<Long, Window> windows = new TreeMap<>();
@@ -43,7 +43,7 @@ final class LogWindows {
     }
   }
 
-  /** Whether the peer's run has this entry. */
+  /** Returns whether the peer's window contains the entry, and if so marks the window as used. */
   boolean covers(long peer, long index) {
     Window window = windows.get(peer);
     if (window == null || !window.covers(index)) {
@@ -53,7 +53,7 @@ final class LogWindows {
     return true;
   }
 
-  /** The term of an entry, or 0 if no run tells. */
+  /** Returns the term of an entry, or 0 if no window has it. */
   long term(long index) {
     for (Window window : windows.values()) {
       if (window.covers(index)) {
@@ -66,7 +66,10 @@ final class LogWindows {
     return 0;
   }
 
-  /** Entries {@code [low, high)} as far as one run has them; empty if none has the first. */
+  /**
+   * Returns the prefix of {@code [low, high)} that a single window contains, or an empty list if no
+   * window contains {@code low}.
+   */
   List<Entry> entries(long low, long high, long bytesMax) {
     for (Window window : windows.values()) {
       if (window.covers(low)) {
@@ -90,17 +93,20 @@ final class LogWindows {
     return result;
   }
 
-  /** Marks that entries are being read for the peer; false if they are already. */
+  /** Marks a read as in progress for the peer. Returns false if one is already in progress. */
   boolean begin(long peer) {
     return reading.add(peer);
   }
 
-  /** Tells entries read before the log changed under them from those read after. */
+  /** Returns a counter that changes whenever entries are replaced, for detecting stale reads. */
   long generation() {
     return generation;
   }
 
-  /** What was read, unless the log has changed since; null if reading failed. */
+  /**
+   * Completes a read and caches its result, unless the log has changed since the read started.
+   * {@code stored} is null if the read failed.
+   */
   void end(long peer, long sinceGeneration, StoredEntries stored) {
     reading.remove(peer);
     if (stored != null && sinceGeneration == generation && !stored.entries().isEmpty()) {
@@ -112,7 +118,10 @@ final class LogWindows {
     windows.remove(peer);
   }
 
-  /** Entries from here on have been replaced. */
+  /**
+   * Invalidates the windows that contain entries at or after {@code index}, which have been
+   * replaced.
+   */
   void replacedFrom(long index) {
     generation++;
     windows.values().removeIf(window -> window.first() + window.entries.size() > index);

@@ -17,14 +17,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Gets Readys to the disk in order, and tells when each is there. A snapshot holds up what comes
- * after it.
+ * Persists Readys in order and reports when each is durable. Installing a snapshot blocks all later
+ * writes.
  */
 final class LogWriter {
   private static final class InFlight {
     private final Ready ready;
 
-    /** Whether its promises are sent when it is written; else they wait for earlier writes only. */
+    /**
+     * Whether the Ready has a log write, whose completion sends its messages. If not, the messages
+     * wait only for earlier writes.
+     */
     private final boolean written;
 
     private boolean durable;
@@ -49,15 +52,16 @@ final class LogWriter {
   private boolean installing;
   private boolean closed;
 
-  /** Whether to tell the loop at once of what is written. Written on the loop. */
+  /** Whether to wake the loop immediately when a write completes. Written only on the loop. */
   private volatile boolean urgent = true;
 
   /**
-   * @param installer gets a snapshot into the state machine, and runs its second argument when it
-   *     is there
-   * @param addressed where a message goes, if anywhere
-   * @param done told of each Ready that named a write, in order, when that write is durable and
-   *     what it promises is sent
+   * Creates the log writer of one group.
+   *
+   * @param installer installs a snapshot in the state machine and then runs its second argument
+   * @param addressed wraps a message in an envelope; returns empty if the destination is unknown
+   * @param done called in order for each Ready with a write, once the write is durable and the
+   *     messages that depend on it have been sent
    */
   LogWriter(
       GroupServices services,
@@ -79,8 +83,8 @@ final class LogWriter {
   }
 
   /**
-   * Whether somebody on the loop waits for what is being written. If not, the loop may hear of it
-   * when it has something else to do: promises to peers have left by then.
+   * Sets whether the loop is waiting for pending writes. If not, completions may be deferred until
+   * the loop has other work. This does not delay votes and acknowledgements to peers.
    */
   void hurry(boolean on) {
     urgent = on || waiting.size() > 0 || inFlight.stream().anyMatch(flight -> !flight.written);
@@ -93,7 +97,7 @@ final class LogWriter {
     }
   }
 
-  /** Gives up what waits; what is on its way to the disk goes on. */
+  /** Discards queued Readys. Writes that are already in flight continue. */
   void close() {
     closed = true;
     urgent = true;
@@ -101,7 +105,10 @@ final class LogWriter {
     settle();
   }
 
-  /** Completes on the loop, after {@link #close}, when nothing is on its way to the disk. */
+  /**
+   * Returns a future that completes on the loop, after {@link #close}, when no writes are in
+   * flight.
+   */
   CompletableFuture<Void> settled() {
     return settled;
   }
@@ -137,8 +144,8 @@ final class LogWriter {
 
   private void write(Ready ready) {
     if (!ready.mustSync()) {
-      // Only the commit index moved, which may ride on the next write; or messages wait for earlier
-      // writes.
+      // Nothing to sync. Either only the commit index changed, which can be included in the next
+      // write, or messages are waiting for earlier writes.
       ready.hardState().ifPresent(log::noteHardState);
       if (ready.persist().isPresent()) {
         inFlight.addLast(new InFlight(ready, false));
@@ -153,11 +160,13 @@ final class LogWriter {
         log.write(
             ready,
             () -> {
-              // Straight from here: a promise waits for the disk, and for nothing else.
+              // Send from the log's thread, so that acknowledgements wait only for the disk and not
+              // for the loop.
               promises.forEach(services.promises()::send);
               services.meters().onAppended(services.time().nanos() - sinceNanos);
               loop.executeLazily(() -> written(flight));
-              // Looked at afterwards: whoever is in a hurry later finds the task queued.
+              // Check the flag after queuing the task. If the loop sets it later, it is awake and
+              // will find the task.
               if (urgent) {
                 loop.execute(() -> {});
               }

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Spreads groups over event loops: one tick timer and one bounded mailbox for each loop, whatever
- * the number of groups. A group stays on the loop that its id selects.
+ * Distributes Raft groups over event loops. Each loop has one tick timer and one bounded mailbox,
+ * regardless of its number of groups. A group's ID determines its loop.
  */
 public final class MultiRaft {
   /**
-   * Takes messages for a group that is not here: drops them, or makes a replica and adds it. Runs
-   * on the group's loop.
+   * Handles messages for groups that do not exist on this node, either by dropping them or by
+   * creating and adding a replica. Runs on the group's loop.
    */
   @FunctionalInterface
   public interface Strangers {
@@ -22,10 +22,12 @@ public final class MultiRaft {
   }
 
   /**
-   * @param mailboxMax tasks and messages that may wait in front of one loop
-   * @param batchMax how many of them run before other work of the loop gets its turn
-   * @param mailboxBytesMax what messages in front of one loop may hold together; further ones are
-   *     dropped, and sent again by their senders
+   * Tick interval and mailbox limits.
+   *
+   * @param mailboxMax maximum number of tasks and messages queued for one loop
+   * @param batchMax maximum number of them that run before yielding to other work on the loop
+   * @param mailboxBytesMax maximum total size of the messages queued for one loop; further messages
+   *     are dropped, and their senders retransmit them
    */
   public record Config(Duration tickInterval, int mailboxMax, int batchMax, long mailboxBytesMax) {
     private static final long MAILBOX_BYTES_MAX = 128L << 20;
@@ -70,69 +72,81 @@ public final class MultiRaft {
     this.loops = List.copyOf(made);
   }
 
-  /** Begins to tick. */
+  /** Starts the tick timers. */
   public void start() {
     loops.forEach(RaftLoop::start);
   }
 
-  /** Stops ticking and takes nothing more. The groups are closed by their owners. */
+  /**
+   * Stops the tick timers and rejects further tasks and messages. Groups must be closed by their
+   * owners.
+   */
   public void close() {
     loops.forEach(RaftLoop::close);
   }
 
-  /** The loop of a group. */
+  /** Returns the loop that owns the group. */
   public EventLoop loopOf(long groupId) {
     return of(groupId).eventLoop();
   }
 
   /**
-   * Runs a task on the group's loop; from any thread. {@code false} if too many wait: the caller
-   * backs off.
+   * Queues a task on the group's loop. May be called from any thread. Returns {@code false} if the
+   * mailbox is full, in which case the caller should back off.
    */
   public boolean post(long groupId, Runnable task) {
     return of(groupId).offer(task);
   }
 
-  /** Delivers a message; from any thread. It is dropped if too many wait. */
+  /**
+   * Queues a message for its group, or drops it if the mailbox is full. May be called from any
+   * thread.
+   */
   public boolean receive(RaftEnvelope envelope) {
     return of(envelope.groupId()).offer(envelope);
   }
 
-  /** Tells a group that its messages to a peer are being lost; from any thread. */
+  /** Notifies a group that its messages to a peer are being lost. May be called from any thread. */
   public void unreachable(long groupId, long peer) {
     RaftLoop loop = of(groupId);
-    // If this finds no room the group learns of it from the next loss.
+    // If the mailbox is full, the next lost message triggers another report.
     loop.offer(() -> loop.find(groupId).ifPresent(member -> member.reportUnreachable(peer)));
   }
 
-  /** Tells the sleeping groups that a store does not answer or was started anew; any thread. */
+  /**
+   * Notifies hibernating groups that a store is unresponsive or has restarted. May be called from
+   * any thread.
+   */
   public void suspect(long store) {
     loops.forEach(loop -> loop.eventLoop().execute(() -> loop.suspect(store)));
   }
 
-  /** A group has fallen asleep and needs no ticks, or is awake; on its loop. */
+  /**
+   * Stops ticking a group that is hibernating, or resumes ticking it. Must be called on the group's
+   * loop.
+   */
   public void setHibernating(long groupId, boolean hibernating) {
     of(groupId).setHibernating(groupId, hibernating);
   }
 
-  /** Adds a group; on its loop. */
+  /** Adds a group. Must be called on the group's loop. */
   public void add(long groupId, GroupMember member) {
     of(groupId).add(groupId, member);
   }
 
-  /** Removes a group; on its loop. */
+  /** Removes a group. Must be called on the group's loop. */
   public void remove(long groupId) {
     of(groupId).remove(groupId);
   }
 
-  /** The group, if it is here; on its loop. */
+  /** Returns the group if it exists on this node. Must be called on the group's loop. */
   public Optional<GroupMember> find(long groupId) {
     return of(groupId).find(groupId);
   }
 
   /**
-   * Which of {@code places} a group belongs to. Ids are given out in strides (a region, then its
-   * peers), so their remainders alone would leave most places empty.
+   * Hashes a group ID to one of {@code places} slots. IDs are allocated in strides (a region, then
+   * its peers), so a plain modulo would leave most slots empty.
    */
   public static int placeOf(long groupId, int places) {
     return (int) Long.remainderUnsigned((groupId * 0x9E3779B97F4A7C15L) >>> 32, places);

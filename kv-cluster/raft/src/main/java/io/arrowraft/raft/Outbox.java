@@ -7,13 +7,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sender of a group's messages: finds the stores of its peers, and the content that belongs to a
- * snapshot. Owned by the group's loop.
+ * Sends a group's messages. Resolves each peer to its store and attaches the contents of snapshots.
+ * Confined to the group's loop.
  */
 final class Outbox {
   private static final Logger log = LoggerFactory.getLogger(Outbox.class);
 
-  /** Hears on the group's loop how the sending of a snapshot has ended. */
+  /** Receives the outcome of a snapshot transfer, on the group's loop. */
   interface SnapshotReport {
     void ended(long peer, boolean delivered);
   }
@@ -40,7 +40,10 @@ final class Outbox {
     }
   }
 
-  /** The message with all that its way needs; empty if nobody knows the store of its peer. */
+  /**
+   * Wraps the message in an envelope, or returns empty if the store of the receiving peer is
+   * unknown.
+   */
   Optional<RaftEnvelope> addressed(Message message) {
     long store = owner.storeOf(message.to());
     return store == 0

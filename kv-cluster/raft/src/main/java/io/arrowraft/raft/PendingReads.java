@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Reads on their way: first unconfirmed, then waiting for the state machine. Each has an attempt
- * number of its own, also among those of this replica before a restart: an answer from then would
- * confirm an index that is too old by now.
+ * Tracks pending reads, which first wait for confirmation and then for the state machine to catch
+ * up. Each read has an attempt number that is unique even across restarts, because a response to a
+ * request from before a restart would confirm a stale index.
  */
 final class PendingReads {
   private static final class Read {
@@ -45,9 +45,9 @@ final class PendingReads {
   }
 
   /**
-   * The context under which to ask for a read index.
+   * Registers a read and returns the context for its read index request.
    *
-   * @param question for the leader's owner; empty: none
+   * @param question payload for the leader's state machine; empty if none
    */
   byte[] add(long tick, byte[] question, Consumer<ReadOutcome> done) {
     reads.put(++lastAttempt, new Read(tick, done));
@@ -58,14 +58,14 @@ final class PendingReads {
     return ByteBuffer.allocate(Long.BYTES + rest.length).putLong(attempt).put(rest).array();
   }
 
-  /** What follows the attempt's number in a context: a question, or an answer to it. */
+  /** Returns the payload that follows the attempt number in a request or response context. */
   static byte[] restOf(byte[] context) {
     return context.length <= Long.BYTES
         ? new byte[0]
         : Arrays.copyOfRange(context, Long.BYTES, context.length);
   }
 
-  /** The context of the same attempt with something else behind its number. */
+  /** Returns a context with the same attempt number and a different payload. */
   static byte[] withRest(byte[] context, byte[] rest) {
     return context(attempt(context), rest);
   }
@@ -113,7 +113,9 @@ final class PendingReads {
     }
   }
 
-  /** Their confirmation would have come from a leader that leads no more. */
+  /**
+   * Fails all unconfirmed reads. Called when the leader that would have confirmed them has changed.
+   */
   void failUnconfirmed(ReadOutcome outcome) {
     List<Read> failed = new ArrayList<>();
     for (Iterator<Read> all = reads.values().iterator(); all.hasNext(); ) {
@@ -139,7 +141,7 @@ final class PendingReads {
       }
       all.remove();
       if (read.confirmed) {
-        // Nothing may pile up here while the state machine stands still.
+        // Remove the entry, so that the map does not grow while the state machine is stalled.
         forgetConfirmed(read.confirmedIndex, next.getKey());
       }
       expired.add(read);
@@ -155,7 +157,7 @@ final class PendingReads {
     }
   }
 
-  /** For tests: reads that wait for the state machine. */
+  /** Returns the number of reads that are waiting for the state machine. For tests. */
   int waitingForApply() {
     return confirmedAt.values().stream().mapToInt(LinkedHashSet::size).sum();
   }

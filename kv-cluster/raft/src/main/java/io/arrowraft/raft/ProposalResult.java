@@ -2,27 +2,32 @@ package io.arrowraft.raft;
 
 import io.arrowraft.raft.core.ProposeResult;
 
-/** Immediate result of a proposal. Only an accepted one is heard of again. */
+/** The immediate result of a proposal. Only an accepted proposal leads to a later callback. */
 public sealed interface ProposalResult {
   record Accepted(long index, long term) implements ProposalResult {}
 
-  /** Nothing was appended. */
+  /** The proposal was rejected and nothing was appended. */
   sealed interface Refused extends ProposalResult {}
 
   /**
-   * @param leaderPeer who to ask; 0 if unknown
+   * This replica is not the leader.
+   *
+   * @param leaderPeer the peer on which to retry, or 0 if unknown
    */
   record NotLeader(long leaderPeer) implements Refused {}
 
-  /** The proposal was made for another term: what it rests on may have changed. */
+  /** The proposal was prepared in a different term, so its preconditions may no longer hold. */
   record StaleTerm(long requiredTerm, long currentTerm) implements Refused {}
 
   record TooLarge(long bytes, long bytesMax) implements Refused {}
 
-  /** Too many proposals, or bytes of them, are under way. */
+  /** The limit on the number or size of pending proposals has been reached. */
   record Overloaded(int proposals) implements Refused {}
 
-  /** For reasons of the protocol: a transfer of leadership, or another membership change. */
+  /**
+   * The Raft core rejected the proposal, for example because of a leadership transfer or a pending
+   * membership change.
+   */
   record Rejected(ProposeResult.Refused reason) implements Refused {}
 
   static ProposalResult of(ProposeResult result, int proposals) {

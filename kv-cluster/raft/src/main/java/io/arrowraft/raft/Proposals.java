@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** Accepted proposals that wait for their entry, in the order of their terms. */
+/** Tracks accepted proposals, in term order, until their entries are committed. */
 final class Proposals<P> {
   private record Waiting<P>(long index, long term, long sinceNanos, P proposal) {}
 
@@ -27,7 +27,9 @@ final class Proposals<P> {
     return waiting.size();
   }
 
-  /** Why a proposal is not put to the node; null if it is. */
+  /**
+   * Returns the reason to reject a proposal before it reaches the node, or null if there is none.
+   */
   ProposalResult refusal(int bytes, long requiredTerm, long term) {
     if (bytes > config.entryBytesMax()) {
       return new ProposalResult.TooLarge(bytes, config.entryBytesMax());
@@ -38,7 +40,7 @@ final class Proposals<P> {
     return size() >= config.proposalsMax() ? new ProposalResult.Overloaded(size()) : null;
   }
 
-  /** Keeps the proposal if the node has accepted it. */
+  /** Starts tracking the proposal if the node accepted it. */
   ProposalResult track(ProposeResult result, P proposal) {
     services.meters().onProposal(result instanceof ProposeResult.Accepted);
     if (result instanceof ProposeResult.Accepted accepted) {
@@ -48,7 +50,7 @@ final class Proposals<P> {
     return ProposalResult.of(result, size());
   }
 
-  /** Committed entries, each with its proposal if that was made here. */
+  /** Pairs each committed entry with its proposal, if this replica proposed it. */
   List<CommittedEntry<P>> matchAll(List<Entry> entries) {
     List<CommittedEntry<P>> committed = new ArrayList<>(entries.size());
     for (Entry entry : entries) {
@@ -58,8 +60,8 @@ final class Proposals<P> {
   }
 
   /**
-   * The proposal of this committed entry. Terms never fall along a log, so what was proposed in an
-   * earlier term and has not been met by now has been replaced.
+   * Returns the proposal for a committed entry. Proposals still pending from earlier terms are
+   * dropped as superseded, because terms never decrease along the log.
    */
   private Optional<P> match(Entry entry) {
     while (!waiting.isEmpty() && waiting.peekFirst().term() < entry.term()) {

@@ -21,16 +21,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One replica of one group: drives the state machine of {@code raft.core} and does what its {@link
- * Ready} asks. All methods are called on the group's loop, {@link #lease} and {@link
- * #awaitsApplied} excepted. What they cause is done once for all calls that were queued on the loop
- * together, so proposals and messages that arrive together share writes and messages.
+ * One replica of a Raft group. Drives the state machine of {@code raft.core} and processes each
+ * {@link Ready}. All methods except {@link #lease} and {@link #awaitsApplied} must be called on the
+ * group's loop. The work of calls that are queued on the loop together is batched, so concurrent
+ * proposals and messages share log writes and outgoing messages.
  *
- * @param <P> what the owner attaches to its proposals
+ * @param <P> the type of object that the owner attaches to proposals
  */
 public final class RaftGroup<P> implements GroupMember {
 
-  /** Readys handled before other work of the loop gets its turn. */
+  /** Maximum number of Readys processed before yielding to other work on the loop. */
   private static final int READYS_AT_ONCE = 16;
 
   private final RaftGroupConfig config;
@@ -51,7 +51,9 @@ public final class RaftGroup<P> implements GroupMember {
   private boolean flushQueued;
   private boolean closed;
 
-  /** Opens the group from what the log store and the owner have. Reads the log store. */
+  /**
+   * Opens the group from the state in {@code start} and in the log store. Reads from the log store.
+   */
   public RaftGroup(
       RaftGroupConfig config, GroupStart start, GroupServices services, StateMachine<P> owner) {
     this.config = config;
@@ -85,7 +87,7 @@ public final class RaftGroup<P> implements GroupMember {
     role = new GroupRole(node.role(), node.term(), node.leaderId());
   }
 
-  /** Whether this replica certainly leads; for use by any thread. */
+  /** Returns the leader lease. May be called from any thread. */
   public LeaderLease lease() {
     return reads.lease();
   }
@@ -102,7 +104,7 @@ public final class RaftGroup<P> implements GroupMember {
     return node.committed();
   }
 
-  /** Entries of the log, durable or not; see {@link RaftNode#entries}. */
+  /** Returns log entries, including ones that are not yet durable. See {@link RaftNode#entries}. */
   public List<Entry> entries(long low, long high, long bytesMax) {
     return node.entries(low, high, bytesMax);
   }
@@ -132,7 +134,7 @@ public final class RaftGroup<P> implements GroupMember {
     return proposals.size() > 0 || reads.size() > 0 || writes.depth() > 0;
   }
 
-  /** Wakes the group, if it sleeps: something is asked of this replica. */
+  /** Wakes the group if it is hibernating, so that this replica can handle a request. */
   public void wake() {
     if (node.isHibernating()) {
       node.wake();
@@ -141,8 +143,8 @@ public final class RaftGroup<P> implements GroupMember {
   }
 
   /**
-   * Ends the rest of the others, if the group sleeps: this replica is about to close while its
-   * store lives, and they would not miss it in their sleep.
+   * Wakes the other replicas if the group is hibernating. Call this before closing a replica whose
+   * store keeps running, because hibernating peers would not detect that it is gone.
    */
   public void wakeOthers() {
     if (!closed) {
@@ -151,14 +153,14 @@ public final class RaftGroup<P> implements GroupMember {
   }
 
   /**
-   * How long nothing has been heard of the leader, as far as this replica has ticked; a learner
-   * that was removed goes on naming its last leader, and only this tells.
+   * Returns the time since the last contact with the leader, measured in this replica's ticks. A
+   * removed learner keeps reporting its last leader, so this is the only sign of its removal.
    */
   public Duration silence() {
     return config.tickInterval().multipliedBy(node.silentTicks());
   }
 
-  /** How long the group has slept, as far as this replica knows; nothing if it is awake. */
+  /** Returns how long this replica has been hibernating, or zero if it is awake. */
   public Duration rested() {
     return rest.slept();
   }
@@ -171,7 +173,7 @@ public final class RaftGroup<P> implements GroupMember {
     }
   }
 
-  /** Takes a message that the owner has no objection to. */
+  /** Handles a message that has passed the owner's checks. */
   @Override
   public void receive(RaftEnvelope envelope) {
     if (envelope.message() instanceof Message.ReadIndexRequest asked
@@ -198,18 +200,18 @@ public final class RaftGroup<P> implements GroupMember {
   }
 
   /**
-   * Appends data to the log, if this replica leads.
+   * Appends data to the log if this replica is the leader.
    *
-   * @param data not empty; taken over
-   * @param proposal handed back with the committed entry, or to {@link StateMachine#dropped}
-   * @param requiredTerm propose only in this term; 0 for any
+   * @param data must not be empty; the group takes ownership of the array
+   * @param proposal returned with the committed entry, or passed to {@link StateMachine#dropped}
+   * @param requiredTerm the only term in which to propose, or 0 for any term
    */
   public ProposalResult propose(byte[] data, P proposal, long requiredTerm) {
     ProposalResult refusal = refusal(data.length, requiredTerm);
     return refusal != null ? refusal : track(node.propose(data), proposal);
   }
 
-  /** As {@link #propose}, for a change of membership. */
+  /** Like {@link #propose}, but proposes a membership change. */
   public ProposalResult proposeMembership(MembershipChange change, P proposal, long requiredTerm) {
     ProposalResult refusal = refusal(change.context().length, requiredTerm);
     return refusal != null ? refusal : track(node.proposeMembership(change), proposal);
@@ -231,7 +233,7 @@ public final class RaftGroup<P> implements GroupMember {
   }
 
   /**
-   * Asks for a linearizable read, on any replica. {@code done} is told on the loop, once, within
+   * Starts a linearizable read on any replica. {@code done} is called once, on the loop, within
    * {@link RaftGroupConfig#readTicksMax} ticks.
    */
   public void readIndex(Consumer<ReadOutcome> done) {
@@ -239,8 +241,8 @@ public final class RaftGroup<P> implements GroupMember {
   }
 
   /**
-   * The same with a question for the leader's owner ({@link StateMachine#blocksRead}), unless this
-   * replica leads.
+   * Starts a linearizable read with a payload for the leader's {@link StateMachine#blocksRead}. The
+   * payload is ignored if this replica is the leader.
    */
   public void readIndex(byte[] question, Consumer<ReadOutcome> done) {
     if (closed) {
@@ -257,14 +259,17 @@ public final class RaftGroup<P> implements GroupMember {
     }
   }
 
-  /** Begins an election now, if this replica has promised its vote to nobody. */
+  /**
+   * Starts an election immediately, unless this replica must withhold its vote because of a leader
+   * lease.
+   */
   public boolean campaign() {
     boolean begun = !closed && node.campaign();
     flushSoon();
     return begun;
   }
 
-  /** Begins to hand leadership over. The lease ends before anything is sent. */
+  /** Starts a leadership transfer. The lease is revoked before any message is sent. */
   public TransferResult transferLeader(long peer) {
     wake();
     TransferResult result = node.transferLeader(peer);
@@ -275,23 +280,26 @@ public final class RaftGroup<P> implements GroupMember {
     return result;
   }
 
-  /** The other replicas are to apply the entry at {@code index} as soon as it is committed. */
+  /**
+   * Notifies the other replicas as soon as the entry at {@code index} is committed, so that they
+   * apply it without delay.
+   */
   public void announceCommit(long index) {
     node.announceCommit(index);
     flushSoon();
   }
 
-  /** While on, there is no lease: the owner is about to give up what it serves. */
+  /** Suspends or resumes the lease. The owner suspends it before it stops serving its data. */
   public void suspendLease(boolean on) {
     reads.leaseRounds().suspend(on);
   }
 
-  /** Whether a snapshot was accepted and is not installed yet. */
+  /** Returns whether a snapshot has been accepted but not yet installed. */
   public boolean awaitsSnapshot() {
     return node.awaitsSnapshot();
   }
 
-  /** The state machine has applied everything up to the index. */
+  /** Reports that the state machine has applied all entries up to the index. */
   public void applied(long index) {
     if (!closed) {
       node.onApplied(index);
@@ -301,18 +309,20 @@ public final class RaftGroup<P> implements GroupMember {
   }
 
   /**
-   * Whether to report progress of the state machine at once: a read waits for it, or a lease. If
-   * not, the report may wait until the loop has something else to do. For use by any thread, after
-   * the report was queued: what is decided on the loop afterwards finds it there.
+   * Returns whether a read or the lease is waiting for apply progress, which must then be reported
+   * immediately. Otherwise the report may be deferred until the loop has other work. May be called
+   * from any thread. Queue the report before calling this method, so that the loop finds it if it
+   * starts waiting later.
    */
   public boolean awaitsApplied() {
     return reads.awaitsApplied();
   }
 
   /**
-   * A membership entry took effect; to be called before {@link #applied} of its index.
+   * Reports that a membership entry took effect. Must be called before {@link #applied} is called
+   * for its index.
    *
-   * @return the membership now in force, equal to the one that the owner has persisted
+   * @return the new membership, equal to the one that the owner has persisted
    */
   public Membership membershipApplied(MembershipChange change) {
     Membership changed = node.applyMembershipChange(change);
@@ -321,8 +331,8 @@ public final class RaftGroup<P> implements GroupMember {
   }
 
   /**
-   * Forgets the log up to the index. The owner's applied state must be durable that far, so that a
-   * restart needs nothing of what is forgotten.
+   * Compacts the log up to the index. The owner's applied state must be durable up to that index,
+   * so that a restart does not need the deleted entries.
    */
   public void compactTo(long index) {
     if (!closed) {
@@ -338,7 +348,10 @@ public final class RaftGroup<P> implements GroupMember {
     }
   }
 
-  /** Stops. Accepted proposals and reads are told; nothing is sent or applied any more. */
+  /**
+   * Closes the group and fails its pending proposals and reads. Nothing is sent or applied
+   * afterwards.
+   */
   public void close() {
     if (closed) {
       return;
@@ -352,17 +365,17 @@ public final class RaftGroup<P> implements GroupMember {
   }
 
   /**
-   * Completes on the loop when the group is closed and nothing of it is on its way to the log any
-   * more. Whoever opens the group again must wait for it: a vote that is not in the log yet would
-   * be forgotten, and given away a second time.
+   * Returns a future that completes on the loop when the group is closed and has no log writes in
+   * flight. Wait for it before reopening the group. Otherwise a vote that is not yet in the log
+   * would be lost, and the replica could vote twice in one term.
    */
   public CompletableFuture<Void> settled() {
     return writes.settled();
   }
 
   /**
-   * Closes, and deletes the log with its hard state. The owner has made its tombstone durable
-   * before, and opens no other replica of the group here until {@code durable} has run.
+   * Closes the group and deletes its log and hard state. The owner must first persist a tombstone,
+   * and must not open another replica of the group on this node until {@code durable} has run.
    */
   public void destroy(Runnable durable) {
     close();
@@ -392,7 +405,10 @@ public final class RaftGroup<P> implements GroupMember {
     writes.hurry(isStalled() || reads.size() > 0 || node.awaitsPersisted());
   }
 
-  /** The disk falls behind: the rest waits in the node, and peers slow down for want of answers. */
+  /**
+   * Returns whether too many log writes are pending. Further work then stays in the node, and the
+   * missing responses apply backpressure to peers.
+   */
   private boolean isStalled() {
     return writes.depth() >= config.writesInFlightMax();
   }

@@ -5,18 +5,20 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * @param tickInterval how often {@link RaftGroup#tick} is called, at least this far apart
- * @param raft election and heartbeat in ticks, sizes; its peer id and applied index are those of
+ * Configuration of a Raft group.
+ *
+ * @param tickInterval the minimum interval between calls to {@link RaftGroup#tick}
+ * @param raft timeouts in ticks and size limits; the peer ID and applied index are overridden for
  *     each group
- * @param leaseDuration how long a leader relies on an acknowledged heartbeat round, from the moment
- *     it was sent. Shorter than the promise of the followers, by a margin for clocks that do not
- *     run alike
- * @param readTicksMax a read that is not answered after so many ticks fails
- * @param proposalsMax proposals of one group that are not applied
- * @param entryBytesMax the largest proposal
- * @param cacheBytesMax recent entries kept in memory for one group
- * @param writesInFlightMax writes of one group on their way to the disk, before the group waits
- * @param restTicks a group of which nothing was asked for so many ticks falls asleep; 0: never
+ * @param leaseDuration how long a lease lasts, measured from when the acknowledged heartbeat round
+ *     was sent. Shorter than the period for which followers withhold their votes, to allow for
+ *     clock drift
+ * @param readTicksMax the read timeout, in ticks
+ * @param proposalsMax maximum number of unapplied proposals per group
+ * @param entryBytesMax maximum size of a proposal
+ * @param cacheBytesMax maximum size of the recent entries cached per group
+ * @param writesInFlightMax number of pending log writes at which a group stalls
+ * @param restTicks number of idle ticks after which a group hibernates; 0 disables hibernation
  */
 public record RaftGroupConfig(
     Duration tickInterval,
@@ -51,12 +53,18 @@ public record RaftGroupConfig(
     }
   }
 
-  /** Election in 1 to 2 s, heartbeats every 200 ms, leases of 720 ms. */
+  /**
+   * Returns the defaults: an election timeout of 1 to 2 s, heartbeats every 200 ms and a lease of
+   * 720 ms.
+   */
   public static RaftGroupConfig defaults() {
     return withTicks(Duration.ofMillis(100), 10, 2);
   }
 
-  /** Everything else by default; the lease is four fifths of what followers promise. */
+  /**
+   * Returns the defaults with the given timing. The lease is four fifths of the period for which
+   * followers withhold their votes.
+   */
   public static RaftGroupConfig withTicks(
       Duration tickInterval, int electionTicks, int heartbeatTicks) {
     RaftOptions raft = RaftOptions.defaults(1).withTicks(electionTicks, heartbeatTicks);
@@ -82,7 +90,10 @@ public record RaftGroupConfig(
         .withLease(defaults().leaseDuration());
   }
 
-  /** Whether a follower with this timing withholds its vote for at least as long as by default. */
+  /**
+   * Returns whether a follower with this timing withholds its vote for at least as long as with the
+   * defaults.
+   */
   public static boolean isSafeElection(Duration tickInterval, int electionTicks) {
     RaftGroupConfig defaults = defaults();
     Duration required = defaults.tickInterval().multipliedBy(defaults.raft().electionTicks() - 1L);
@@ -102,12 +113,12 @@ public record RaftGroupConfig(
         restTicks);
   }
 
-  /** As {@link RaftOptions#lazyCommitNotice}. */
+  /** Returns a copy with {@link RaftOptions#lazyCommitNotice} set. */
   public RaftGroupConfig withLazyCommitNotice(boolean lazy) {
     return withRaft(raft.withLazyCommitNotice(lazy));
   }
 
-  /** Zero switches leases off. */
+  /** Returns a copy with the given lease duration. Zero disables leases. */
   public RaftGroupConfig withLease(Duration duration) {
     return new RaftGroupConfig(
         tickInterval,
@@ -135,8 +146,9 @@ public record RaftGroupConfig(
   }
 
   /**
-   * Lets groups fall asleep of which nothing is asked. For owners that watch over the stores of
-   * sleeping groups ({@link StoreBeats}), and that do without a lease meanwhile.
+   * Returns a copy in which idle groups hibernate after the given number of ticks. The owner must
+   * monitor the stores of hibernating groups ({@link StoreBeats}), and has no lease during
+   * hibernation.
    */
   public RaftGroupConfig withRest(int ticks) {
     return new RaftGroupConfig(

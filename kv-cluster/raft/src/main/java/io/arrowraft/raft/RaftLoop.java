@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The groups of one event loop. */
+/** Ticks the groups of one event loop and delivers their messages. */
 final class RaftLoop {
   private final EventLoop loop;
   private final Duration tickInterval;
@@ -23,7 +23,7 @@ final class RaftLoop {
   private final AtomicLong messageBytes = new AtomicLong();
   private final TreeMap<Long, GroupMember> members = new TreeMap<>();
 
-  /** Those that want ticks. */
+  /** The groups that are not hibernating and therefore need ticks. */
   private final TreeMap<Long, GroupMember> awake = new TreeMap<>();
 
   private Timer timer;
@@ -59,7 +59,7 @@ final class RaftLoop {
     return !closed && mailbox.offer(task);
   }
 
-  /** Queues a message, unless too many bytes of them wait. */
+  /** Queues a message. Returns false if the mailbox has reached its count or size limit. */
   boolean offer(RaftEnvelope envelope) {
     long bytes = envelope.byteSize();
     long together = messageBytes.addAndGet(bytes);
@@ -84,7 +84,10 @@ final class RaftLoop {
     }
   }
 
-  /** What one message brings about is no affair of those that came with it. */
+  /**
+   * Runs a task so that its failure does not affect the rest of the batch. The failure is rethrown
+   * in a separate task.
+   */
   private void runAlone(Runnable task) {
     try {
       task.run();
@@ -103,9 +106,8 @@ final class RaftLoop {
   }
 
   private void tickAll() {
-    // Scheduled anew from here, never caught up: ticks that come closer than the interval would
-    // shorten the promises on
-    // which leases rest.
+    // Use a fixed delay and never catch up on missed ticks. Ticks closer together than the interval
+    // would shorten the period for which followers withhold votes, making leases unsafe.
     try {
       for (GroupMember member : new ArrayList<>(awake.values())) {
         member.tick();

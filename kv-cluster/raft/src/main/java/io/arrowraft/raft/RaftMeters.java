@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 
-/** Metrics of all groups of a node together. Safe for use by any thread. */
+/** Metrics aggregated over all groups of a node. Thread-safe. */
 public final class RaftMeters {
   private final Counter proposals;
   private final Counter refused;

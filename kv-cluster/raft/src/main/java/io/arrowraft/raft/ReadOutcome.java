@@ -1,24 +1,24 @@
 package io.arrowraft.raft;
 
-/** Result of preparing a linearizable read: how it may go on. */
+/** The result of preparing a linearizable read. */
 public sealed interface ReadOutcome {
   /**
-   * The state machine here has applied everything that was acknowledged before the read was asked
-   * for.
+   * The local state machine has applied every write that was acknowledged before the read was
+   * requested.
    */
   record Ready(long index) implements ReadOutcome {}
 
-  /** The leader's owner stands in the way, and says why. */
+  /** The leader's state machine blocked the read. {@code answer} holds the reason. */
   record Blocked(byte[] answer) implements ReadOutcome {}
 
   sealed interface Failed extends ReadOutcome {}
 
-  /** Nobody is known to lead, or leadership changed meanwhile. */
+  /** No leader is known, or the leader changed while the read was pending. */
   record NoLeader(long leaderPeer) implements Failed {}
 
   record Overloaded(int pending) implements Failed {}
 
-  /** No confirmation, or no progress in applying, within the bound. */
+  /** The read was not confirmed, or its index was not applied, within the timeout. */
   record TimedOut() implements Failed {}
 
   record Closed() implements Failed {}

@@ -6,16 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The end of a log in memory, so that replication rarely reads the disk. Bounded in bytes, except
- * that an entry stays until it can be read from the store. All groups of a node share a second
- * bound.
+ * Caches the tail of a log in memory, so that replication rarely reads from disk. The cache has a
+ * size limit per group and a limit shared by all groups of a node. An entry is never evicted before
+ * it can be read from the store.
  */
 final class RecentEntries {
   private final long bytesMax;
   private final LogCache shared;
   private final ArrayList<Entry> entries = new ArrayList<>();
 
-  /** Entries before this position in the list are forgotten; cut off when they are half of it. */
+  /**
+   * The list position of the first cached entry. Earlier slots are evicted, and are removed once
+   * they make up half of the list.
+   */
   private int head;
 
   private long firstIndex;
@@ -27,7 +30,7 @@ final class RecentEntries {
     firstIndex = lastIndex + 1;
   }
 
-  /** The index of the first entry here, or of the next one to come. */
+  /** Returns the index of the first cached entry, or of the next entry if the cache is empty. */
   long firstIndex() {
     return firstIndex;
   }
@@ -66,7 +69,7 @@ final class RecentEntries {
     firstIndex = Long.MAX_VALUE;
   }
 
-  /** Makes room by forgetting entries up to the index, oldest first. */
+  /** Evicts entries up to the index, oldest first, while either size limit is exceeded. */
   void evictUpTo(long index) {
     while ((bytes > bytesMax || shared.isOver()) && size() > 0 && firstIndex <= index) {
       forgetFirst();
@@ -95,7 +98,7 @@ final class RecentEntries {
     }
   }
 
-  /** For tests: entries held, oldest first. */
+  /** Returns the cached entries, oldest first. For tests. */
   List<Entry> held() {
     return List.copyOf(entries.subList(head, entries.size()));
   }

@@ -7,69 +7,76 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state machine behind a group, and what the group must ask it. All methods are called on the
- * group's loop and must not block; they may call the group.
+ * The replicated state machine of a group, also called its owner. All methods are called on the
+ * group's loop and must not block. They may call back into the group.
  *
- * @param <P> what the owner attaches to its proposals, to find them again when they commit
+ * @param <P> the type of object that the owner attaches to proposals to identify them when they
+ *     commit
  */
 public interface StateMachine<P> {
   /**
-   * Entries have committed. The owner applies them in order, after everything handed over before,
-   * wherever it likes, and reports by {@link RaftGroup#applied}. Data is empty in the entry with
-   * which a leader begins its term. A membership entry that takes effect is reported by {@link
-   * RaftGroup#membershipApplied} before its index is reported applied; the owner keeps the
-   * resulting membership in the same batch as the applied index.
+   * Applies committed entries. The owner must apply them in order, after all previously passed
+   * entries, on any thread, and report progress with {@link RaftGroup#applied}. The entry that
+   * starts a leader's term has empty data.
+   *
+   * <p>A membership entry that takes effect must be reported with {@link
+   * RaftGroup#membershipApplied} before its index is reported as applied. The resulting membership
+   * must be persisted in the same batch as the applied index.
    */
   void apply(List<CommittedEntry<P>> entries);
 
-  /** An accepted proposal will not be handed to {@link #apply}. */
+  /** Called when an accepted proposal will not be passed to {@link #apply}. */
   void dropped(P proposal, DropReason reason);
 
-  /** The role, the term or the known leader has changed. */
+  /** Called when the role, the term or the known leader changes. */
   void roleChanged(GroupRole role);
 
   /**
-   * A snapshot for the peer, or empty while none is ready: the owner then begins to make one, and
-   * is asked again later.
+   * Returns a snapshot for the peer. If none is ready, starts building one and returns empty; the
+   * group retries later.
    *
-   * @param indexMin an older snapshot is of no use
+   * @param indexMin the minimum acceptable snapshot index
    */
   Optional<Snapshot> snapshot(long peer, long indexMin);
 
   /**
-   * The content of a snapshot that {@link #snapshot} returned. If it is gone meanwhile, the source
-   * fails when it is read.
+   * Opens the contents of a snapshot returned by {@link #snapshot}. If the snapshot has since been
+   * released, reading from the source fails.
    */
   SnapshotSource open(Snapshot snapshot);
 
   /**
-   * Replaces the state machine by a snapshot whose content has arrived, after everything handed to
-   * {@link #apply} before. Resumable: once begun it survives a restart.
+   * Replaces the state with a fully received snapshot, after all entries previously passed to
+   * {@link #apply}. Once started, the installation must be resumable after a restart.
    *
-   * @param installed to be run when that is durable; on any thread, once
+   * @param installed must be run once, on any thread, when the installation is durable
    */
   void install(Snapshot snapshot, Runnable installed);
 
   /**
-   * The group has fallen asleep, or is awake again. While it sleeps it needs no ticks, and relies
-   * on being told of stores that do not answer ({@link RaftGroup#suspect}).
+   * Called when the group enters or leaves hibernation. A hibernating group needs no ticks, but
+   * must be notified of unresponsive stores through {@link RaftGroup#suspect}.
    */
   default void hibernationChanged(boolean hibernating) {}
 
   /**
-   * Another replica is about to read, and this one leads: the owner takes note, and says what
-   * stands in the way, if anything does.
+   * Called on the leader before another replica serves a read. Records the read and returns the
+   * conflict that blocks it, if any.
    *
-   * @param question as passed to {@link RaftGroup#readIndex(byte[], java.util.function.Consumer)}
+   * @param question the payload passed to {@link RaftGroup#readIndex(byte[],
+   *     java.util.function.Consumer)}
    * @throws IllegalArgumentException if {@code question} is malformed; the request is dropped
    */
   default Optional<byte[]> blocksRead(byte[] question) {
     return Optional.empty();
   }
 
-  /** The store on which a peer lives; 0 if unknown, and then messages to it are dropped. */
+  /**
+   * Returns the store that hosts a peer, or 0 if unknown, in which case messages to the peer are
+   * dropped.
+   */
   long storeOf(long peer);
 
-  /** What the owner wants its peers to see with each message, such as the region's epoch. */
+  /** Returns metadata to attach to each outgoing message, such as the region's epoch. */
   Bytes envelope();
 }

@@ -14,20 +14,20 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
- * Watches over the stores of sleeping groups: one small message to each such store and interval
- * stands for the heartbeats of all of them. A store that falls silent, or that has been started
- * anew, is suspected, and its groups wake and look after themselves.
+ * Failure detector for the stores of hibernating groups. One small heartbeat (a beat) per store and
+ * interval replaces the heartbeats of all these groups. A store that stops sending beats or
+ * restarts becomes suspected, which wakes the affected groups.
  *
- * <p>Silence is counted in beats of this store, as groups count it in ticks: after a pause of its
- * own, in which it has heard nobody, it has to listen again before it suspects anybody. Otherwise
- * every pause would wake all groups at once, which makes the next pause.
+ * <p>The timeout is counted in this store's own beats, not in elapsed time, just as groups count
+ * ticks. A local pause therefore does not make other stores suspected. Otherwise every pause would
+ * wake all groups simultaneously and cause another pause.
  *
- * <p>A beat travels as a heartbeat of group 0, between the stores; its term is the start of the
- * sender. {@link #watch}, {@link #unwatch} and {@link #receive} may be called from any thread, the
- * rest belongs to the loop.
+ * <p>A beat is sent as a Raft heartbeat of group 0, with the sender's incarnation as its term.
+ * {@link #watch}, {@link #unwatch} and {@link #receive} may be called from any thread. Everything
+ * else is confined to the loop.
  */
 public final class StoreBeats {
-  /** No group has this id. */
+  /** The group ID reserved for beats. */
   public static final long GROUP_ID = 0;
 
   private final long storeId;
@@ -46,18 +46,21 @@ public final class StoreBeats {
   private static final class Watched {
     private int groups;
 
-    /** Beats of this store since it has heard that one. */
+    /** The number of beats sent since the last beat was received from the watched store. */
     private int missed;
   }
 
   /**
-   * Who beats, and how often.
+   * The identity of the sending store and the timing of its beats.
    *
-   * @param incarnation another one after each start of the store
-   * @param patience silence after which a store is suspected
+   * @param incarnation a value that changes each time the store starts
+   * @param patience how long a store may be silent before it is suspected
    */
   public record Beat(long storeId, long incarnation, Duration interval, Duration patience) {
-    /** As often as a group's heartbeats, and as patient as its followers. */
+    /**
+     * Uses the groups' heartbeat interval as the interval and their election timeout as the
+     * patience.
+     */
     public static Beat of(long storeId, long incarnation, RaftGroupConfig config) {
       return new Beat(
           storeId,
@@ -68,8 +71,11 @@ public final class StoreBeats {
   }
 
   /**
-   * @param loop as quick or slow as those of the groups: beats promise that they work
-   * @param suspect told, on the loop, of stores whose groups had better wake
+   * Creates the failure detector of one store.
+   *
+   * @param loop should be as loaded as the groups' loops, because a beat implies that they are
+   *     responsive
+   * @param suspect called on the loop with each suspected store
    */
   public StoreBeats(Beat beat, EventLoop loop, PeerTransport transport, LongConsumer suspect) {
     this.storeId = beat.storeId();
@@ -101,7 +107,7 @@ public final class StoreBeats {
     }
   }
 
-  /** A group with a peer on each of the stores has fallen asleep. */
+  /** Starts watching the stores of a group that has begun to hibernate. */
   public void watch(List<Long> stores) {
     loop.execute(
         () -> {
@@ -116,7 +122,7 @@ public final class StoreBeats {
         });
   }
 
-  /** That group is awake. */
+  /** Stops watching the stores on behalf of a group that has woken. */
   public void unwatch(List<Long> stores) {
     loop.execute(
         () -> {
@@ -129,7 +135,7 @@ public final class StoreBeats {
         });
   }
 
-  /** Takes a beat of another store. */
+  /** Handles a beat from another store. */
   public void receive(RaftEnvelope envelope) {
     loop.execute(() -> heard(envelope.fromStore(), envelope.message().term()));
   }
@@ -140,7 +146,7 @@ public final class StoreBeats {
     if (each != null) {
       each.missed = 0;
       if (before != null && before != start) {
-        // Its replicas know nothing of the rest that the others keep.
+        // The store has restarted, so its replicas have lost track of which groups are hibernating.
         suspect.accept(store);
       }
     }

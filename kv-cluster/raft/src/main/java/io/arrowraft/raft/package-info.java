@@ -1,36 +1,37 @@
 /**
- * Many Raft groups on a few event loops, over one shared log and one stream per pair of stores. A
- * group knows nothing of regions: the store runs one per region, the placement driver runs one in
- * all.
+ * Multi-Raft: runs many Raft groups on a few event loops, with one shared log and one stream per
+ * pair of stores. Groups are independent of regions: a store runs one group per region, and the
+ * placement driver runs a single group.
  *
  * <ol>
- *   <li>A {@link io.arrowraft.raft.RaftGroup} is owned by one event loop; all its methods are
- *       called there. The number of threads does not depend on the number of groups.
- *   <li>Nothing on a loop waits for the disk to write: writes go to the shared {@link
- *       io.arrowraft.raft.log.LogStore}, which syncs once per batch. Messages that promise
- *       something are sent then, from the log's thread; the loop hears of the completion, at once
- *       only if it waits for it.
- *   <li>Committed entries are handed to the owner in order; the owner applies them where it likes
- *       and reports back. A proposal is either handed back with its committed entry, or dropped
- *       with a reason, exactly once.
- *   <li>The log is compacted only as far as the owner says that its applied state is durable.
- *   <li>A lease runs from the monotonic time noted before the acknowledged heartbeat round was
- *       sent, is shorter than any election timeout, and counts only after an entry of the leader's
- *       term has been applied here.
- *   <li>A read is answered when this replica has applied the confirmed index, or it fails; it never
- *       waits without bound.
- *   <li>A sleeping group gets no ticks and sends nothing. Whatever is asked of a replica wakes it,
- *       and it wakes the others; a sleeping follower stands for election when {@link
- *       io.arrowraft.raft.StoreBeats} suspects the store of its leader. A replica that is given up
- *       while its store lives wakes the others before. Nothing is promised for longer or shorter
- *       than without sleep.
- *   <li>Queues are bounded. What does not fit is refused (proposals, reads) or dropped and reported
- *       (messages).
+ *   <li>A {@link io.arrowraft.raft.RaftGroup} is owned by one event loop, and all its methods are
+ *       called on that loop. The number of threads does not depend on the number of groups.
+ *   <li>A loop never blocks on a disk write. Writes go to the shared {@link
+ *       io.arrowraft.raft.log.LogStore}, which syncs once per batch. Messages that depend on a
+ *       write are then sent from the log's thread. The loop is woken for the completion only if it
+ *       is waiting for it.
+ *   <li>Committed entries are passed to the state machine in order. It may apply them on any thread
+ *       and then reports its progress. Each accepted proposal is either returned with its committed
+ *       entry or dropped with a reason, exactly once.
+ *   <li>The log is compacted only up to the index that the state machine reports as durably
+ *       applied.
+ *   <li>A lease starts at the monotonic time recorded before the acknowledged heartbeat round was
+ *       sent, and is shorter than any election timeout. It is valid only after an entry of the
+ *       leader's term has been applied locally.
+ *   <li>A read either completes when this replica has applied the confirmed index, or fails. It
+ *       never waits indefinitely.
+ *   <li>A hibernating group receives no ticks and sends no messages. Any request wakes the replica,
+ *       which then wakes its peers. A hibernating follower campaigns when {@link
+ *       io.arrowraft.raft.StoreBeats} suspects its leader's store. A replica that closes while its
+ *       store keeps running wakes its peers first. Hibernation does not change lease or vote
+ *       guarantees.
+ *   <li>Queues are bounded. On overflow, proposals and reads are rejected, and messages are dropped
+ *       and reported.
  * </ol>
  *
  * <p>Threading: {@link io.arrowraft.raft.MultiRaft#post}, {@link
  * io.arrowraft.raft.MultiRaft#receive}, {@link io.arrowraft.raft.LeaderLease}, {@link
- * io.arrowraft.raft.log.LogStore} and {@link io.arrowraft.raft.transport.PeerTransport} are safe
- * for use by any thread; everything else belongs to the group's loop.
+ * io.arrowraft.raft.log.LogStore} and {@link io.arrowraft.raft.transport.PeerTransport} are
+ * thread-safe. Everything else is confined to the group's loop.
  */
 package io.arrowraft.raft;

@@ -8,8 +8,8 @@ import java.io.FilterInputStream;
 import java.io.InputStream;
 
 /**
- * A gRPC marshaller seen as a codec; unwrapped again by the gRPC adapter, so that the bridge costs
- * nothing.
+ * Adapts a gRPC marshaller to a codec. The gRPC transport unwraps it again, so the adapter has no
+ * overhead.
  */
 record MarshallerCodec<T>(Marshaller<T> marshaller) implements RpcCodec<T> {
   @Override
@@ -29,7 +29,10 @@ record MarshallerCodec<T>(Marshaller<T> marshaller) implements RpcCodec<T> {
         : new CodecMarshaller<>(codec);
   }
 
-  /** Bytes that are all there: told so, a marshaller parses them without a buffer of its own. */
+  /**
+   * A stream of known length, which the marshaller can parse without allocating an intermediate
+   * buffer.
+   */
   private static final class WholeMessage extends FilterInputStream implements KnownLength {
     WholeMessage(ByteArrayInputStream bytes) {
       super(bytes);

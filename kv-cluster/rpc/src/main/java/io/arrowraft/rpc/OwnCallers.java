@@ -1,10 +1,10 @@
 package io.arrowraft.rpc;
 
-/** Name that our own clients and stores give themselves to servers. */
+/** The name by which Arrowraft's clients and stores identify themselves to servers. */
 public final class OwnCallers {
   /**
-   * The {@code caller_component} of their requests to the placement driver. Who says so takes the
-   * bounds of regions as they are stored, whatever kind of data it works with.
+   * The {@code caller_component} of requests to the placement driver. Callers with this name
+   * receive region boundaries exactly as stored, whether they work with raw or transactional data.
    */
   public static final String COMPONENT = "arrowraft";
 

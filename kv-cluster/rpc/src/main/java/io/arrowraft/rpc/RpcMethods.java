@@ -3,11 +3,13 @@ package io.arrowraft.rpc;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import io.grpc.MethodDescriptor;
 
-/** Methods of the RPC port made from the descriptors that the protobuf compiler generates. */
+/**
+ * Converts between {@link RpcMethod} and the gRPC descriptors that the protobuf compiler generates.
+ */
 public final class RpcMethods {
   private RpcMethods() {}
 
-  /** The method that {@code descriptor} describes, with the descriptor's marshallers as codecs. */
+  /** Returns the method for {@code descriptor}, using the descriptor's marshallers as codecs. */
   public static <Q, R> RpcMethod<Q, R> of(MethodDescriptor<Q, R> descriptor) {
     return new RpcMethod<>(
         descriptor.getServiceName(),
@@ -17,7 +19,7 @@ public final class RpcMethods {
         new MarshallerCodec<>(descriptor.getResponseMarshaller()));
   }
 
-  /** The gRPC descriptor of {@code method}. */
+  /** Returns the gRPC descriptor of {@code method}. */
   public static <Q, R> MethodDescriptor<Q, R> descriptor(RpcMethod<Q, R> method) {
     return MethodDescriptor.<Q, R>newBuilder()
         .setFullMethodName(MethodDescriptor.generateFullMethodName(method.service(), method.name()))

@@ -1,5 +1,5 @@
 /**
- * Turns generated gRPC method descriptors into methods of the RPC port. Pure values: no thread, no
- * I/O.
+ * Converts generated gRPC method descriptors to the methods of the transport-independent RPC
+ * interface. Uses no threads and no I/O.
  */
 package io.arrowraft.rpc;

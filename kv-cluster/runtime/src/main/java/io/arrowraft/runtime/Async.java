@@ -8,14 +8,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Operations on futures that keep to the rules of this package: named executors, injected time. */
+/** Utilities for futures that follow this package's rules: explicit executors and injected time. */
 public final class Async {
   private Async() {}
 
   /**
-   * A future that follows {@code stage} but fails with {@code onTimeout} if that takes longer than
-   * {@code timeout}. The underlying work goes on; whoever can cancel it does so in {@code
-   * onTimeout}.
+   * Returns a future that mirrors {@code stage}, but fails with the exception from {@code
+   * onTimeout} if the stage does not complete within {@code timeout}. The underlying work continues
+   * unless {@code onTimeout} cancels it.
    */
   public static <T> CompletableFuture<T> within(
       CompletionStage<T> stage,
@@ -39,7 +39,7 @@ public final class Async {
     return result;
   }
 
-  /** A future that follows {@code stage} and whose dependants run on {@code executor}. */
+  /** Returns a future that mirrors {@code stage} and completes on {@code executor}. */
   public static <T> CompletableFuture<T> on(
       java.util.concurrent.Executor executor, CompletionStage<T> stage) {
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -48,8 +48,8 @@ public final class Async {
   }
 
   /**
-   * Completes {@code target} as told, with the cause of a {@link CompletionException} instead of
-   * the wrapper.
+   * Completes {@code target} with the value or the failure, unwrapping any {@link
+   * CompletionException}.
    */
   public static <T> void settle(CompletableFuture<T> target, T value, Throwable failure) {
     if (failure == null) {
@@ -91,7 +91,7 @@ public final class Async {
     };
   }
 
-  /** The failure itself, without the wrappers that futures put around it. */
+  /** Returns the underlying failure, without the wrapper exceptions that futures add. */
   public static Throwable cause(Throwable failure) {
     Throwable current = failure;
     while ((current instanceof CompletionException || current instanceof ExecutionException)

@@ -3,20 +3,23 @@ package io.arrowraft.runtime;
 import java.time.Duration;
 
 /**
- * An instant on a node's monotonic clock by which work must be over.
+ * An instant on a node's monotonic clock by which an operation must complete.
  *
  * @param atNanos the instant, on the scale of {@link TimeSource#nanos()}
  */
 public record Deadline(long atNanos) {
-  /** Far enough never to be met (146 years), near enough for differences not to overflow. */
+  /**
+   * The maximum timeout: effectively infinite (146 years), but small enough that differences do not
+   * overflow.
+   */
   private static final long NEVER_NANOS = Long.MAX_VALUE / 2;
 
-  /** The deadline that lies {@code timeout} after now. */
+  /** Returns the deadline that is {@code timeout} from now. */
   public static Deadline after(Duration timeout, TimeSource time) {
     return new Deadline(time.nanos() + Math.min(NEVER_NANOS, saturatedNanos(timeout)));
   }
 
-  /** Time left, zero if none. */
+  /** Returns the remaining time, or zero if the deadline has passed. */
   public Duration remaining(TimeSource time) {
     return Duration.ofNanos(Math.max(0, atNanos - time.nanos()));
   }
@@ -25,12 +28,15 @@ public record Deadline(long atNanos) {
     return isExpired(time.nanos());
   }
 
-  /** For many at a time: {@code nowNanos} is what the clock says. */
+  /**
+   * Returns whether the deadline has passed at {@code nowNanos}. Allows checking many deadlines
+   * with one clock read.
+   */
   public boolean isExpired(long nowNanos) {
     return atNanos - nowNanos <= 0;
   }
 
-  /** The earlier of two deadlines. */
+  /** Returns the earlier of the two deadlines. */
   public Deadline min(Deadline other) {
     return atNanos - other.atNanos <= 0 ? this : other;
   }

@@ -4,13 +4,13 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Objects;
 
 /**
- * Environment that every node is given from outside.
+ * The external dependencies injected into every node.
  *
- * @param time clocks
- * @param random generators
- * @param loops event loops and worker pools
- * @param faults where a node reports that it must stop
- * @param meters metrics registry of this node
+ * @param time the clocks
+ * @param random the source of random generators
+ * @param loops the factory for event loops and worker pools
+ * @param faults the handler to which the node reports failures, including fatal ones
+ * @param meters the node's metrics registry
  */
 public record Environment(
     TimeSource time,

@@ -4,14 +4,13 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Runs tasks one at a time, in the order in which they came. A task that throws ends alone and is
- * reported to the node's {@link FaultHandler}; after a {@link NodeFailure} that ends the node the
- * loop runs nothing more. Whoever keeps state on a loop that a failed task would leave half changed
- * takes an {@link OwnedLoop}; whoever does something from time to time schedules the next time
- * whatever becomes of this one.
+ * Runs tasks one at a time, in submission order. An exception thrown by a task is reported to the
+ * node's {@link FaultHandler} and does not affect other tasks, unless it is a fatal {@link
+ * NodeFailure}, which stops the loop. Use an {@link OwnedLoop} for state that a failed task could
+ * leave inconsistent. A periodic task must reschedule itself even if it fails.
  *
- * <p>Its queue has no bound of its own: whoever feeds it from outside the node bounds what it
- * feeds, normally by a {@link Mailbox}.
+ * <p>The queue is unbounded. Code that submits work originating outside the node must limit it,
+ * normally with a {@link Mailbox}.
  */
 public interface EventLoop extends Executor {
   String name();
@@ -21,9 +20,9 @@ public interface EventLoop extends Executor {
   void execute(Runnable task);
 
   /**
-   * Queues a task that is in no hurry, behind those that are queued already. A loop that has
-   * nothing else to do need not be woken for it: the task may wait for the next task or timer,
-   * though not without bound. Callable from any thread.
+   * Queues a non-urgent task behind the tasks already queued. An idle loop need not be woken for
+   * it, so it may be delayed until the next task or timer, though not indefinitely. Callable from
+   * any thread.
    */
   default void executeLazily(Runnable task) {
     execute(task);
@@ -32,10 +31,10 @@ public interface EventLoop extends Executor {
   /** Runs {@code task} on this loop once {@code delay} has passed. Callable from any thread. */
   Timer schedule(Duration delay, Runnable task);
 
-  /** Whether the caller runs on this loop. */
+  /** Returns whether the caller is running on this loop. */
   boolean inLoop();
 
-  /** Runs {@code task} at once if the caller is on this loop, else queues it. */
+  /** Runs {@code task} immediately if the caller is on this loop, and queues it otherwise. */
   default void run(Runnable task) {
     if (inLoop()) {
       task.run();
@@ -45,7 +44,9 @@ public interface EventLoop extends Executor {
   }
 
   /**
-   * @throws InvariantViolation if the caller does not run on this loop
+   * Checks that the caller is running on this loop.
+   *
+   * @throws InvariantViolation if it is not
    */
   default void requireInLoop() {
     Invariant.check(inLoop(), "called outside of the owning event loop", "loop", name());

@@ -3,23 +3,23 @@ package io.arrowraft.runtime;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hears of failures that nobody handled: {@link NodeFailure} says which of them stop the node. Safe
- * for use by any thread.
+ * Receives unhandled failures. {@link NodeFailure} determines which of them stop the node.
+ * Thread-safe.
  */
 @FunctionalInterface
 public interface FaultHandler {
   /**
-   * Stops a node that can no longer be trusted: a failed sync, a broken invariant of what it keeps.
-   * Returns at once; the stop follows.
+   * Stops a node whose state is no longer reliable, for example after a failed sync or an invariant
+   * violation. Returns immediately; the node stops asynchronously.
    *
-   * @param component what failed, for the log
-   * @param cause why
+   * @param component the component that failed, for logging
+   * @param cause the failure
    */
   void fatal(String component, Throwable cause);
 
   /**
-   * A task has failed that should not have, and ended alone. The node goes on; somebody should look
-   * into it.
+   * Reports an unexpected failure that affected only one task. The node keeps running, but the
+   * failure should be investigated.
    */
   default void contained(String component, Throwable cause) {
     LoggerFactory.getLogger(FaultHandler.class)
@@ -30,8 +30,8 @@ public interface FaultHandler {
   }
 
   /**
-   * The same without tolerance: where nobody sends nonsense, every failure that reaches it is a
-   * fault of the code.
+   * Returns a handler that treats every failure as fatal. Use it where all input is well-formed, so
+   * that any failure indicates a bug.
    */
   default FaultHandler intolerant() {
     FaultHandler self = this;
@@ -48,7 +48,10 @@ public interface FaultHandler {
     };
   }
 
-  /** Hands {@code cause} to the method for its kind, and tells whether the node must stop. */
+  /**
+   * Passes {@code cause} to {@link #fatal} or {@link #contained}, and returns whether the node must
+   * stop.
+   */
   default boolean report(String component, Throwable cause) {
     boolean ends = NodeFailure.endsNode(cause);
     if (ends) {

@@ -3,12 +3,12 @@ package io.arrowraft.runtime;
 import java.util.Objects;
 
 /**
- * A task for a {@link WorkerPool} that holds something, such as a view of an engine, and lets go of
- * it when it has run.
+ * A {@link WorkerPool} task that holds a resource, such as a storage engine snapshot, and releases
+ * it after running.
  *
- * @param work what to run
- * @param dropped runs instead if the pool closes before the task's turn. It may run beside the
- *     submitter's handling of a refusal, so letting go must be idempotent
+ * @param work the task to run
+ * @param dropped runs instead if the pool closes before the task starts. It may run concurrently
+ *     with the submitter's handling of a rejection, so releasing the resource must be idempotent
  */
 public record HoldingTask(Runnable work, Runnable dropped) implements Runnable {
   public HoldingTask {

@@ -1,16 +1,18 @@
 package io.arrowraft.runtime;
 
 /**
- * Checks that are always on. A violation means a bug or corrupt data: see {@link
+ * Assertions that are always enabled. A violation indicates a bug or corrupt data; see {@link
  * InvariantViolation}.
  */
 public final class Invariant {
   private Invariant() {}
 
   /**
-   * @param holds what must be true
-   * @param message static text
-   * @param context name, value, name, value, ...
+   * Throws {@link InvariantViolation} if the condition is false.
+   *
+   * @param holds the condition that must be true
+   * @param message a constant message
+   * @param context alternating names and values
    */
   public static void check(boolean holds, String message, Object... context) {
     if (!holds) {

@@ -1,15 +1,17 @@
 package io.arrowraft.runtime;
 
 /**
- * Something that cannot be has happened. Met by the owner of some state or while a request is
- * served, it ends that; anywhere else the node must stop.
+ * Thrown when an internal invariant is violated. Within a request, or a component that handles its
+ * own failures, it fails only that request or component. Anywhere else it stops the node.
  */
 public final class InvariantViolation extends RuntimeException implements NodeFailure {
   private static final long serialVersionUID = 1L;
 
   /**
-   * @param message static text
-   * @param context name, value, name, value, ...
+   * Creates the exception.
+   *
+   * @param message a constant message
+   * @param context alternating names and values
    */
   public InvariantViolation(String message, Object... context) {
     super(render(message, context));

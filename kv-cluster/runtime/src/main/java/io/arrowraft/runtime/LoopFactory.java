@@ -1,17 +1,18 @@
 package io.arrowraft.runtime;
 
 /**
- * Makes the loops and pools of one node; whoever made the factory closes them all by closing it.
+ * Creates the event loops and worker pools of one node. The factory's creator closes them all by
+ * closing the factory.
  */
 public interface LoopFactory {
-  /** A new event loop, already running. */
+  /** Creates and starts an event loop. */
   EventLoop newLoop(String name);
 
   /**
-   * A new worker pool, already running.
+   * Creates and starts a worker pool.
    *
-   * @param threads how many tasks run at a time
-   * @param queueMax how many tasks may wait
+   * @param threads maximum number of concurrently running tasks
+   * @param queueMax maximum number of queued tasks
    */
   WorkerPool newPool(String name, int threads, int queueMax);
 }

@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
- * A bounded inbox in front of an event loop. Any thread offers; the loop hands what has gathered to
- * the consumer as one batch, in order, so that work done once per batch (a sync, a message) is
- * shared.
+ * A bounded message queue in front of an event loop. Any thread may offer messages. The loop passes
+ * them to the consumer in order and in batches, which amortizes per-batch work such as a sync or a
+ * network message.
  *
- * @param <M> an immutable message
+ * @param <M> an immutable message type
  */
 public final class Mailbox<M> {
   private final EventLoop loop;
@@ -30,21 +30,23 @@ public final class Mailbox<M> {
   private final AtomicBoolean drainQueued = new AtomicBoolean();
 
   /**
-   * @param loop where the consumer runs
-   * @param capacity how many messages may wait
-   * @param batchMax the longest batch handed over
-   * @param consumer takes each batch; runs on the loop
+   * Creates a mailbox that limits only the number of messages.
+   *
+   * @param loop the loop on which the consumer runs
+   * @param capacity maximum number of queued messages
+   * @param batchMax maximum number of messages per batch
+   * @param consumer processes each batch
    */
   public Mailbox(EventLoop loop, int capacity, int batchMax, Consumer<List<M>> consumer) {
     this(loop, capacity, batchMax, Long.MAX_VALUE, message -> 0, consumer);
   }
 
   /**
-   * The same with a bound on memory.
+   * Creates a mailbox that also limits memory use.
    *
-   * @param bytesMax what waiting messages may weigh together; a single one that weighs more is
-   *     taken when nothing else waits
-   * @param weigher about the bytes that a message holds
+   * @param bytesMax maximum total size of the queued messages; a single larger message is accepted
+   *     if the mailbox is empty
+   * @param weigher estimates the size of a message in bytes
    */
   public Mailbox(
       EventLoop loop,
@@ -70,7 +72,7 @@ public final class Mailbox<M> {
     this.consumer = consumer;
   }
 
-  /** Adds a message, unless the mailbox is full, which {@code false} says. */
+  /** Adds a message, or returns {@code false} if the mailbox is full. */
   public boolean offer(M message) {
     if (size.incrementAndGet() > capacity) {
       size.decrementAndGet();
@@ -90,7 +92,7 @@ public final class Mailbox<M> {
     return true;
   }
 
-  /** How many messages wait. */
+  /** Returns the number of queued messages. */
   public int size() {
     return size.get();
   }
@@ -102,8 +104,7 @@ public final class Mailbox<M> {
   }
 
   private void drain() {
-    // Cleared first: a message added from here on queues a drain of its own, so none is left
-    // behind.
+    // Clear the flag first, so that any message added from now on schedules another drain.
     drainQueued.set(false);
     List<M> batch = new ArrayList<>();
     M message;

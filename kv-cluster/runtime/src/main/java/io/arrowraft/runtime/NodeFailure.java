@@ -1,18 +1,19 @@
 package io.arrowraft.runtime;
 
 /**
- * Draws the line between failures that end what they were met in (a request, a message, a stream, a
- * replica) and failures after which the node must stop, since what it has on disk is in doubt. An
- * exception is of the second kind only if it says so by this interface: whatever a peer or a client
- * can bring about by what it sends is of the first.
+ * Distinguishes fatal failures, after which the node must stop because its on-disk state may be
+ * inconsistent, from failures that affect only one request, message, stream or replica. An
+ * exception is fatal only if it declares so through this interface. Failures that input from a peer
+ * or a client can trigger must never be fatal.
  */
 public interface NodeFailure {
-  /** Whether the node may not go on. */
+  /** Returns whether the node must stop. */
   boolean endsNode();
 
   /**
-   * Whether a node that has met {@code failure} must stop. An error of the virtual machine, such as
-   * a lack of memory, is everybody's; recursion that went too deep is only that of one task.
+   * Returns whether {@code failure} must stop the node. JVM errors such as running out of memory
+   * are fatal because they affect all tasks. A stack overflow is not, because it affects only one
+   * task.
    */
   static boolean endsNode(Throwable failure) {
     Throwable cause = Async.cause(failure);

@@ -4,25 +4,26 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * One owner's view of a loop that many share. What fails in a task of this owner leaves what it
- * keeps in memory half changed, so it is the owner's to deal with: it ends, or starts over from
- * what it has on disk, and the others of the loop go on.
+ * A view of a shared event loop that routes task failures to one owner. A failed task may leave the
+ * owner's in-memory state inconsistent, so the owner must either stop or recover from disk. Other
+ * users of the loop are unaffected.
  */
 public final class OwnedLoop implements EventLoop {
   private final EventLoop shared;
   private final Consumer<RuntimeException> onFailure;
 
   /**
-   * @param onFailure runs on the loop in the place of what is left of the task, and leaves the
-   *     owner with nothing that the rest of the task would have had to do; throws what is not the
-   *     owner's
+   * Creates a view of {@code shared}.
+   *
+   * @param onFailure runs on the loop when a task fails. It must leave the owner in a state that
+   *     does not depend on the rest of the task, and rethrow failures that the owner cannot handle
    */
   public OwnedLoop(EventLoop shared, Consumer<RuntimeException> onFailure) {
     this.shared = shared;
     this.onFailure = onFailure;
   }
 
-  /** Runs a task of the owner at once. On the loop. */
+  /** Runs a task immediately with the owner's failure handling. Must be called on the loop. */
   public void guard(Runnable task) {
     try {
       task.run();

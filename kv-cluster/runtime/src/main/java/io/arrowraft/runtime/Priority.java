@@ -1,9 +1,9 @@
 package io.arrowraft.runtime;
 
 /**
- * Urgency of a task beside others that wait for the same threads. It decides the order alone:
- * whatever is taken on is done, and each priority has a share even while more urgent tasks keep
- * coming.
+ * The priority of a task relative to other tasks queued for the same threads. It affects only the
+ * order: every accepted task runs, and each priority gets a share of the threads even under
+ * sustained higher-priority load.
  */
 public enum Priority {
   HIGH,

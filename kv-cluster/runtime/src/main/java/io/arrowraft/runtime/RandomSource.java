@@ -3,15 +3,14 @@ package io.arrowraft.runtime;
 import java.util.random.RandomGenerator;
 
 /**
- * Hands each component a generator of its own, since generators are not safe for use by several
- * threads.
+ * Provides a separate random generator for each component, because generators are not thread-safe.
  */
 @FunctionalInterface
 public interface RandomSource {
   /**
-   * A new generator for one component.
+   * Creates a generator for one component.
    *
-   * @param component a stable name; in the simulator the seed and this name fix the sequence
+   * @param component a stable name; in the simulator, the seed and this name determine the sequence
    */
   RandomGenerator generator(String component);
 }

@@ -11,7 +11,7 @@ public final class SharedDefaults {
   /** The target size of a region, for stores and for clients that split regions in advance. */
   public static final long REGION_SPLIT_BYTES = 96L << 20;
 
-  /** The longest key, before it is encoded. */
+  /** The maximum key length in bytes, before encoding. */
   public static final int KEY_BYTES_MAX = 8 << 10;
 
   private SharedDefaults() {}

@@ -1,15 +1,16 @@
 package io.arrowraft.runtime;
 
-/** The two clocks of a node. Safe for use by any thread. */
+/** Provides a node's monotonic and wall clocks. Thread-safe. */
 public interface TimeSource {
   /**
-   * Monotonic time in nanoseconds since an arbitrary origin: for deadlines, leases and latencies.
+   * Returns monotonic time in nanoseconds since an arbitrary origin. Use it for deadlines, leases
+   * and latencies.
    */
   long nanos();
 
   /**
-   * Wall-clock time in milliseconds since the epoch: for timestamps that people or other nodes
-   * read. It may step.
+   * Returns wall-clock time in milliseconds since the epoch, which may jump. Use it for timestamps
+   * that users or other nodes read.
    */
   long wallMillis();
 }

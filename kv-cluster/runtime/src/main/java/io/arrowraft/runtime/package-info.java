@@ -1,20 +1,20 @@
 /**
- * The ports through which client, store and placement driver meet the outside world: time,
- * randomness, event loops, worker pools, faults. Production wires {@link
- * io.arrowraft.runtime.threads}; the simulator wires its own.
+ * Interfaces through which the client, the store and the placement driver access their environment:
+ * time, randomness, event loops, worker pools and fault handling. Production uses {@link
+ * io.arrowraft.runtime.threads}; the simulator has its own implementations.
  *
  * <ol>
- *   <li>Code outside the shells never reads a clock, makes a thread or draws a random number except
- *       through these ports, so that one seed fixes one execution.
- *   <li>An {@link io.arrowraft.runtime.EventLoop} runs one task at a time: what it owns needs no
- *       lock.
- *   <li>Nothing that runs on a loop blocks. Blocking belongs to a worker pool or to the outermost
- *       edge.
- *   <li>What a peer or a client sends ends at most what it asked for. A node stops only when what
- *       it has on disk is in doubt, and {@link io.arrowraft.runtime.NodeFailure} alone draws that
- *       line.
+ *   <li>Apart from the production adapters, code reads clocks, creates threads and generates random
+ *       numbers only through these interfaces, so that a seed determines an execution.
+ *   <li>An {@link io.arrowraft.runtime.EventLoop} runs one task at a time, so state confined to it
+ *       needs no locks.
+ *   <li>Tasks on a loop never block. Blocking is allowed only in worker pools and on application
+ *       threads.
+ *   <li>Input from a peer or a client can fail only the operation that it requested. A node stops
+ *       only when its on-disk state may be inconsistent, as decided solely by {@link
+ *       io.arrowraft.runtime.NodeFailure}.
  * </ol>
  *
- * <p>Threading: each type says who may call it.
+ * <p>Threading: each type documents which threads may call it.
  */
 package io.arrowraft.runtime;

@@ -1,29 +1,32 @@
 package io.arrowraft.table;
 
-/** Source of the integer primary key of a row that names none. */
+/** Specifies how an integer primary key is generated for a row that does not provide one. */
 public sealed interface AutoId {
   AutoId NONE = new None();
   AutoId INCREMENT = new Increment(false);
 
-  /** Whether a new row must not name its key. */
+  /** Returns whether keys are always generated, so that new rows must not provide one. */
   default boolean isAlways() {
     return this instanceof Increment increment && increment.always();
   }
 
-  /** The row must name its key, or has a hidden one. */
+  /**
+   * Keys are not generated. Each row must provide its key, unless the table uses a hidden row ID.
+   */
   record None() implements AutoId {}
 
   /**
-   * From a counter: unique, growing within a client, with gaps.
+   * Auto-increment keys. They are unique and increase within one client, but may have gaps.
    *
-   * @param always whether rows must leave their keys to it; those of an import have their own
+   * @param always whether rows are forbidden to provide their own keys; does not apply to imported
+   *     rows
    */
   record Increment(boolean always) implements AutoId {}
 
   /**
-   * From a counter below {@code shardBits} bits that differ from transaction to transaction, so
-   * that inserts spread over regions instead of all meeting at the end of the table. The sign bit
-   * stays clear.
+   * Auto-random keys, which consist of a counter prefixed with {@code shardBits} bits that vary per
+   * transaction. This spreads inserts across regions and avoids a hotspot at the end of the table.
+   * The sign bit is always zero.
    */
   record Random(int shardBits) implements AutoId {
     public static final int SHARD_BITS_DEFAULT = 5;
@@ -36,16 +39,16 @@ public sealed interface AutoId {
       }
     }
 
-    /** How many bits are left to the counter. */
+    /** Returns the number of bits available to the counter. */
     public int counterBits() {
       return Long.SIZE - 1 - shardBits;
     }
 
     /**
-     * The id for a number of the counter.
+     * Returns the ID for a counter value.
      *
-     * @param startTs of the transaction; its hash is the shard
-     * @throws ValueException once the counter has used up its bits
+     * @param startTs the transaction's start timestamp, whose hash selects the shard
+     * @throws ValueException if the counter has overflowed its bits
      */
     public long idOf(long number, long startTs) {
       if (number < 1 || number >>> counterBits() != 0) {

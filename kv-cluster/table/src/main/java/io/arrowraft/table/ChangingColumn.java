@@ -2,7 +2,7 @@ package io.arrowraft.table;
 
 import java.util.Objects;
 
-/** A column on its way in or out, which readers do not see. */
+/** A column that is being added or dropped, and is not visible to readers. */
 public record ChangingColumn(Column column, SchemaState state) {
   public ChangingColumn {
     Objects.requireNonNull(column, "column");

@@ -4,15 +4,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A column.
+ * A column of a table.
  *
- * @param id unique within the table for ever, never reused, 1 or greater
- * @param declared as it was asked for; says how values are stored
- * @param defaultValue of a row that is added without a value for the column, in the form of {@link
+ * @param id unique within the table and never reused; 1 or greater
+ * @param declared the declared type, which determines how values are stored
+ * @param defaultValue the value for new rows that omit the column, in the form of {@link
  *     ColumnValue#canonical}; empty for NULL
- * @param originDefault what rows that were written before the column existed read as; empty for
- *     NULL. Stays what it is when the default changes
- * @param comment for people; empty for none
+ * @param originDefault the value returned for rows written before the column existed; empty for
+ *     NULL. Not affected by later changes to the default
+ * @param comment a human-readable description; empty if there is none
  */
 public record Column(
     long id,
@@ -41,7 +41,7 @@ public record Column(
     comment.ifPresent(text -> Texts.checkedBytes("the comment of column " + name, text));
   }
 
-  /** A column that has had the same default ever since it exists, and no comment. */
+  /** Creates a column without a comment, whose origin default equals its default. */
   public Column(
       long id, String name, DataType declared, boolean nullable, Optional<Object> defaultValue) {
     this(id, name, declared, nullable, defaultValue, defaultValue, Optional.empty());
@@ -55,27 +55,30 @@ public record Column(
     return value.map(given -> ColumnValue.canonical(name, type, given));
   }
 
-  /** The type of its values. */
+  /**
+   * Returns the type of the column's values, which differs from the declared type for unsigned
+   * integers.
+   */
   public DataType type() {
     return declared.valueType();
   }
 
-  /** Whether its integers are stored without a sign. */
+  /** Returns whether the column is declared as an unsigned integer. */
   public boolean isUnsigned() {
     return declared instanceof DataType.Unsigned;
   }
 
-  /** The same column under another id. */
+  /** Returns a copy with a different ID. */
   Column numbered(long newId) {
     return new Column(newId, name, declared, nullable, defaultValue, originDefault, comment);
   }
 
-  /** The same column under another name. */
+  /** Returns a copy with a different name. */
   public Column renamed(String newName) {
     return new Column(id, newName, declared, nullable, defaultValue, originDefault, comment);
   }
 
-  /** The same column with another default for rows to come. */
+  /** Returns a copy with a different default for new rows. */
   public Column withDefault(Optional<Object> value) {
     return new Column(id, name, declared, nullable, value, originDefault, comment);
   }
@@ -84,12 +87,12 @@ public record Column(
     return new Column(id, name, declared, nullable, defaultValue, originDefault, text);
   }
 
-  /** The same column, which holds other values. */
+  /** Returns a copy with a different type and nullability. */
   Column holding(DataType type, boolean mayBeNull) {
     return new Column(id, name, type, mayBeNull, defaultValue, originDefault, comment);
   }
 
-  /** Binary defaults are compared by their bytes. */
+  /** Compares all components, comparing binary defaults by content. */
   @Override
   public boolean equals(Object other) {
     return this == other

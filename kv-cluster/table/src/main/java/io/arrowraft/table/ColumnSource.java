@@ -1,43 +1,44 @@
 package io.arrowraft.table;
 
-/** Place where a stored row, or an index entry, keeps the value of a column. */
+/** Identifies where a column's value is stored in a row or an index entry. */
 public sealed interface ColumnSource {
   ColumnSource VALUE = new Value();
 
-  /** In the row value, found by column id. */
+  /** The value is in the row value, under the column's ID. */
   record Value() implements ColumnSource {}
 
-  /** The integer handle in the row key. */
+  /** The value is the integer handle in the row key. */
   record Handle() implements ColumnSource {}
 
   /**
-   * A part of an index entry, counted from 0: first the indexed values, then the parts of the
-   * handle, whether that lies in the entry's key or in its value. With an index on {@code (city,
-   * age)} and the primary key {@code id}, part 2 is {@code id}.
+   * The value is a part of an index entry. Parts are numbered from 0: first the indexed values,
+   * then the parts of the handle, whether the handle is in the entry's key or in its value. With an
+   * index on {@code (city, age)} and the primary key {@code id}, part 2 is {@code id}.
    */
   record IndexPart(int position) implements ColumnSource {}
 
   /**
-   * The composite handle of an index entry, as the bytes with which the row's key ends.
+   * The value is the composite handle of an index entry, encoded as the suffix of the row key.
    *
-   * @param position of its first part: how many columns the index has
+   * @param position the position of the handle's first part, which equals the number of indexed
+   *     columns
    */
   record IndexHandle(int position) implements ColumnSource {}
 
-  /** What a store knows about a row, a BIGINT. */
+  /** Row metadata that the store provides as a BIGINT. */
   enum Metadata implements ColumnSource {
-    /** When the version that is read was committed. */
+    /** The commit timestamp of the version that is read. */
     COMMIT_TS,
-    /** The region that holds the row when it is read. */
+    /** The ID of the region that contains the row when it is read. */
     REGION_ID
   }
 
-  /** Whether index entries have it, and rows do not. */
+  /** Returns whether this source exists only in index entries and not in rows. */
   default boolean isOfIndex() {
     return this instanceof IndexPart || this instanceof IndexHandle;
   }
 
-  /** One of the encoded parts of a composite row key, counted from 0. */
+  /** The value is one of the encoded parts of a composite row key, numbered from 0. */
   record HandlePart(int position) implements ColumnSource {
     public HandlePart {
       if (position < 0) {

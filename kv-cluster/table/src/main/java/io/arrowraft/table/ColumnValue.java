@@ -12,15 +12,18 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 
-/** Brings Java values into the one form that {@link DataType} documents, or refuses them. */
+/**
+ * Validates Java values and converts them to the canonical form that {@link DataType} documents.
+ */
 public final class ColumnValue {
   private ColumnValue() {}
 
   /**
-   * The canonical form of {@code value}, which is not null. Numbers are widened and narrowed only
-   * when exact; decimals take the declared scale only when no digit is lost.
+   * Returns the canonical form of a non-null {@code value}. Numbers are widened or narrowed, and
+   * decimals rescaled, only if the conversion is exact.
    *
-   * @throws ValueException naming the column, the type and the value
+   * @throws ValueException if the value does not fit the type; the message names the column, the
+   *     type and the value
    */
   public static Object canonical(String column, DataType type, Object value) {
     if (type instanceof DataType.Unsigned unsigned) {
@@ -43,7 +46,7 @@ public final class ColumnValue {
     };
   }
 
-  /** The value that a column has where somebody must give it one and there is no other. */
+  /** Returns the type's zero value, for use when a value is required and no default exists. */
   public static Object zero(DataType type) {
     Object zero =
         switch (type.kind()) {
@@ -148,7 +151,7 @@ public final class ColumnValue {
 
   private static String string(String column, DataType type, Object value) {
     if (value instanceof String text) {
-      // An unpaired surrogate has no UTF-8 form and would come back as a question mark.
+      // An unpaired surrogate cannot be encoded in UTF-8 and would be read back as a question mark.
       if (hasSurrogate(text) && !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
         throw new ValueException("column " + column + ": the string holds an unpaired surrogate");
       }

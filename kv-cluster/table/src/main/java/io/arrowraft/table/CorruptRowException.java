@@ -1,6 +1,6 @@
 package io.arrowraft.table;
 
-/** Bytes that are no key or row of the published format, or end early. */
+/** Thrown when a key or row is malformed or truncated. */
 public final class CorruptRowException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

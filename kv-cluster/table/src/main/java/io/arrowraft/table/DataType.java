@@ -6,22 +6,22 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * The type of a column. {@link Kind} is what code switches over; a {@link Decimal} carries its
- * precision and scale as well.
+ * The type of a column. Switch on its {@link Kind}; a {@link Decimal} also carries a precision and
+ * a scale.
  *
- * <p>The Java value of each kind, as {@link ColumnValue#canonical} returns it: BOOLEAN {@code
+ * <p>{@link ColumnValue#canonical} returns the following Java type for each kind: BOOLEAN {@code
  * Boolean}; TINYINT {@code Byte}; SMALLINT {@code Short}; INTEGER {@code Integer}; BIGINT {@code
  * Long}; FLOAT {@code Float}; DOUBLE {@code Double}; DECIMAL {@code BigDecimal} of the declared
  * scale; STRING and JSON {@code String}; BINARY {@code byte[]}; DATE {@code LocalDate}; TIMESTAMP
  * {@code Instant}; TIMESTAMP_NTZ {@code LocalDateTime}.
  *
- * <p>An {@link Unsigned} type is one that a column is declared to have: a way to store integers.
- * Values are those of its {@link #valueType}, the next wider signed type, which is all that
- * expressions, plans and Spark get to see.
+ * <p>An {@link Unsigned} type appears only in column declarations, where it determines how integers
+ * are stored. Its values have the next wider signed type, {@link #valueType}, which is the type
+ * that expressions, plans and Spark use.
  */
 public sealed interface DataType permits DataType.Simple, DataType.Decimal, DataType.Unsigned {
 
-  /** Every kind of type. The order is part of no format; codecs carry numbers of their own. */
+  /** The kinds of types. Ordinals are never serialized; codecs define their own numbers. */
   enum Kind {
     BOOLEAN,
     TINYINT,
@@ -55,38 +55,42 @@ public sealed interface DataType permits DataType.Simple, DataType.Decimal, Data
   DataType INTEGER_UNSIGNED = new Unsigned(Kind.INTEGER);
   DataType BIGINT_UNSIGNED = new Unsigned(Kind.BIGINT);
 
-  /** An instant, microsecond precision. */
+  /** An instant with microsecond precision. */
   DataType TIMESTAMP = new Simple(Kind.TIMESTAMP);
 
-  /** A local date and time without a zone, microsecond precision. */
+  /** A local date and time without a time zone, with microsecond precision. */
   DataType TIMESTAMP_NTZ = new Simple(Kind.TIMESTAMP_NTZ);
 
-  /** JSON, kept and compared as its text. */
+  /** JSON, stored and compared as a string. */
   DataType JSON = new Simple(Kind.JSON);
 
   int DECIMAL_PRECISION_MAX = 38;
 
-  /** Of its values. */
+  /** Returns the kind of this type's values. */
   Kind kind();
 
-  /** The type that values have: this one, but for integers that are stored without a sign. */
+  /** Returns the type of the values. This is the type itself, except for unsigned integers. */
   default DataType valueType() {
     return this;
   }
 
-  /** The type as SQL writes it, e.g. {@code DECIMAL(15,2)}; {@link #parse} reads it back. */
+  /**
+   * Returns the SQL name of the type, such as {@code DECIMAL(15,2)}. {@link #parse} is the inverse.
+   */
   String sql();
 
   static Decimal decimal(int precision, int scale) {
     return new Decimal(precision, scale);
   }
 
-  /** A type without parameters; throws {@link SchemaException} for DECIMAL. */
+  /**
+   * Returns the type of a kind that has no parameters. Throws {@link SchemaException} for DECIMAL.
+   */
   static DataType of(Kind kind) {
     return new Simple(kind);
   }
 
-  /** TINYINT, SMALLINT, INTEGER or BIGINT. */
+  /** Returns whether the kind is TINYINT, SMALLINT, INTEGER or BIGINT. */
   default boolean isInteger() {
     return switch (kind()) {
       case TINYINT, SMALLINT, INTEGER, BIGINT -> true;
@@ -94,7 +98,7 @@ public sealed interface DataType permits DataType.Simple, DataType.Decimal, Data
     };
   }
 
-  /** An integer, a decimal or a floating-point type. */
+  /** Returns whether this is an integer, decimal or floating-point type. */
   default boolean isNumeric() {
     return isInteger() || isFloating() || kind() == Kind.DECIMAL;
   }
@@ -103,12 +107,15 @@ public sealed interface DataType permits DataType.Simple, DataType.Decimal, Data
     return kind() == Kind.FLOAT || kind() == Kind.DOUBLE;
   }
 
-  /** STRING, JSON or BINARY: a value of any length. */
+  /** Returns whether the kind is STRING, JSON or BINARY. */
   default boolean isVariableLength() {
     return kind() == Kind.STRING || kind() == Kind.JSON || kind() == Kind.BINARY;
   }
 
-  /** Reads what {@link #sql()} writes, in any case; throws {@link SchemaException} otherwise. */
+  /**
+   * Parses the output of {@link #sql()}, ignoring case. Throws {@link SchemaException} for an
+   * invalid type name.
+   */
   static DataType parse(String sql) {
     String text = sql.trim().toUpperCase(Locale.ROOT);
     if (text.startsWith("DECIMAL(") && text.endsWith(")")) {
@@ -158,10 +165,10 @@ public sealed interface DataType permits DataType.Simple, DataType.Decimal, Data
   }
 
   /**
-   * Integers from 0 on, stored as TiDB stores unsigned ones: in rows in as few bytes as they need,
-   * in keys as datums of their own flag.
+   * An unsigned integer type, stored as in TiDB: with a variable width in rows, and as an unsigned
+   * datum in keys.
    *
-   * @param width the signed type of as many bits: TINYINT, SMALLINT, INTEGER or BIGINT
+   * @param width the signed type with the same number of bits: TINYINT, SMALLINT, INTEGER or BIGINT
    */
   record Unsigned(Kind width) implements DataType {
     private static final String SUFFIX = " UNSIGNED";
@@ -199,7 +206,7 @@ public sealed interface DataType permits DataType.Simple, DataType.Decimal, Data
       };
     }
 
-    /** Refuses a canonical value of the value type that lies outside of this one. */
+    /** Rejects a canonical value of the value type that is outside this type's range. */
     Object checked(String column, Object canonical) {
       BigInteger number = numberOf(canonical);
       if (number.signum() < 0 || number.bitLength() > bits()) {
@@ -215,12 +222,12 @@ public sealed interface DataType permits DataType.Simple, DataType.Decimal, Data
           : BigInteger.valueOf(((Number) canonical).longValue());
     }
 
-    /** The 64 bits in which a canonical value is stored. */
+    /** Converts a canonical value to its stored 64-bit form. */
     long bitsOf(Object canonical) {
       return numberOf(canonical).longValue();
     }
 
-    /** The canonical value of stored bits. */
+    /** Converts stored bits to the canonical value. */
     Object ofBits(long bits) {
       if (bits() < Long.SIZE && bits >>> bits() != 0) {
         throw new CorruptRowException(
@@ -260,7 +267,7 @@ public sealed interface DataType permits DataType.Simple, DataType.Decimal, Data
       return Kind.DECIMAL;
     }
 
-    /** Whether every value fits a long as unscaled number (18 digits or fewer). */
+    /** Returns whether every unscaled value fits in a long, which holds for up to 18 digits. */
     public boolean fitsLong() {
       return precision <= 18;
     }

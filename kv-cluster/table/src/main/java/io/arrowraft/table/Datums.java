@@ -5,7 +5,7 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 
 /**
- * Reads memcomparable datums out of keys. Buffers are read at absolute positions and may have
+ * Decodes memcomparable datums from keys. Buffers are read at absolute positions and may have
  * either byte order.
  */
 public final class Datums {
@@ -19,7 +19,7 @@ public final class Datums {
 
   private Datums() {}
 
-  /** Eight big-endian bytes. */
+  /** Reads eight bytes as a big-endian long. */
   static long bigEndian(ByteBuffer buffer, int at) {
     long value = 0;
     for (int i = 0; i < 8; i++) {
@@ -28,18 +28,18 @@ public final class Datums {
     return value;
   }
 
-  /** What {@link KeyBuilder#rawInt} wrote. */
+  /** Decodes a number written by {@link KeyBuilder#rawInt}. */
   public static long rawInt(ByteBuffer buffer, int at) {
     return bigEndian(buffer, at) ^ Long.MIN_VALUE;
   }
 
-  /** Bits that order, unsigned, as doubles do; -0.0 keeps its own, just below 0.0. */
+  /** Returns bits whose unsigned order matches the order of doubles. -0.0 sorts just below 0.0. */
   static long orderedBits(double value) {
     long bits = Double.doubleToLongBits(value);
     return bits < 0 ? ~bits : bits | Long.MIN_VALUE;
   }
 
-  /** As {@link #orderedBits}, with -0.0 equal to 0.0. */
+  /** Like {@link #orderedBits}, but treats -0.0 as 0.0. */
   static long orderedKeyBits(double value) {
     return orderedBits(value == 0.0 ? 0.0 : value);
   }
@@ -49,9 +49,9 @@ public final class Datums {
   }
 
   /**
-   * The offset behind the datum at {@code at}.
+   * Returns the offset just past the datum at {@code at}.
    *
-   * @param end where the key ends
+   * @param end the end offset of the key
    */
   public static int skipDatum(ByteBuffer buffer, int at, int end) {
     require(at < end, at, end);
@@ -85,7 +85,7 @@ public final class Datums {
     }
   }
 
-  /** The flag of a datum that must be of one kind. */
+  /** Checks that the datum at {@code at} has the expected flag and is not truncated. */
   private static void expect(ByteBuffer buffer, int at, int end, byte flag) {
     require(at < end, at, end);
     if (buffer.get(at) != flag) {
@@ -95,18 +95,18 @@ public final class Datums {
     require(at + 9 <= end || flag == DECIMAL_FLAG, at, end);
   }
 
-  /** Whether the datum at {@code at} is NULL. */
+  /** Returns whether the datum at {@code at} is NULL. */
   public static boolean isNull(ByteBuffer buffer, int at) {
     return buffer.get(at) == NULL_FLAG;
   }
 
-  /** The signed number of an int datum. */
+  /** Decodes a signed integer datum. */
   public static long intDatum(ByteBuffer buffer, int at, int end) {
     expect(buffer, at, end, INT_FLAG);
     return rawInt(buffer, at + 1);
   }
 
-  /** The unsigned number of an unsigned datum, e.g. a {@link PackedTime}. */
+  /** Decodes an unsigned integer datum, such as a {@link PackedTime}. */
   public static long unsignedDatum(ByteBuffer buffer, int at, int end) {
     expect(buffer, at, end, UINT_FLAG);
     return bigEndian(buffer, at + 1);
@@ -130,13 +130,13 @@ public final class Datums {
     return layout.read(buffer, at + 3);
   }
 
-  /** The bytes of a bytes datum. */
+  /** Decodes a bytes datum. */
   public static byte[] bytesDatum(ByteBuffer buffer, int at, int end) {
     expect(buffer, at, end, BYTES_FLAG);
     return rawBytes(buffer, at + 1, end);
   }
 
-  /** What {@link KeyBuilder#rawBytes} wrote. */
+  /** Decodes bytes written by {@link KeyBuilder#rawBytes}. */
   public static byte[] rawBytes(ByteBuffer buffer, int at, int end) {
     try {
       return Memcomparable.decode(buffer, at, end);

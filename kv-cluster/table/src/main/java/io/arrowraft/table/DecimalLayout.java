@@ -6,11 +6,13 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * MySQL's binary decimal of one precision and scale: nine digits in four bytes, fewer in as few as
- * they need, big endian, integer digits first; a negative number has all bits inverted, and the top
- * bit is flipped so that bytes order as numbers do.
+ * Encodes and decodes MySQL's binary decimal format for one precision and scale. Each group of nine
+ * digits takes four bytes, and a shorter group takes as few bytes as possible. Groups are
+ * big-endian, with the integer digits first. All bits of a negative number are inverted, and the
+ * top bit is flipped so that byte order matches numeric order.
  *
- * <p>In keys and values two bytes, precision and scale, come before it.
+ * <p>In keys and values, the digits are preceded by two bytes that hold the precision and the
+ * scale.
  */
 public final class DecimalLayout {
   private static final int DIGITS_PER_WORD = 9;
@@ -21,7 +23,7 @@ public final class DecimalLayout {
   };
   private static final BigInteger BIG_BASE = BigInteger.valueOf(WORD_BASE);
 
-  /** Greatest precision that the published format knows. */
+  /** The maximum precision that MySQL's format supports. */
   static final int PRECISION_MAX = 65;
 
   private final int precision;
@@ -46,7 +48,10 @@ public final class DecimalLayout {
             + BYTES_OF_DIGITS[trailingDigits];
   }
 
-  /** Throws {@link CorruptRowException} if no such decimal exists in the format. */
+  /**
+   * Returns the layout for a precision and scale. Throws {@link CorruptRowException} if the format
+   * does not support them.
+   */
   public static DecimalLayout of(int precision, int scale) {
     if (precision < 1 || precision > PRECISION_MAX || scale < 0 || scale > precision) {
       throw new CorruptRowException("no decimal has precision " + precision + ", scale " + scale);
@@ -62,19 +67,23 @@ public final class DecimalLayout {
     return scale;
   }
 
-  /** Bytes of the digits, the two bytes before them not counted. */
+  /** Returns the size of the digits in bytes, excluding the precision and scale bytes. */
   public int size() {
     return size;
   }
 
-  /** Whether any value of this layout is an unscaled number of at most 18 digits. */
+  /**
+   * Returns whether the precision is at most 18 digits, so that every unscaled value fits in a
+   * long.
+   */
   public boolean fitsLong() {
     return precision <= 18;
   }
 
   /**
-   * The unscaled number at {@code at}, just past precision and scale, of a layout that {@link
-   * #fitsLong()}. The caller has checked that {@link #size()} bytes are there.
+   * Reads the unscaled value at {@code at}, which points just past the precision and scale.
+   * Requires {@link #fitsLong()}. The caller must have checked that {@link #size()} bytes are
+   * available.
    */
   public long readUnscaled(ByteBuffer buffer, int at) {
     if (size <= Long.BYTES && at + Long.BYTES <= buffer.limit()) {
@@ -99,7 +108,7 @@ public final class DecimalLayout {
     return (value ^ mask) - mask;
   }
 
-  /** All digits by one load; the bytes behind the number are shifted out. */
+  /** Reads all digits with a single 64-bit load, shifting out the bytes that follow the number. */
   private long readWithinOneWord(ByteBuffer buffer, int at) {
     long raw = buffer.getLong(at);
     if (buffer.order() == ByteOrder.LITTLE_ENDIAN) {
@@ -122,8 +131,8 @@ public final class DecimalLayout {
   }
 
   /**
-   * Puts the unscaled number of any layout of at most 38 digits into {@code target}: the low 64
-   * bits at {@code slot}, the high 64 bits after them.
+   * Reads an unscaled value of up to 38 digits into {@code target}: the low 64 bits at {@code
+   * slot}, and the high 64 bits at {@code slot + 1}.
    */
   public void readUnscaled128(ByteBuffer buffer, int at, long[] target, int slot) {
     if (precision > DataType.DECIMAL_PRECISION_MAX) {
@@ -157,7 +166,7 @@ public final class DecimalLayout {
     target[slot + 1] = high;
   }
 
-  /** The value at {@code at}, just past precision and scale. */
+  /** Reads the value at {@code at}, which points just past the precision and scale. */
   public BigDecimal read(ByteBuffer buffer, int at) {
     if (fitsLong()) {
       return BigDecimal.valueOf(readUnscaled(buffer, at), scale);
@@ -191,9 +200,10 @@ public final class DecimalLayout {
   }
 
   /**
-   * Writes precision, scale and the number; returns the offset behind it.
+   * Writes the precision, the scale and the digits, and returns the end offset.
    *
-   * @param unscaled of at most {@link #precision()} digits, else {@link ValueException}
+   * @param unscaled the unscaled value; more than {@link #precision()} digits cause a {@link
+   *     ValueException}
    */
   int write(BigInteger unscaled, byte[] target, int at) {
     if (fitsLong() && unscaled.bitLength() < Long.SIZE) {
@@ -215,7 +225,7 @@ public final class DecimalLayout {
     return end;
   }
 
-  /** As {@link #write(BigInteger, byte[], int)}, for a number within a long. */
+  /** Like {@link #write(BigInteger, byte[], int)}, for an unscaled value that fits in a long. */
   int write(long unscaled, byte[] target, int at) {
     if (unscaled == Long.MIN_VALUE) {
       return write(BigInteger.valueOf(unscaled), target, at);
@@ -240,7 +250,7 @@ public final class DecimalLayout {
     return at + 2 + size;
   }
 
-  /** Puts a word that ends before {@code end}; returns where it begins. */
+  /** Writes a digit group that ends at {@code end}, and returns its start offset. */
   private static int putWord(byte[] target, int end, int width, int word) {
     for (int i = 1; i <= width; i++) {
       target[end - i] = (byte) word;

@@ -4,14 +4,14 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Edit of a table's definition that no stored row has to follow. {@link SchemaStep#edited} applies
- * some at once.
+ * A metadata-only schema change, which requires no rewrite of stored rows. {@link
+ * SchemaStep#edited} applies several edits in one step.
  */
 public sealed interface DefinitionEdit {
-  /** For people. */
+  /** Returns a human-readable description of the edit. */
   String describe();
 
-  /** Gives a column another name. */
+  /** Renames a column. */
   record RenameColumn(String column, String to) implements DefinitionEdit {
     @Override
     public String describe() {
@@ -20,9 +20,9 @@ public sealed interface DefinitionEdit {
   }
 
   /**
-   * Gives a column another place among the others.
+   * Changes the position of a column.
    *
-   * @param after the column before it; empty: it becomes the first
+   * @param after the column that precedes it afterwards; empty to make it the first column
    */
   record MoveColumn(String column, Optional<String> after) implements DefinitionEdit {
     @Override
@@ -33,7 +33,7 @@ public sealed interface DefinitionEdit {
     }
   }
 
-  /** Changes what is said of a column; empty: nothing. */
+  /** Sets a column's comment, or removes it if {@code comment} is empty. */
   record CommentColumn(String column, Optional<String> comment) implements DefinitionEdit {
     @Override
     public String describe() {
@@ -42,10 +42,10 @@ public sealed interface DefinitionEdit {
   }
 
   /**
-   * Changes the default of rows to come.
+   * Changes a column's default value for new rows.
    *
-   * @param type of the value, as the column has it
-   * @param value empty for none
+   * @param type the column's type
+   * @param value the new default; empty to drop the default
    */
   record DefaultValue(String column, DataType type, Optional<Object> value)
       implements DefinitionEdit {
@@ -62,7 +62,7 @@ public sealed interface DefinitionEdit {
     }
   }
 
-  /** Gives a column a type that holds all that it held before, in the same bytes. */
+  /** Changes a column to a wider type that can read all existing values without rewriting them. */
   record WidenColumn(String column, DataType type) implements DefinitionEdit {
     @Override
     public String describe() {
@@ -70,7 +70,7 @@ public sealed interface DefinitionEdit {
     }
   }
 
-  /** Lets a column be NULL. */
+  /** Makes a column nullable. */
   record DropNotNull(String column) implements DefinitionEdit {
     @Override
     public String describe() {
@@ -78,7 +78,10 @@ public sealed interface DefinitionEdit {
     }
   }
 
-  /** Sets one of the table's {@link TableSchema#properties}; empty: removes it. */
+  /**
+   * Sets one of the table's {@link TableSchema#properties}, or removes it if {@code value} is
+   * empty.
+   */
   record Property(String name, Optional<String> value) implements DefinitionEdit {
     @Override
     public String describe() {

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Draft of a definition while {@link DefinitionEdit}s are applied to it, one after the other. */
+/** A mutable draft of a schema, to which {@link DefinitionEdit}s are applied in order. */
 final class DefinitionEditor {
   private final TableSchema before;
   private final List<Column> columns;
@@ -24,7 +24,7 @@ final class DefinitionEditor {
     return columns;
   }
 
-  /** Columns that hold more than before, as they were. */
+  /** Returns the previous definitions of the columns that were widened or made nullable. */
   List<Column> narrower() {
     return narrower;
   }
@@ -36,7 +36,7 @@ final class DefinitionEditor {
   /**
    * Applies one edit.
    *
-   * @throws SchemaException if the definition, as edited so far, does not permit it
+   * @throws SchemaException if the edit is not valid for the schema as edited so far
    */
   void apply(DefinitionEdit edit) {
     if (edit instanceof DefinitionEdit.RenameColumn rename) {
@@ -107,7 +107,10 @@ final class DefinitionEditor {
     hold(at, widen.type(), column.nullable());
   }
 
-  /** A decimal in a key begins with its precision, so those of two would not be in order. */
+  /**
+   * Rejects changing a decimal column that is part of a key. Its encoding starts with the
+   * precision, so values with different precisions would not sort correctly.
+   */
   private void requireInNoKey(Column decimal) {
     if (isKey(decimal)) {
       throw refused(decimal, "is a decimal of the primary key and keeps its type: copy the table");
@@ -142,7 +145,7 @@ final class DefinitionEditor {
     columns.set(at, column.holding(type, nullable));
   }
 
-  /** Whether the bytes of all values are those of the same values as before. */
+  /** Returns whether every stored value of {@code from} can be read unchanged as {@code to}. */
   static boolean isWider(DataType from, DataType to) {
     if (from instanceof DataType.Unsigned || to instanceof DataType.Unsigned) {
       return false;

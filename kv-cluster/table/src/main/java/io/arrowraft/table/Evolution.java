@@ -3,14 +3,14 @@ package io.arrowraft.table;
 import java.util.List;
 
 /**
- * Record of a table's changes: what they have left behind, and what is under way.
+ * A table's schema evolution state: the IDs used so far and the changes in progress.
  *
- * @param lastColumnId the greatest that a column ever had: ids are not used again, since old rows
- *     may still hold values under them
- * @param lastIndexId likewise
- * @param columns those on their way in or out
- * @param narrower columns that are to hold more, as they were: until all readers know of it,
- *     writers add only what these take
+ * @param lastColumnId the highest column ID ever assigned. IDs are never reused, because old rows
+ *     may still contain values for them
+ * @param lastIndexId the highest index ID ever assigned
+ * @param columns the columns that are being added or dropped
+ * @param narrower the previous definitions of columns that are being widened. Until all readers
+ *     have the new schema, writers may write only values that fit these definitions
  */
 public record Evolution(
     long lastColumnId, long lastIndexId, List<ChangingColumn> columns, List<Column> narrower) {
@@ -19,7 +19,7 @@ public record Evolution(
     narrower = List.copyOf(narrower);
   }
 
-  /** Of a table that never changed. */
+  /** Returns the state of a table whose schema has never changed. */
   static Evolution none(List<Column> columns, List<IndexSchema> indexes) {
     return new Evolution(
         columns.stream().mapToLong(Column::id).max().orElse(0),
@@ -36,7 +36,7 @@ public record Evolution(
     return new Evolution(lastColumnId, lastIndexId, columns, former);
   }
 
-  /** The column by which values that writers add are checked. */
+  /** Returns the column definition against which new values are validated. */
   Column taking(Column column) {
     for (Column former : narrower) {
       if (former.id() == column.id()) {

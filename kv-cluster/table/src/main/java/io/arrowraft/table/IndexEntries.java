@@ -8,12 +8,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Index entries: made from rows, and led back to them.
+ * Encodes index entries from rows, and decodes the row key from an entry.
  *
- * <p>The key says what was indexed. It ends with the handle, unless the entry is distinct; then the
- * value carries the handle: eight bytes of an integer one, or TiDB's index value version 1 with a
- * composite one. Keys compare STRING by its bytes (in TiDB's terms {@code utf8mb4_0900_bin}), from
- * which the values return exactly, so no value carries restored data.
+ * <p>An entry's key contains the indexed values, followed by the handle unless the entry is
+ * distinct. A distinct entry stores the handle in its value: eight bytes for an integer handle, or
+ * TiDB's index value version 1 for a composite handle. STRING values are compared by their bytes
+ * (TiDB's {@code utf8mb4_0900_bin}) and can be decoded exactly from the key, so no entry contains
+ * TiDB's "restored data".
  */
 public final class IndexEntries {
   private static final byte VERSION_FLAG = 125;
@@ -26,9 +27,9 @@ public final class IndexEntries {
   private IndexEntries() {}
 
   /**
-   * The entry of a row.
+   * Returns a row's entry in the index.
    *
-   * @param row in the order of the schema's columns, canonical or NULL
+   * @param row canonical values or nulls, in the order of the schema's columns
    */
   public static IndexEntry of(TableSchema schema, IndexSchema index, Object[] row, byte[] rowKey) {
     Object[] values = new Object[index.columnIds().size()];
@@ -63,9 +64,9 @@ public final class IndexEntries {
   }
 
   /**
-   * The entries that writers keep for a row; those that it must not have any more are in it too.
+   * Returns a row's entries in all indexes that writers maintain, including delete-only indexes.
    *
-   * @param row in the order of the schema's columns, canonical or NULL
+   * @param row canonical values or nulls, in the order of the schema's columns
    */
   public static List<IndexEntry> all(TableSchema schema, Object[] row, byte[] rowKey) {
     List<IndexEntry> entries = new ArrayList<>();
@@ -77,12 +78,12 @@ public final class IndexEntries {
     return entries;
   }
 
-  /** The key of the entry of a unique index with these values, none of which is NULL. */
+  /** Returns the key of the unique index entry with these values, which must not be NULL. */
   public static byte[] distinctKey(TableSchema schema, IndexSchema index, Object[] values) {
     return TableKeys.indexKey(schema, index, values, new byte[0]);
   }
 
-  /** The key of the row that an entry points to. */
+  /** Returns the key of the row that an entry points to. */
   public static byte[] rowKeyOf(TableSchema schema, IndexSchema index, byte[] key, byte[] value) {
     ByteBuffer buffer = ByteBuffer.wrap(key);
     int at = TableKeys.PREFIX_LENGTH + Long.BYTES;
@@ -111,7 +112,8 @@ public final class IndexEntries {
   }
 
   /**
-   * The handle in the value of a distinct entry, as the datums with which other entries' keys end.
+   * Returns the handle in a distinct entry's value, encoded as the datums that end a non-distinct
+   * entry's key.
    */
   public static byte[] handleDatums(byte[] value) {
     return hasCommonHandle(value)
@@ -134,7 +136,10 @@ public final class IndexEntries {
     return Arrays.copyOfRange(value, COMMON_HANDLE_AT, commonHandleEnd(value));
   }
 
-  /** TiDB puts the handle at the end where the value holds more than that. */
+  /**
+   * Decodes an integer handle. If the value contains additional data, TiDB stores the handle at its
+   * end.
+   */
   private static long integerHandle(byte[] value) {
     int tail = value.length > Long.BYTES + 1 ? value[0] & 0xFF : Long.BYTES;
     if (value.length < tail || tail < Long.BYTES) {
@@ -143,17 +148,20 @@ public final class IndexEntries {
     return ByteBuffer.wrap(value).getLong(value.length - tail);
   }
 
-  /** Where the entries with these first values lie; an unbounded range of NULL is one as well. */
+  /**
+   * Returns the key range of the entries whose leading columns have these values, which may include
+   * NULL.
+   */
   public static KeyRange rangeOf(TableSchema schema, IndexSchema index, List<?> firstValues) {
     return KeyRange.prefix(start(schema, index, firstValues).toByteArray());
   }
 
   /**
-   * Where the entries lie whose first values are equal to some and whose next one lies between two
-   * others, neither of them NULL: NULL is in no such range.
+   * Returns the key range of the entries whose leading columns equal {@code firstValues} and whose
+   * next column is within the bounds. Entries in which that column is NULL are excluded.
    *
-   * @param low null for no bound
-   * @param high null for no bound
+   * @param low the lower bound, or null if unbounded
+   * @param high the upper bound, or null if unbounded
    */
   public static KeyRange rangeOf(
       TableSchema schema, IndexSchema index, List<?> firstValues, Bound low, Bound high) {
@@ -177,7 +185,7 @@ public final class IndexEntries {
     return new KeyRange(from, to);
   }
 
-  /** An end of a range; the value is canonical and not NULL. */
+  /** A bound of a range. The value is canonical and not NULL. */
   public record Bound(Object value, boolean inclusive) {}
 
   private static byte[] bounded(byte[] common, Column column, Bound bound) {
@@ -195,7 +203,7 @@ public final class IndexEntries {
     return builder;
   }
 
-  /** The column at a position of the index. */
+  /** Returns the column at a position in the index. */
   public static Column columnOf(TableSchema schema, IndexSchema index, int position) {
     if (position >= index.columnIds().size()) {
       throw new ValueException(

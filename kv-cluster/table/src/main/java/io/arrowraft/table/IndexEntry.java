@@ -4,10 +4,10 @@ import io.arrowraft.keys.Bytes;
 import java.util.Objects;
 
 /**
- * One entry of an index, as it is stored.
+ * An encoded index entry.
  *
- * @param distinct whether no other row may have an entry under this key: the index is unique and
- *     none of the values is NULL
+ * @param distinct whether no other row may have an entry with this key, which is the case if the
+ *     index is unique and no indexed value is NULL
  */
 public record IndexEntry(IndexSchema index, Bytes key, Bytes value, boolean distinct) {
   public IndexEntry {

@@ -3,7 +3,7 @@ package io.arrowraft.table;
 import java.util.List;
 import java.util.Objects;
 
-/** A secondary index over the named columns, in order. */
+/** The schema of a secondary index on an ordered list of columns. */
 public record IndexSchema(
     long id, String name, List<Long> columnIds, boolean unique, SchemaState state) {
   public IndexSchema {
@@ -18,7 +18,7 @@ public record IndexSchema(
     Objects.requireNonNull(state, "state");
   }
 
-  /** The same index, further on in its change. */
+  /** Returns a copy in a different schema change state. */
   public IndexSchema in(SchemaState newState) {
     return new IndexSchema(id, name, columnIds, unique, newState);
   }

@@ -6,14 +6,14 @@ import java.math.BigInteger;
 import java.util.Arrays;
 
 /**
- * Writes memcomparable bytes: raw parts of a key, and datums, each of which begins with a flag byte
- * that tells its kind. One builder is reused for many keys; it never shrinks.
+ * Builds memcomparable keys from raw parts and datums. Each datum starts with a flag byte that
+ * identifies its type. A builder can be reused for many keys, and its buffer never shrinks.
  */
 public final class KeyBuilder {
   private byte[] buffer = new byte[64];
   private int length;
 
-  /** Forgets what was written. */
+  /** Clears the builder. */
   public KeyBuilder reset() {
     length = 0;
     return this;
@@ -37,7 +37,7 @@ public final class KeyBuilder {
     }
   }
 
-  /** Bytes as they are. */
+  /** Appends bytes without encoding them. */
   public KeyBuilder raw(byte... bytes) {
     reserve(bytes.length);
     System.arraycopy(bytes, 0, buffer, length, bytes.length);
@@ -45,7 +45,7 @@ public final class KeyBuilder {
     return this;
   }
 
-  /** Eight bytes that order as the signed number does. */
+  /** Appends a signed number as eight order-preserving bytes, without a flag. */
   public KeyBuilder rawInt(long value) {
     return bigEndian(value ^ Long.MIN_VALUE);
   }
@@ -72,17 +72,20 @@ public final class KeyBuilder {
     return flag(Datums.INT_FLAG).rawInt(value);
   }
 
-  /** A number whose bits are unsigned. */
+  /** Appends an unsigned 64-bit integer datum. */
   public KeyBuilder unsignedDatum(long value) {
     return flag(Datums.UINT_FLAG).bigEndian(value);
   }
 
-  /** -0.0 is written as 0.0 and every NaN as the one NaN, which is above all else. */
+  /**
+   * Appends a floating-point datum. -0.0 is written as 0.0, and every NaN as the canonical NaN,
+   * which sorts last.
+   */
   public KeyBuilder doubleDatum(double value) {
     return flag(Datums.FLOAT_FLAG).bigEndian(Datums.orderedKeyBits(value));
   }
 
-  /** A signed duration in nanoseconds. */
+  /** Appends a signed duration in nanoseconds. */
   public KeyBuilder durationDatum(long nanos) {
     return flag(Datums.DURATION_FLAG).rawInt(nanos);
   }
@@ -91,7 +94,10 @@ public final class KeyBuilder {
     return flag(Datums.BYTES_FLAG).rawBytes(value, 0, value.length);
   }
 
-  /** Groups of eight bytes, each followed by 0xFF less the number of padding bytes in it. */
+  /**
+   * Appends bytes in memcomparable encoding, without a flag: groups of eight bytes, each followed
+   * by 0xFF minus its number of padding bytes.
+   */
   public KeyBuilder rawBytes(byte[] value, int from, int count) {
     int size = Memcomparable.encodedLength(count);
     reserve(size);

@@ -6,13 +6,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Text of a key, for people. */
+/** Formats table keys for display. */
 public final class KeyText {
   private KeyText() {}
 
   /**
-   * Such as {@code primary key (7)} or {@code index by_mail, key (a@b.c)}. An entry of an index
-   * that is not unique stands for its row, and is told as that.
+   * Describes a key, for example as {@code primary key (7)} or {@code index by_mail, key (a@b.c)}.
+   * An entry of a non-unique index is described by the primary key of its row.
    */
   public static String of(TableSchema schema, byte[] key) {
     try {

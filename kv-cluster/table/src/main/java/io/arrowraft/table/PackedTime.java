@@ -6,9 +6,10 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 
 /**
- * MySQL's packed date and time, as TiDB stores DATE, DATETIME and TIMESTAMP: from the top bits,
- * {@code year * 13 + month}, day (5 bits), hour (5), minute (6), second (6), microsecond (24). The
- * calendar is the proleptic Gregorian one. Timestamps are packed in UTC.
+ * Converts to and from MySQL's packed date and time format, in which TiDB stores DATE, DATETIME and
+ * TIMESTAMP. From the most significant bits, the fields are {@code year * 13 + month}, day (5
+ * bits), hour (5), minute (6), second (6) and microsecond (24). Dates use the proleptic Gregorian
+ * calendar, and timestamps are packed in UTC.
  */
 public final class PackedTime {
   private static final long MICROS_PER_SECOND = 1_000_000L;
@@ -45,24 +46,25 @@ public final class PackedTime {
   }
 
   /**
-   * Microseconds since 1970-01-01 00:00:00 UTC, of any year that a column takes. The JDK counts
-   * them by way of nanoseconds, which fit a long from 1677 to 2262 alone.
+   * Returns microseconds since 1970-01-01 00:00:00 UTC, for any supported year. The JDK's
+   * conversion goes through nanoseconds, which fit in a long only from 1677 to 2262.
    */
   public static long microsOf(Instant instant) {
     return Math.addExact(
         Math.multiplyExact(instant.getEpochSecond(), MICROS_PER_SECOND), instant.getNano() / 1000);
   }
 
-  /** Microseconds since 1970-01-01 00:00:00 on the same clock. */
+  /** Returns microseconds since 1970-01-01 00:00:00, without any time zone conversion. */
   public static long microsOf(LocalDateTime value) {
     return microsOf(value.toInstant(ZoneOffset.UTC));
   }
 
   /**
-   * Days since 1970-01-01 of the date part, without allocation.
+   * Returns the date part as days since 1970-01-01. Does not allocate.
    *
-   * <p>Counts the year from March, so that the leap day is the last of its year and days before a
-   * month are linear in the month (H. Hinnant, "chrono-compatible low-level date algorithms").
+   * <p>The algorithm starts the year in March, so that the leap day comes last and the number of
+   * days before a month is linear in the month (H. Hinnant, "chrono-compatible low-level date
+   * algorithms").
    */
   public static int toEpochDay(long packed) {
     int date = (int) (packed >>> DATE_SHIFT);
@@ -76,7 +78,7 @@ public final class PackedTime {
     int marchYear = month <= 2 ? year - 1 : year;
     int marchMonth = month <= 2 ? month + 9 : month - 3;
     int dayOfYear = (153 * marchMonth + 2) / 5 + day - 1;
-    // Years are 1 or greater, so plain division floors; year 0 (from January of year 1) is 0 too.
+    // marchYear is never negative (it is 0 early in year 1), so integer division rounds down.
     return marchYear * 365
         + marchYear / 4
         - marchYear / 100
@@ -85,7 +87,7 @@ public final class PackedTime {
         - 719_468;
   }
 
-  /** Microseconds since 1970-01-01 00:00:00, without allocation. */
+  /** Returns a packed value as microseconds since 1970-01-01 00:00:00. Does not allocate. */
   public static long toMicros(long packed) {
     long micro = packed & 0xFFFFFF;
     int time = (int) (packed >>> 24) & 0x1FFFF;

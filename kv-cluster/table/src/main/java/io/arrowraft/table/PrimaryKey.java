@@ -2,15 +2,18 @@ package io.arrowraft.table;
 
 import java.util.List;
 
-/** Kind of primary key, by what makes a row's key. */
+/**
+ * The kind of a table's primary key, which determines the handle that identifies a row in its key.
+ */
 public sealed interface PrimaryKey {
 
-  /** One integer column is the handle; it is stored in the key alone. */
+  /** The handle is a single integer column, which is stored only in the key. */
   record IntegerHandle(long columnId) implements PrimaryKey {}
 
   /**
-   * One or more columns, encoded in order, are the handle. STRING columns are stored in the value
-   * as well, as TiDB does where a collation could lose trailing blanks; others in the key alone.
+   * The handle is one or more columns, encoded in order. STRING columns are also stored in the
+   * value, as TiDB does when a collation could drop trailing spaces. Other columns are stored only
+   * in the key.
    */
   record CommonHandle(List<Long> columnIds) implements PrimaryKey {
     public CommonHandle {
@@ -21,6 +24,6 @@ public sealed interface PrimaryKey {
     }
   }
 
-  /** No column: the writer assigns a row id that no column shows. */
+  /** The table has no primary key columns. The writer assigns each row a hidden row ID. */
   record HiddenRowId() implements PrimaryKey {}
 }

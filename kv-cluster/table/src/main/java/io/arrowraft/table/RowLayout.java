@@ -5,26 +5,29 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Layout of the columns of one stored row (row format version 2): version byte 128, flags, counts
- * of not-null and null columns, their ids (each part sorted), the end offset of each not-null
- * value, the values. Ids and offsets are 1 and 2 bytes wide, or 4 and 4 in large rows; numbers are
- * little endian.
+ * Parses the layout of a stored row in row format version 2. A row consists of the version byte
+ * 128, flags, the counts of non-null and null columns, their IDs (each group sorted), the end
+ * offset of each non-null value, and the values. IDs take 1 byte and offsets 2 bytes, or 4 bytes
+ * each in large rows. Numbers are little-endian.
  *
- * <p>One object is used for row after row and allocates nothing. It remembers which columns the
- * last row had: rows of a table mostly have the same, and then {@link #parse} says so and slots
- * that the caller looked up stay good.
+ * <p>An instance is reused across rows to avoid allocation. Consecutive rows usually have the same
+ * columns. {@link #parse} reports this, and the slots that the caller has looked up then remain
+ * valid.
  */
 public final class RowLayout {
-  /** {@link #find}: the column is there and NULL. */
+  /** Returned by {@link #find} if the column is present and NULL. */
   public static final int NULL = -1;
 
-  /** {@link #find}: the row was written before the column existed, or without it. */
+  /**
+   * Returned by {@link #find} if the row does not contain the column, for example because it
+   * predates the column.
+   */
   public static final int ABSENT = -2;
 
   static final byte VERSION = (byte) 128;
   static final int FLAG_LARGE = 1;
   static final int HEADER_LENGTH = 6;
-  // The header's six bytes without the version, as the low bytes of a little-endian long.
+  // Selects the six header bytes, which are the low bytes of a little-endian long.
   private static final long HEADER_MASK = 0xFFFF_FFFF_FFFFL;
 
   private ByteBuffer buffer = ByteBuffer.allocate(0);
@@ -38,9 +41,10 @@ public final class RowLayout {
   private int end;
 
   /**
-   * Reads the head of the row in bytes {@code start} to {@code rowEnd} of a little-endian buffer.
+   * Parses the header of the row in bytes {@code start} to {@code rowEnd} of a little-endian
+   * buffer.
    *
-   * @return whether the row has the same columns, with the same ones NULL, as the row before it
+   * @return whether the row has the same non-null and null columns as the previous row
    */
   public boolean parse(ByteBuffer source, int start, int rowEnd) {
     if (source.order() != ByteOrder.LITTLE_ENDIAN) {
@@ -114,7 +118,7 @@ public final class RowLayout {
     return valuesAt;
   }
 
-  /** The slot of a column, or {@link #NULL} or {@link #ABSENT}. */
+  /** Returns the slot of a column, or {@link #NULL} or {@link #ABSENT}. */
   public int find(long columnId) {
     int slot = search(0, notNull, columnId);
     if (slot >= 0) {
@@ -152,13 +156,14 @@ public final class RowLayout {
         | (ids[at + 3] & 0xFFL) << 24;
   }
 
-  /** Where the value of a slot begins, as a position of the buffer. */
+  /** Returns the buffer position at which a slot's value starts. */
   public int valueStart(int slot) {
     return slot == 0 ? valuesAt : checked(valuesAt + offset(slot - 1));
   }
 
   /**
-   * The position behind the value of a slot. Call after {@link #valueStart}, which it may equal.
+   * Returns the buffer position just past a slot's value. Call it after {@link #valueStart}; the
+   * two are equal for an empty value.
    */
   public int valueEnd(int slot) {
     return checked(valuesAt + offset(slot));
@@ -178,7 +183,7 @@ public final class RowLayout {
     return position;
   }
 
-  /** A signed number of 1, 2, 4 or 8 bytes. */
+  /** Reads a signed integer of 1, 2, 4 or 8 bytes. */
   public static long readInt(ByteBuffer buffer, int at, int end) {
     return switch (end - at) {
       case 1 -> buffer.get(at);
@@ -189,7 +194,7 @@ public final class RowLayout {
     };
   }
 
-  /** An unsigned number of 1, 2, 4 or 8 bytes, e.g. a {@link PackedTime}. */
+  /** Reads an unsigned integer of 1, 2, 4 or 8 bytes, such as a {@link PackedTime}. */
   public static long readUnsigned(ByteBuffer buffer, int at, int end) {
     return switch (end - at) {
       case 1 -> buffer.get(at) & 0xFFL;
@@ -200,7 +205,7 @@ public final class RowLayout {
     };
   }
 
-  /** A FLOAT or DOUBLE. */
+  /** Reads a FLOAT or DOUBLE. */
   public static double readDouble(ByteBuffer buffer, int at, int end) {
     if (end - at != 8) {
       throw new CorruptRowException("a floating-point number of " + (end - at) + " bytes");

@@ -5,8 +5,8 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * Reads whole rows into canonical Java values, for clients. A row that lacks a column shows the
- * default that the column has had from the beginning, or NULL.
+ * Decodes whole rows into canonical Java values, for clients. A column that is missing from a row
+ * is read as its origin default, or as NULL if it has none.
  */
 public final class RowReader {
   private final TableSchema schema;
@@ -16,7 +16,7 @@ public final class RowReader {
     this.schema = schema;
   }
 
-  /** The row's values in the order of the schema's columns. */
+  /** Returns the row's values in the order of the schema's columns. */
   public Object[] read(byte[] key, byte[] value) {
     ByteBuffer keyBuffer = ByteBuffer.wrap(key);
     ByteBuffer valueBuffer = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);

@@ -3,16 +3,16 @@ package io.arrowraft.table;
 import java.nio.ByteBuffer;
 
 /**
- * Shape that all rows with the same columns, the same ones NULL, have in common: where offsets and
- * values begin, counted from the row's first byte, and the slots of the columns that a reader
- * wants.
+ * The layout shared by all rows that have the same non-null and null columns. It holds the start of
+ * the offsets and of the values, relative to the row's first byte, and the slots of the projected
+ * columns.
  */
 public final class RowShape {
   private final boolean large;
   private final int offsetsFrom;
   private final int valuesFrom;
   private final int[] slots;
-  // The bytes before the offsets, in little-endian words; the last one overlaps the one before it.
+  // The bytes before the offsets, as little-endian longs. The last may overlap the previous one.
   private final long[] words;
 
   RowShape(boolean large, int offsetsFrom, int valuesFrom, int[] slots, long[] words) {
@@ -23,18 +23,23 @@ public final class RowShape {
     this.words = words;
   }
 
-  /** The slot of a wanted column, or {@link RowLayout#NULL} or {@link RowLayout#ABSENT}. */
+  /**
+   * Returns the slot of a projected column, or {@link RowLayout#NULL} or {@link RowLayout#ABSENT}.
+   */
   public int slot(int wanted) {
     return slots[wanted];
   }
 
-  /** Where the value of a slot begins. */
+  /** Returns the buffer position at which a slot's value starts. */
   public int valueStart(ByteBuffer buffer, int rowStart, int slot) {
     int valuesAt = rowStart + valuesFrom;
     return slot == 0 ? valuesAt : valuesAt + offset(buffer, rowStart, slot - 1);
   }
 
-  /** Where the value of a slot ends; the caller checks it against the end of the row. */
+  /**
+   * Returns the buffer position at which a slot's value ends. The caller must check it against the
+   * end of the row.
+   */
   public int valueEnd(ByteBuffer buffer, int rowStart, int slot) {
     return rowStart + valuesFrom + offset(buffer, rowStart, slot);
   }
@@ -45,7 +50,7 @@ public final class RowShape {
         : buffer.getShort(rowStart + offsetsFrom + slot * 2) & 0xFFFF;
   }
 
-  /** Whether the row in these bytes has this shape. */
+  /** Returns whether the row in the given bytes has this shape. */
   boolean matches(ByteBuffer buffer, int start, int end) {
     if (end - start < valuesFrom || end - start < Long.BYTES || offsetsFrom < Long.BYTES) {
       return false;

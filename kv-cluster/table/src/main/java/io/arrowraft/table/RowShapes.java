@@ -3,9 +3,9 @@ package io.arrowraft.table;
 import java.nio.ByteBuffer;
 
 /**
- * Finds the {@link RowShape} of row after row. The last shape is tried first, then a small
- * direct-mapped cache, so that rows with differing NULLs cost no parsing either. One thread at a
- * time.
+ * Looks up the {@link RowShape} of successive rows. Tries the previous shape first and then a small
+ * direct-mapped cache, so that rows with different NULL patterns rarely need parsing. Not
+ * thread-safe.
  */
 public final class RowShapes {
   private static final int CACHE_SIZE = 256;
@@ -16,18 +16,22 @@ public final class RowShapes {
   private RowShape last;
 
   /**
-   * @param columnIds the columns that a reader wants; {@link RowShape#slot} takes their positions
+   * Creates a shape cache for a projection.
+   *
+   * @param columnIds the projected columns; {@link RowShape#slot} takes positions in this array
    */
   public RowShapes(long[] columnIds) {
     this.columnIds = columnIds.clone();
   }
 
-  /** About the heap bytes of a full cache, for a reader that wants so many columns. */
+  /** Estimates the heap size in bytes of a full cache for the given number of projected columns. */
   public static long heapBytes(int columns) {
     return CACHE_SIZE * (128L + (long) Integer.BYTES * columns);
   }
 
-  /** The shape of the row in bytes {@code start} to {@code end} of a little-endian buffer. */
+  /**
+   * Returns the shape of the row in bytes {@code start} to {@code end} of a little-endian buffer.
+   */
   public RowShape of(ByteBuffer buffer, int start, int end) {
     if (last != null && last.matches(buffer, start, end)) {
       return last;
@@ -42,7 +46,7 @@ public final class RowShapes {
     return shape;
   }
 
-  /** Over the counts and the first ids, which is where shapes of one table differ. */
+  /** Hashes the column counts and the first IDs, which is where the shapes of one table differ. */
   private static int hash(ByteBuffer buffer, int start, int end) {
     long hash = 0;
     int until = Math.min(end - Long.BYTES, start + 3 * Long.BYTES);

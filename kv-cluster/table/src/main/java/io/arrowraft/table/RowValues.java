@@ -10,7 +10,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 
-/** Between canonical Java values and what rows and keys store. */
+/** Converts between canonical Java values and their stored form in rows and keys. */
 final class RowValues {
   private RowValues() {}
 
@@ -33,7 +33,7 @@ final class RowValues {
     builder.decimalDatum(unscaled, DecimalLayout.of(type.precision(), type.scale()));
   }
 
-  /** The canonical value of an integer type or BOOLEAN. */
+  /** Converts a long to the canonical value of an integer type or BOOLEAN. */
   static Object ofLong(DataType type, long value) {
     return switch (type.kind()) {
       case BOOLEAN -> value != 0;
@@ -54,7 +54,7 @@ final class RowValues {
     };
   }
 
-  /** The canonical value of a column from the row value's bytes. */
+  /** Decodes a column's canonical value from the bytes of a row value. */
   static Object read(Column column, ByteBuffer buffer, int at, int end) {
     if (column.declared() instanceof DataType.Unsigned unsigned) {
       return unsigned.ofBits(RowLayout.readUnsigned(buffer, at, end));
@@ -100,7 +100,7 @@ final class RowValues {
     return bytes;
   }
 
-  /** The canonical value of a column from a datum of the row key. */
+  /** Decodes a column's canonical value from a datum in a key. */
   static Object readDatum(Column column, ByteBuffer key, int at, int end) {
     if (column.declared() instanceof DataType.Unsigned unsigned) {
       return unsigned.ofBits(Datums.unsignedDatum(key, at, end));

@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Writes rows in format version 2. Columns are set in any order, each once; {@link #toByteArray}
- * sorts them. One writer is reused for many rows: call {@link #reset} before each.
+ * Encodes rows in format version 2. Columns may be set in any order, but each only once; {@link
+ * #toByteArray} sorts them. To reuse a writer, call {@link #reset} before each row.
  */
 public final class RowWriter {
   private static final int SMALL_ID_MAX = 255;
@@ -22,7 +22,9 @@ public final class RowWriter {
   private byte[] data = new byte[256];
   private int length;
 
-  /** Which columns of that table a row's value stores: the same for all of its rows. */
+  /**
+   * For each column of {@code storedOf}, whether it is stored in the row value. Cached across rows.
+   */
   private boolean[] stored;
 
   private TableSchema storedOf;
@@ -60,7 +62,7 @@ public final class RowWriter {
     return this;
   }
 
-  /** An integer type, or BOOLEAN as 0 or 1. */
+  /** Sets an integer column, or a BOOLEAN column as 0 or 1. */
   public RowWriter setLong(long id, long value) {
     begin(id, 8);
     int width =
@@ -82,33 +84,33 @@ public final class RowWriter {
     }
   }
 
-  /** FLOAT or DOUBLE. */
+  /** Sets a FLOAT or DOUBLE column. */
   public RowWriter setDouble(long id, double value) {
     begin(id, 8);
     littleEndian(Long.reverseBytes(Datums.orderedBits(value)), 8);
     return finish();
   }
 
-  /** DECIMAL by its unscaled number. */
+  /** Sets a DECIMAL column from its unscaled value. */
   public RowWriter setDecimal(long id, long unscaled, DecimalLayout layout) {
     begin(id, layout.size() + 2);
     length = layout.write(unscaled, data, length);
     return finish();
   }
 
-  /** DECIMAL by its unscaled number. */
+  /** Sets a DECIMAL column from its unscaled value. */
   public RowWriter setDecimal(long id, BigInteger unscaled, DecimalLayout layout) {
     begin(id, layout.size() + 2);
     length = layout.write(unscaled, data, length);
     return finish();
   }
 
-  /** STRING or JSON. */
+  /** Sets a STRING or JSON column. */
   public RowWriter setString(long id, String value) {
     return setBytes(id, value.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** BINARY, or the UTF-8 bytes of a STRING. */
+  /** Sets a BINARY column, or a STRING column from its UTF-8 bytes. */
   public RowWriter setBytes(long id, byte[] value) {
     begin(id, value.length);
     System.arraycopy(value, 0, data, length, value.length);
@@ -116,19 +118,19 @@ public final class RowWriter {
     return finish();
   }
 
-  /** DATE by its days since 1970-01-01. */
+  /** Sets a DATE column from days since 1970-01-01. */
   public RowWriter setDate(long id, long epochDay) {
     setUnsigned(id, PackedTime.ofEpochDay(epochDay));
     return this;
   }
 
-  /** TIMESTAMP or TIMESTAMP_NTZ by its microseconds since 1970-01-01 00:00:00. */
+  /** Sets a TIMESTAMP or TIMESTAMP_NTZ column from microseconds since 1970-01-01 00:00:00. */
   public RowWriter setTimestamp(long id, long micros) {
     setUnsigned(id, PackedTime.ofMicros(micros));
     return this;
   }
 
-  /** A value in canonical form, or NULL. */
+  /** Sets a column to a canonical value or NULL. */
   public RowWriter set(Column column, Object canonical) {
     if (canonical == null) {
       return setNull(column.id());
@@ -158,10 +160,10 @@ public final class RowWriter {
   }
 
   /**
-   * The value of a whole row: every column of the schema that the row's value stores.
+   * Encodes the row value for a whole row, omitting the columns that are stored only in the key.
    *
-   * @param row in the order of the schema's columns, canonical or NULL
-   * @throws ValueException for NULL in a column that allows none
+   * @param row canonical values or nulls, in the order of the schema's columns
+   * @throws ValueException if a non-nullable column is NULL
    */
   public byte[] write(TableSchema schema, Object[] row) {
     if (row.length != schema.columns().size()) {
@@ -198,7 +200,7 @@ public final class RowWriter {
     storedOf = schema;
   }
 
-  /** The row that was set. */
+  /** Encodes the columns that have been set. */
   public byte[] toByteArray() {
     sort();
     boolean large =
@@ -243,7 +245,10 @@ public final class RowWriter {
     return at + width;
   }
 
-  /** Insertion sort: columns mostly come in order, and then this is one pass. */
+  /**
+   * Sorts the columns by ID. Uses insertion sort, which takes a single pass in the common case that
+   * they are already sorted.
+   */
   private void sort() {
     for (int i = 1; i < count; i++) {
       for (int j = i; j > 0 && ids[j - 1] >= ids[j]; j--) {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Rules that the parts of a {@link TableSchema} must keep among each other. */
+/** Validates that the parts of a {@link TableSchema} are consistent with each other. */
 record SchemaChecks(TableName table, List<Column> columns) {
   private static final int PROPERTIES_BYTES_MAX = 64 << 10;
 

@@ -1,6 +1,6 @@
 package io.arrowraft.table;
 
-/** A schema, name or type that contradicts itself. Never worth a retry. */
+/** Thrown when a schema, name or type is invalid. Not retryable. */
 public final class SchemaException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 

@@ -1,8 +1,8 @@
 package io.arrowraft.table;
 
 /**
- * State of an online schema change (F1's states). Two neighbours in this order may be live at once
- * without harm; two that are further apart may not.
+ * The states of an online schema change, following Google's F1. Adjacent states can safely be in
+ * use at the same time; non-adjacent states cannot.
  */
 public enum SchemaState {
   ABSENT(0),
@@ -17,22 +17,22 @@ public enum SchemaState {
     this.code = code;
   }
 
-  /** Whether writers remove what their rows no longer have. */
+  /** Returns whether writers delete this element's data when they update or delete rows. */
   public boolean removes() {
     return this != ABSENT;
   }
 
-  /** Whether writers also add what their rows have. */
+  /** Returns whether writers also add this element's data when they write rows. */
   public boolean adds() {
     return this == WRITE_ONLY || this == BACKFILL || this == PUBLIC;
   }
 
-  /** Whether readers may rely on it. */
+  /** Returns whether this element is visible to readers. */
   public boolean reads() {
     return this == PUBLIC;
   }
 
-  /** The number that persisted schemas carry. */
+  /** Returns the code that represents this state in persisted schemas. */
   public int code() {
     return code;
   }

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One step of a schema's change: the schema before it in, the one after it out, its version one
- * higher. What does not follow from the schema before is refused.
+ * The individual steps of a schema change. Each step takes a schema and returns the next one, with
+ * its version incremented. Steps that are invalid for the given schema are rejected.
  */
 public final class SchemaStep {
   private SchemaStep() {}
@@ -32,7 +32,7 @@ public final class SchemaStep {
         schema.properties());
   }
 
-  /** With a new index, which nobody but deleters cares for yet. */
+  /** Adds an index in the delete-only state. */
   public static TableSchema addIndex(
       TableSchema schema, String name, boolean unique, List<String> columnNames) {
     if (schema.index(name).isPresent()) {
@@ -55,7 +55,7 @@ public final class SchemaStep {
         schema.state());
   }
 
-  /** With an index in another state; {@link SchemaState#ABSENT} removes it. */
+  /** Moves an index to another state. {@link SchemaState#ABSENT} removes it. */
   public static TableSchema index(TableSchema schema, long indexId, SchemaState state) {
     List<IndexSchema> indexes = new ArrayList<>();
     for (IndexSchema index : schema.indexes()) {
@@ -69,10 +69,10 @@ public final class SchemaStep {
   }
 
   /**
-   * With new columns that nobody writes yet. Rows that lack them will read as their defaults.
+   * Adds columns in the delete-only state. Rows that lack them will be read with their defaults.
    *
-   * @param added whose ids do not count
-   * @throws SchemaException if one must not be NULL and has no default
+   * @param added the new columns; their IDs are ignored and reassigned
+   * @throws SchemaException if a column is not nullable and has no default
    */
   public static TableSchema addColumns(TableSchema schema, List<Column> added) {
     Evolution before = schema.evolution();
@@ -90,8 +90,8 @@ public final class SchemaStep {
   }
 
   /**
-   * With some columns in another state: {@link SchemaState#PUBLIC} puts those under change behind
-   * the others, {@link SchemaState#ABSENT} forgets them, any other takes them out of sight.
+   * Moves columns to another state. {@link SchemaState#PUBLIC} appends them to the visible columns,
+   * {@link SchemaState#ABSENT} removes them, and any other state hides them from readers.
    */
   public static TableSchema columns(TableSchema schema, List<String> names, SchemaState state) {
     List<Column> columns = new ArrayList<>(schema.columns());
@@ -112,7 +112,7 @@ public final class SchemaStep {
         schema.state());
   }
 
-  /** Takes a column out of whichever list has it. */
+  /** Removes and returns a column from either the visible or the changing columns. */
   private static Column taken(
       TableSchema schema, String name, List<Column> columns, List<ChangingColumn> changing) {
     for (Column column : columns) {
@@ -130,14 +130,17 @@ public final class SchemaStep {
     throw noColumn(schema, name);
   }
 
-  /** Writers that do not see a column any more must still give it a value for those who do. */
+  /**
+   * Gives a non-nullable column a default if it has none. Writers that no longer see the column
+   * must still write a value for readers on the older schema.
+   */
   private static Column leaving(Column column) {
     return column.nullable() || column.defaultValue().isPresent()
         ? column
         : column.withDefault(Optional.of(ColumnValue.zero(column.type())));
   }
 
-  /** Checks that columns may be removed. */
+  /** Checks that the columns can be dropped. */
   public static void requireDroppable(TableSchema schema, List<String> names) {
     Set<Column> dropped = new LinkedHashSet<>();
     for (String name : names) {
@@ -174,10 +177,10 @@ public final class SchemaStep {
   }
 
   /**
-   * With some edits, all in the order given. Rows know columns by id, so they stay as they are.
+   * Applies the edits in order. Stored rows are unaffected, because they identify columns by ID.
    *
-   * <p>Where a column is to hold more than before, readers have to know that first: until {@link
-   * #widened} writers add only what the column has always taken.
+   * <p>Readers must have the schema with a widened column before writers use it. Until {@link
+   * #widened} is applied, writers may write only values that fit the previous definition.
    */
   public static TableSchema edited(TableSchema schema, List<DefinitionEdit> edits) {
     DefinitionEditor editor = new DefinitionEditor(schema);
@@ -195,7 +198,7 @@ public final class SchemaStep {
         editor.properties());
   }
 
-  /** With columns that writers fill with all that they may hold. */
+  /** Completes the widening of columns, allowing writers to use their full range. */
   public static TableSchema widened(TableSchema schema) {
     return next(
         schema,
@@ -205,7 +208,7 @@ public final class SchemaStep {
         schema.state());
   }
 
-  /** The same table under another name. */
+  /** Renames the table. */
   public static TableSchema renamed(TableSchema schema, TableName name) {
     if (schema.tableName().equals(name)) {
       throw new SchemaException("table " + name + " has that name already");
@@ -223,12 +226,12 @@ public final class SchemaStep {
         schema.properties());
   }
 
-  /** With the table itself in another state; only a public one is open to readers and writers. */
+  /** Moves the table itself to another state. Only a public table can be read and written. */
   public static TableSchema table(TableSchema schema, SchemaState state) {
     return next(schema, schema.columns(), schema.indexes(), schema.evolution(), state);
   }
 
-  /** The same table over rows of another id, that is, without any. */
+  /** Truncates the table by assigning it a new table ID, under which there are no rows. */
   public static TableSchema emptied(TableSchema schema, long newTableId) {
     return new TableSchema(
         newTableId,
@@ -243,7 +246,10 @@ public final class SchemaStep {
         schema.properties());
   }
 
-  /** A table of another definition under the same name, over rows of another id. */
+  /**
+   * Replaces the table's schema with {@code definition} and assigns a new table ID, keeping the
+   * name.
+   */
   public static TableSchema replaced(TableSchema schema, TableSchema definition, long newTableId) {
     return new TableSchema(
         newTableId,
@@ -258,12 +264,12 @@ public final class SchemaStep {
         definition.properties());
   }
 
-  /** Whether {@link DefinitionEdit.WidenColumn} can change one type into the other. */
+  /** Returns whether {@link DefinitionEdit.WidenColumn} can change {@code from} to {@code to}. */
   public static boolean isWider(DataType from, DataType to) {
     return !from.equals(to) && DefinitionEditor.isWider(from, to);
   }
 
-  /** Whether two tables differ in nothing but name, id, version and state. */
+  /** Returns whether two schemas are equal except for name, ID, version and state. */
   public static boolean isDefinedAlike(TableSchema one, TableSchema other) {
     return emptied(one, one.tableId()).equals(replaced(one, other, one.tableId()));
   }

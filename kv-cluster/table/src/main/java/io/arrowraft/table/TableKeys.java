@@ -7,9 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Keys of rows and index entries, and the ranges that hold them. */
+/** Encodes the keys and key ranges of rows and index entries. */
 public final class TableKeys {
-  /** {@code t}, table id, {@code _r} or {@code _i}. */
+  /** The length of the key prefix: {@code t}, the table ID, and {@code _r} or {@code _i}. */
   public static final int PREFIX_LENGTH = 11;
 
   /** Length of a key whose handle is an integer. */
@@ -25,22 +25,22 @@ public final class TableKeys {
     return builder.reset().raw((byte) 't').rawInt(tableId).raw(ROW_SEPARATOR);
   }
 
-  /** What the keys of all rows of a table begin with. */
+  /** Returns the common prefix of a table's row keys. */
   public static byte[] rowPrefix(long tableId) {
     return rowPrefixInto(new KeyBuilder(), tableId).toByteArray();
   }
 
-  /** What every key of a table begins with, rows and indexes. */
+  /** Returns the common prefix of all keys of a table, including rows and indexes. */
   public static byte[] tablePrefix(long tableId) {
     return new KeyBuilder().raw((byte) 't').rawInt(tableId).toByteArray();
   }
 
-  /** What the keys of an import's log begin with, while the table is staged. */
+  /** Returns the key prefix of the import log, which exists while the table is staged. */
   public static byte[] importLogPrefix(long tableId) {
     return new KeyBuilder().raw((byte) 't').rawInt(tableId).raw(LOG_SEPARATOR).toByteArray();
   }
 
-  /** What the keys of all entries of an index begin with. */
+  /** Returns the common prefix of an index's entries. */
   public static byte[] indexPrefix(long tableId, long indexId) {
     return new KeyBuilder()
         .raw((byte) 't')
@@ -50,25 +50,25 @@ public final class TableKeys {
         .toByteArray();
   }
 
-  /** The key of a row with an integer handle or a hidden row id. */
+  /** Returns the key of a row with an integer handle or a hidden row ID. */
   public static byte[] rowKey(long tableId, long handle) {
     return rowPrefixInto(new KeyBuilder(), tableId).rawInt(handle).toByteArray();
   }
 
   /**
-   * The key of a row.
+   * Returns the key of a row.
    *
-   * @param primaryKeyValues in key order, canonical; none for a hidden row id
-   * @param hiddenRowId used only where the table has no primary key
+   * @param primaryKeyValues canonical values in key order; empty for a hidden row ID
+   * @param hiddenRowId used only if the table has no primary key
    */
   public static byte[] rowKey(TableSchema schema, Object[] primaryKeyValues, long hiddenRowId) {
     return rowKey(schema, schema.primaryKeyColumns(), primaryKeyValues, hiddenRowId);
   }
 
   /**
-   * The same for who keeps the columns of the primary key at hand, since it encodes many rows.
+   * Returns the key of a row, for callers that encode many rows and cache the primary key columns.
    *
-   * @param columns {@link TableSchema#primaryKeyColumns}
+   * @param columns the result of {@link TableSchema#primaryKeyColumns}
    */
   public static byte[] rowKey(
       TableSchema schema, List<Column> columns, Object[] primaryKeyValues, long hiddenRowId) {
@@ -126,10 +126,10 @@ public final class TableKeys {
   }
 
   /**
-   * The key of an index entry. A unique entry without NULL carries its handle in the value, any
-   * other at the end of its key.
+   * Returns the key of an index entry. The key ends with the row's handle, unless the index is
+   * unique and no value is NULL, in which case the handle is stored in the entry's value.
    *
-   * @param values of the index's columns, in order, canonical or NULL
+   * @param values canonical values or nulls, in the order of the index's columns
    * @param rowKey the key of the row that the entry points to
    */
   public static byte[] indexKey(
@@ -152,17 +152,20 @@ public final class TableKeys {
     return builder.toByteArray();
   }
 
-  /** All rows of a table. */
+  /** Returns the key range of all rows of a table. */
   public static KeyRange tableRange(long tableId) {
     return KeyRange.prefix(rowPrefix(tableId));
   }
 
-  /** All entries of an index. */
+  /** Returns the key range of all entries of an index. */
   public static KeyRange indexRange(long tableId, long indexId) {
     return KeyRange.prefix(indexPrefix(tableId, indexId));
   }
 
-  /** The rows whose integer handle is {@code first} to {@code last}, both included. */
+  /**
+   * Returns the key range of the rows with integer handles from {@code first} to {@code last}, both
+   * inclusive.
+   */
   public static KeyRange handleRange(long tableId, long first, long last) {
     KeyRange all = tableRange(tableId);
     Bytes start = first == Long.MIN_VALUE ? all.start() : Bytes.wrap(rowKey(tableId, first));
@@ -170,14 +173,14 @@ public final class TableKeys {
     return new KeyRange(start, end);
   }
 
-  /** Whether the key is that of a row of the table. */
+  /** Returns whether the key is a row key of the table. */
   public static boolean isRowKey(long tableId, byte[] key) {
     byte[] prefix = rowPrefix(tableId);
     return key.length > prefix.length
         && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
   }
 
-  /** The table that a key belongs to; empty if it is no table key. */
+  /** Returns the ID of the table that a key belongs to, or empty if it is not a table key. */
   public static OptionalLong tableIdOf(byte[] key) {
     if (key.length < 9 || key[0] != 't') {
       return OptionalLong.empty();
@@ -185,7 +188,7 @@ public final class TableKeys {
     return OptionalLong.of(Datums.rawInt(ByteBuffer.wrap(key), 1));
   }
 
-  /** The integer handle of a row key. */
+  /** Returns the integer handle of a row key. */
   public static long handleOf(byte[] rowKey) {
     if (rowKey.length != INT_HANDLE_KEY_LENGTH) {
       throw new CorruptRowException(

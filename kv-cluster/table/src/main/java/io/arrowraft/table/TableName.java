@@ -1,6 +1,6 @@
 package io.arrowraft.table;
 
-/** The full name of a table, written {@code namespace.name}. Case is kept and significant. */
+/** The full name of a table, written {@code namespace.name}. Names are case-sensitive. */
 public record TableName(String namespace, String name) implements Comparable<TableName> {
   static final int LENGTH_MAX = 128;
 
@@ -9,7 +9,7 @@ public record TableName(String namespace, String name) implements Comparable<Tab
     check("table name", name);
   }
 
-  /** Reads {@code namespace.name}. */
+  /** Parses {@code namespace.name}. */
   public static TableName parse(String text) {
     int dot = text.indexOf('.');
     if (dot < 0 || dot != text.lastIndexOf('.')) {

@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A table as of one schema version.
+ * One version of a table's schema.
  *
- * @param tableId unique in the cluster for ever; part of every key
- * @param schemaVersion grows by one with each change of this table
- * @param columns in the order that users see; without those under change
- * @param indexes all that writers must care for, see their states
- * @param autoId how the primary keys of rows that name none come about
- * @param evolution what changes have left behind and have under way
- * @param properties what users and programs have noted of the table, by name. Nothing here goes by
- *     them; {@link #COMMENT} is the one that says what the table is
+ * @param tableId unique in the cluster and never reused; part of every key
+ * @param schemaVersion incremented with each change to this table's schema
+ * @param columns the visible columns in order, excluding columns that are being added or dropped
+ * @param indexes all indexes that writers must maintain, according to their states
+ * @param autoId how primary keys are generated for rows that omit them
+ * @param evolution the IDs used so far and the schema changes in progress
+ * @param properties named metadata set by users and applications, which this package does not
+ *     interpret. {@link #COMMENT} holds the table's description
  */
 public record TableSchema(
     long tableId,
@@ -34,7 +34,7 @@ public record TableSchema(
 
   static final int COLUMNS_MAX = 4096;
 
-  /** Property with what the table is, for people. */
+  /** The property that holds the table's human-readable description. */
   public static final String COMMENT = "comment";
 
   public TableSchema {
@@ -67,7 +67,7 @@ public record TableSchema(
     checks.properties(properties);
   }
 
-  /** A table that is under no change, gives out no ids and has no properties. */
+  /** Creates a schema with no changes in progress, no generated keys and no properties. */
   public TableSchema(
       long tableId,
       TableName tableName,
@@ -97,7 +97,7 @@ public record TableSchema(
     return tableName.name();
   }
 
-  /** The column of this name; case does not matter. */
+  /** Returns the column with this name, ignoring case. */
   public Optional<Column> column(String name) {
     for (Column column : columns) {
       if (column.name().equalsIgnoreCase(name)) {
@@ -116,7 +116,9 @@ public record TableSchema(
     return Optional.empty();
   }
 
-  /** Position in {@link #columns()} of the column with this id, or -1. */
+  /**
+   * Returns the position in {@link #columns()} of the column with this ID, or -1 if there is none.
+   */
   public int indexOf(long columnId) {
     for (int i = 0; i < columns.size(); i++) {
       if (columns.get(i).id() == columnId) {
@@ -126,19 +128,19 @@ public record TableSchema(
     return -1;
   }
 
-  /** The index of this name, in whatever state; case does not matter. */
+  /** Returns the index with this name, ignoring case, regardless of its state. */
   public Optional<IndexSchema> index(String name) {
     return indexes.stream().filter(index -> index.name().equalsIgnoreCase(name)).findFirst();
   }
 
-  /** The index with this id, in whatever state. */
+  /** Returns the index with this ID, regardless of its state. */
   public Optional<IndexSchema> indexById(long id) {
     return indexes.stream().filter(index -> index.id() == id).findFirst();
   }
 
   /**
-   * The table as writers fill it: columns that readers do not see, but that writers must keep or
-   * give their default, stand behind the others.
+   * Returns the schema that writers use. It appends the columns that are hidden from readers but
+   * that writers must preserve or fill with their default.
    */
   public TableSchema asWritten() {
     List<Column> written = new ArrayList<>(columns);
@@ -162,12 +164,15 @@ public record TableSchema(
             properties);
   }
 
-  /** The column by which values are checked that writers add: it may take less than it can hold. */
+  /**
+   * Returns the column definition against which new values are validated. While a column is being
+   * widened, this is its previous definition.
+   */
   public Column taking(Column column) {
     return evolution.taking(column);
   }
 
-  /** The columns of the primary key in key order; empty for a hidden row id. */
+  /** Returns the primary key columns in key order, or an empty list for a hidden row ID. */
   public List<Column> primaryKeyColumns() {
     List<Column> result = new ArrayList<>();
     if (primaryKey instanceof PrimaryKey.IntegerHandle handle) {
@@ -184,7 +189,7 @@ public record TableSchema(
     return SchemaChecks.require(tableName, "primary key", columns, columnId);
   }
 
-  /** Where a row keeps the value of a column. */
+  /** Returns where a column's value is stored in a row. */
   public ColumnSource sourceOf(Column column) {
     if (primaryKey instanceof PrimaryKey.IntegerHandle handle) {
       return handle.columnId() == column.id() ? new ColumnSource.Handle() : ColumnSource.VALUE;
@@ -201,7 +206,10 @@ public record TableSchema(
     return new Builder(tableId, name);
   }
 
-  /** Gathers a schema; {@link #build()} checks it as a whole. Column ids are given in order. */
+  /**
+   * Builds a schema. Column IDs are assigned in order, and {@link #build()} validates the complete
+   * schema.
+   */
   public static final class Builder {
     private final long tableId;
     private final TableName name;
@@ -223,12 +231,14 @@ public record TableSchema(
       return add(columnName, type, true, Optional.empty());
     }
 
-    /** Adds a column that never holds NULL. */
+    /** Adds a non-nullable column. */
     public Builder required(String columnName, DataType type) {
       return add(columnName, type, false, Optional.empty());
     }
 
-    /** Adds a column whose value, in rows written before it, is {@code defaultValue}. */
+    /**
+     * Adds a column with a default value, which also applies to stored rows that lack the column.
+     */
     public Builder column(String columnName, DataType type, boolean nullable, Object defaultValue) {
       return add(columnName, type, nullable, Optional.ofNullable(defaultValue));
     }
@@ -240,15 +250,15 @@ public record TableSchema(
     }
 
     /**
-     * Names the primary key. One integer column becomes an integer handle, anything else a
-     * composite one; without this call rows get a hidden row id.
+     * Sets the primary key columns. A single signed integer column becomes an integer handle, and
+     * any other key a composite handle. Without a primary key, rows get a hidden row ID.
      */
     public Builder primaryKey(String... columnNames) {
       primaryKey = List.of(columnNames);
       return this;
     }
 
-    /** Says what the column that was added last is, for people. */
+    /** Sets the comment of the most recently added column. */
     public Builder comment(String text) {
       int last = columns.size() - 1;
       columns.set(last, columns.get(last).withComment(Optional.of(text)));
@@ -267,7 +277,7 @@ public record TableSchema(
       return this;
     }
 
-    /** Says how primary keys that rows leave out come about. */
+    /** Sets how primary keys are generated for rows that omit them. */
     public Builder autoId(AutoId newAutoId) {
       autoId = newAutoId;
       return this;
@@ -309,7 +319,7 @@ public record TableSchema(
       List<Long> ids = idsOf("primary key", primaryKey);
       if (ids.size() == 1) {
         Column only = SchemaChecks.require(name, "primary key", columns, ids.get(0));
-        // A row id has a sign, so unsigned numbers become datums of the key.
+        // Integer handles are signed, so an unsigned key is encoded as a composite handle.
         if (only.type().isInteger() && !only.isUnsigned()) {
           return new PrimaryKey.IntegerHandle(only.id());
         }

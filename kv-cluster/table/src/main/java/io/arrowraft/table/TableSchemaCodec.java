@@ -16,15 +16,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The bytes in which the store keeps a schema: a version byte, then the fields in order. Types are
- * written as SQL text, so that the format outlives the order of any enum. Each schema is written in
- * the oldest version that holds all of it, so that older programs read what they can go by.
+ * Serializes schemas for storage, as a version byte followed by the fields in order. Types are
+ * written as SQL names, so the format does not depend on enum ordinals. Each schema is written in
+ * the oldest format version that can represent it, so that older releases can read the schemas that
+ * they support.
  */
 public final class TableSchemaCodec {
-  /** Had neither columns under change nor ids to give out. */
+  /** The format without changing columns and generated keys. */
   private static final int VERSION_1 = 1;
 
-  /** Had neither comments and properties, nor defaults and types that change. */
+  /** The format without comments, properties, and changes of defaults or types. */
   private static final int VERSION_2 = 2;
 
   private static final int VERSION = 3;
@@ -104,7 +105,7 @@ public final class TableSchemaCodec {
     return properties;
   }
 
-  /** The bytes of one column; {@link #decodeColumn} reads them. */
+  /** Serializes one column. {@link #decodeColumn} is the inverse. */
   public static byte[] encodeColumn(Column column) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -116,9 +117,9 @@ public final class TableSchemaCodec {
     return bytes.toByteArray();
   }
 
-  /** Throws {@link SchemaException} for bytes that are no column. */
+  /** Deserializes a column. Throws {@link SchemaException} if the bytes are malformed. */
   public static Column decodeColumn(byte[] bytes) {
-    // Older ones have no version and begin with their id, whose first byte is 0.
+    // Older encodings have no version byte and start with the column ID, whose first byte is 0.
     boolean versioned = bytes.length > 0 && bytes[0] != 0;
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
       return readColumn(in, versioned ? checkedVersion(in) : VERSION_2);
@@ -171,7 +172,7 @@ public final class TableSchemaCodec {
       throws IOException {
     out.writeBoolean(value.isPresent());
     if (value.isPresent()) {
-      // A default is kept as a row of one column, the form in which its absence is made up for.
+      // Store a default as a single-column row, in the same encoding as the value that it replaces.
       byte[] row = new RowWriter().set(column, value.get()).toByteArray();
       out.writeInt(row.length);
       out.write(row);
@@ -197,7 +198,10 @@ public final class TableSchemaCodec {
     }
   }
 
-  /** Throws {@link SchemaException} for bytes that are no schema or of a newer version. */
+  /**
+   * Deserializes a schema. Throws {@link SchemaException} if the bytes are malformed or have a
+   * newer format version.
+   */
   public static TableSchema decode(byte[] bytes) {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
       int version = checkedVersion(in);

@@ -2,14 +2,16 @@ package io.arrowraft.table;
 
 import java.nio.charset.StandardCharsets;
 
-/** Limit of texts that a definition keeps for people and programs, and does not go by itself. */
+/** Enforces the size limit on free-form strings in a schema, such as comments and properties. */
 final class Texts {
-  /** Well below the 64 KiB that {@link java.io.DataOutput#writeUTF} takes. */
+  /** Well below the 64 KiB limit of {@link java.io.DataOutput#writeUTF}. */
   static final int BYTES_MAX = 16 << 10;
 
   private Texts() {}
 
-  /** The length of a text, which is no longer than one may be. */
+  /**
+   * Returns the UTF-8 length of a string, throwing {@link SchemaException} if it exceeds the limit.
+   */
   static int checkedBytes(String what, String text) {
     int bytes = text.getBytes(StandardCharsets.UTF_8).length;
     if (bytes > BYTES_MAX) {

@@ -1,6 +1,9 @@
 package io.arrowraft.table;
 
-/** A value that its column does not take: wrong type, too large, NULL where none is allowed. */
+/**
+ * Thrown when a value is invalid for its column: it has the wrong type, is out of range, or is NULL
+ * in a non-nullable column.
+ */
 public final class ValueException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 

@@ -5,7 +5,7 @@ import io.arrowraft.proto.etcdserverpb.Compare;
 import io.arrowraft.proto.mvccpb.KeyValue;
 import java.util.List;
 
-/** Comparisons of a transaction: what it asks before it does anything. */
+/** Evaluates the comparisons that select the success or failure branch of a transaction. */
 final class Comparisons {
   private Comparisons() {}
 
@@ -17,7 +17,7 @@ final class Comparisons {
     List<KeyValue> pairs =
         reader.pairs(Span.of(comparison.getKey(), comparison.getRangeEnd()), History.NEWEST);
     if (pairs.isEmpty()) {
-      // An absent key has version, revisions and lease 0, and no value that could be compared.
+      // A missing key has version, revisions and lease 0. Comparisons of its value always fail.
       return comparison.getTarget() != Compare.CompareTarget.VALUE
           && holds(comparison, KeyValue.getDefaultInstance());
     }

@@ -18,16 +18,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** Keys with their history, and leases: a pure state machine. */
+/** A deterministic state machine that holds etcd keys, their history, and leases. */
 public final class EtcdState {
-  /** An empty store is at revision 1, so that 0 can mean that a key has never been there. */
+  /** An empty store starts at revision 1, so that 0 can mean that a key does not exist. */
   private static final long FIRST_REVISION = 1;
 
   /**
-   * What a command came to.
+   * The result of applying a command.
    *
-   * @param refusal null: it was carried out
-   * @param records to be stored
+   * @param refusal the reason for rejection, or null if the command was executed
+   * @param records the records to persist
    */
   public record Outcome(TxnResponse response, Refusal refusal, List<StoredRecord> records) {
     public Outcome {
@@ -42,13 +42,15 @@ public final class EtcdState {
   private long compacted;
 
   /**
-   * @param safePoint of garbage collection, shown under its key
+   * Creates an empty state.
+   *
+   * @param safePoint supplies the GC safe point, which is exposed under the safe point key
    */
   public EtcdState(LongSupplier safePoint) {
     this.safePoint = safePoint;
   }
 
-  /** Becomes what {@code other} is, which is not used afterwards. */
+  /** Replaces this state with the contents of {@code other}, which must not be used afterwards. */
   public void become(EtcdState other) {
     history = other.history;
     leases = other.leases;
@@ -60,7 +62,7 @@ public final class EtcdState {
     return new RangeReader(history, safePoint);
   }
 
-  /** Carries out a command that {@link RequestRules} has let pass. */
+  /** Applies a command that has passed validation by {@link RequestRules}. */
   public Outcome apply(EtcdCommand command) {
     return switch (command.getKindCase()) {
       case TXN -> change(command.getTxn());
@@ -85,7 +87,7 @@ public final class EtcdState {
     return new Outcome(response, null, written(writing));
   }
 
-  /** Answers a transaction that {@linkplain RequestRules#changesNothing changes nothing}. */
+  /** Executes a {@linkplain RequestRules#changesNothing read-only} transaction. */
   public TxnResponse read(TxnRequest request) {
     Outcome outcome = change(request);
     if (outcome.refusal() != null) {
@@ -159,7 +161,7 @@ public final class EtcdState {
         EtcdRevisions.newBuilder().setCurrent(revision).setCompacted(compacted).build());
   }
 
-  /** Takes one stored record, at start; the order does not matter. */
+  /** Loads one stored record at startup. Records may be loaded in any order. */
   public void load(EtcdRecord record) {
     switch (record.getKindCase()) {
       case VERSION -> {
@@ -178,7 +180,7 @@ public final class EtcdState {
     }
   }
 
-  /** Every record of the state. */
+  /** Returns all records needed to persist this state. */
   public List<StoredRecord> records() {
     List<StoredRecord> records = new ArrayList<>();
     history.forEach(version -> records.add(StoredRecord.of(version)));
@@ -189,7 +191,7 @@ public final class EtcdState {
     return records;
   }
 
-  /** Reads; without a header. */
+  /** Executes a range request. The response has no header. */
   public RangeResponse.Builder range(RangeRequest request) {
     refusalAt(request.getRevision())
         .ifPresent(
@@ -199,7 +201,7 @@ public final class EtcdState {
     return reader().read(request);
   }
 
-  /** Why a revision cannot be read, if so. */
+  /** Returns the error for a read at the given revision, or empty if the revision is readable. */
   Optional<Refusal> refusalAt(long asked) {
     if (asked > revision) {
       return Optional.of(Refusal.FUTURE_REVISION);
@@ -208,24 +210,26 @@ public final class EtcdState {
   }
 
   /**
-   * The changes of the first revision that has any, from {@code from} on, in order; empty: there
-   * are none yet.
+   * Returns, in order, the changes of the first revision at or after {@code from} that has any.
+   * Returns an empty list if there is no such revision yet.
    */
   public List<Version> changesFrom(long from) {
     return history.changesFrom(from);
   }
 
-  /** What a key held before a revision; empty if it was not there, or has been compacted. */
+  /**
+   * Returns the key's value before the change, or empty if it did not exist or has been compacted.
+   */
   public Optional<KeyValue> before(Version change) {
     return Optional.ofNullable(history.at(change.key(), change.revision() - 1)).map(Version::pair);
   }
 
-  /** The revision of the last change. */
+  /** Returns the revision of the latest change. */
   public long revision() {
     return revision;
   }
 
-  /** The oldest revision that can still be read; 0: all of them. */
+  /** Returns the oldest readable revision, or 0 if nothing has been compacted. */
   public long compacted() {
     return compacted;
   }
@@ -238,27 +242,27 @@ public final class EtcdState {
     return Optional.ofNullable(leases.get(id));
   }
 
-  /** All leases, by id. */
+  /** Returns all leases, ordered by id. */
   public Collection<EtcdLease> leases() {
     return leases.all();
   }
 
-  /** The keys that end with a lease, in order. */
+  /** Returns the keys attached to a lease, in key order. */
   public Set<ByteString> keys(long lease) {
     return leases.keys(lease);
   }
 
-  /** What all versions take, about. */
+  /** Returns the approximate size of all versions, in bytes. */
   public long bytes() {
     return history.bytes();
   }
 
-  /** What the newest versions take, about. */
+  /** Returns the approximate size of the latest versions, in bytes. */
   public long liveBytes() {
     return history.liveBytes();
   }
 
-  /** Revisions that a watcher could still be told of. */
+  /** Returns the number of revisions retained for watchers. */
   public int revisionsKept() {
     return history.revisions();
   }

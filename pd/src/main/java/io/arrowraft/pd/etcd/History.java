@@ -10,19 +10,19 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The versions of all keys, by key and by revision.
+ * Stores the versions of all keys, indexed by key and by revision.
  *
  * <p>For example, after {@code put a}, {@code put b}, {@code put a}, {@code delete b}:
  *
  * <pre>
- *   a: 2, 4          2: a
- *   b: 3, 5 deleted  3: b
- *                    4: a
- *                    5: b deleted
+ * a: 2, 4          2: a
+ * b: 3, 5 deleted  3: b
+ *                  4: a
+ *                  5: b deleted
  * </pre>
  *
- * Compacting to 4 drops {@code a@2} and keeps {@code b@3}, which a reader at 4 sees; compacting to
- * 6 would drop all of {@code b}.
+ * Compacting to 4 drops {@code a@2} and keeps {@code b@3}, which is visible at revision 4.
+ * Compacting to 6 would drop all versions of {@code b}.
  */
 final class History {
   static final long NEWEST = Long.MAX_VALUE;
@@ -33,7 +33,7 @@ final class History {
   private long bytes;
   private long liveBytes;
 
-  /** Adds a version; in any order while a state is loaded. */
+  /** Adds a version. While the state is being loaded, versions may arrive in any order. */
   void add(Version version) {
     List<Version> ofKey = keys.computeIfAbsent(version.key(), key -> new ArrayList<>(1));
     liveBytes -= liveBytes(ofKey);
@@ -59,7 +59,7 @@ final class History {
     return newest == null || newest.deleted() ? 0 : newest.bytes();
   }
 
-  /** The key as a reader at {@code revision} sees it; null where it is not there. */
+  /** Returns the version of the key visible at {@code revision}, or null if there is none. */
   Version at(ByteString key, long revision) {
     List<Version> versions = keys.get(key);
     return versions == null ? null : live(versions, revision);
@@ -87,7 +87,10 @@ final class History {
     return low;
   }
 
-  /** Hands over all keys of a span as a reader at {@code revision} sees them, in order. */
+  /**
+   * Passes the versions in a span that are visible at {@code revision} to the consumer, in key
+   * order.
+   */
   void scan(Span span, long revision, Consumer<Version> found) {
     for (List<Version> versions : within(span).values()) {
       Version version = live(versions, revision);
@@ -106,13 +109,16 @@ final class History {
         : keys.subMap(span.start(), true, span.end(), false);
   }
 
-  /** The changes of the first revision that has any, from {@code revision} on; empty: none. */
+  /**
+   * Returns the changes of the first revision at or after {@code revision} that has any, or an
+   * empty list.
+   */
   List<Version> changesFrom(long revision) {
     var next = revisions.ceilingEntry(revision);
     return next == null ? List.of() : Collections.unmodifiableList(next.getValue());
   }
 
-  /** Drops what no reader at or after {@code revision} sees, and no watcher from there on. */
+  /** Drops the versions that no read or watch at or after {@code revision} can observe. */
   void compact(long revision, Consumer<Version> dropped) {
     var old = revisions.headMap(revision, true).values().iterator();
     while (old.hasNext()) {
@@ -135,7 +141,7 @@ final class History {
   private boolean isSuperseded(Version version, long revision) {
     List<Version> versions = keys.get(version.key());
     boolean newest = versions.get(newestUpTo(versions, revision)).revision() == version.revision();
-    // Who watches from this very revision is told of deletions in it.
+    // A watch that starts at exactly this revision must still receive its deletions.
     return !newest || (version.deleted() && version.revision() < revision);
   }
 
@@ -148,22 +154,22 @@ final class History {
     }
   }
 
-  /** Every version, by revision. */
+  /** Visits every version in revision order. */
   void forEach(Consumer<Version> action) {
     revisions.values().forEach(versions -> versions.forEach(action));
   }
 
-  /** What all versions take, about. */
+  /** Returns the approximate size of all versions, in bytes. */
   long bytes() {
     return bytes;
   }
 
-  /** What the newest versions take, about. */
+  /** Returns the approximate size of the latest versions, in bytes. */
   long liveBytes() {
     return liveBytes;
   }
 
-  /** Revisions that can be told apart. */
+  /** Returns the number of distinct revisions retained. */
   int revisions() {
     return revisions.size();
   }

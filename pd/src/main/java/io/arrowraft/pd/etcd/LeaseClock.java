@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Expiry times of leases, by the leader's clock. It is not replicated: a new leader gives every
- * lease its full time again, so that none ends before its holder was promised.
+ * Tracks lease expiry times on the leader's clock. The times are not replicated: a new leader
+ * resets every lease to its full TTL, so no lease expires earlier than its holder expects.
  */
 public final class LeaseClock {
   private static final int ENDED_AT_ONCE_MAX = 500;
@@ -23,9 +23,9 @@ public final class LeaseClock {
   }
 
   /**
-   * Begins anew if another leadership asks than before.
+   * Resets all expiry times if the term has changed since the last call.
    *
-   * @param term of the leadership
+   * @param term the leader's current Raft term
    */
   public void lead(long term, long nowNanos) {
     if (term != leadership) {
@@ -35,12 +35,12 @@ public final class LeaseClock {
     }
   }
 
-  /** A lease that is new here begins now. */
+  /** Returns the expiry time of a lease, starting its TTL now if it is not tracked yet. */
   private long end(EtcdLease lease, long nowNanos) {
     return endsAtNanos.computeIfAbsent(lease.getId(), id -> nowNanos + span(lease));
   }
 
-  /** Begins a lease's time anew; the seconds that it has, or 0 if there is none or it has ended. */
+  /** Renews a lease and returns its TTL in seconds, or 0 if it does not exist or has expired. */
   public long renew(long id, long nowNanos) {
     Optional<EtcdLease> lease = state.lease(id);
     if (lease.isEmpty() || end(lease.get(), nowNanos) - nowNanos <= 0) {
@@ -50,14 +50,14 @@ public final class LeaseClock {
     return lease.get().getTimeToLive();
   }
 
-  /** What is left of a lease's time; empty: there is no such lease. */
+  /** Returns the remaining TTL of a lease, or empty if the lease does not exist. */
   public Optional<Duration> left(long id, long nowNanos) {
     return state
         .lease(id)
         .map(lease -> Duration.ofNanos(Math.max(0, end(lease, nowNanos) - nowNanos)));
   }
 
-  /** Leases whose time is over, some of them if there are many. */
+  /** Returns the ids of expired leases, up to a fixed number per call. */
   public List<Long> ended(long nowNanos) {
     endsAtNanos.keySet().removeIf(id -> !state.hasLease(id));
     List<Long> ended = new ArrayList<>();

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Leases and the keys that end with them. */
+/** Holds the leases and the keys attached to each. */
 final class Leases {
   private final TreeMap<Long, EtcdLease> leases = new TreeMap<>();
   private final TreeMap<Long, TreeSet<ByteString>> attached = new TreeMap<>();
@@ -22,17 +22,20 @@ final class Leases {
     attached.remove(id);
   }
 
-  /** Null: there is none. */
+  /** Returns the lease, or null if it does not exist. */
   EtcdLease get(long id) {
     return leases.get(id);
   }
 
-  /** All, by id. */
+  /** Returns all leases, ordered by id. */
   Collection<EtcdLease> all() {
     return Collections.unmodifiableCollection(leases.values());
   }
 
-  /** A key has changed hands; either may be null for a key that was or is not there. */
+  /**
+   * Updates the lease attachment of a changed key. {@code before} or {@code after} is null if the
+   * key does not exist at that point.
+   */
   void moved(ByteString key, Version before, Version after) {
     long from = lease(before);
     long to = lease(after);
@@ -58,7 +61,7 @@ final class Leases {
     return version == null || version.deleted() ? 0 : version.pair().getLease();
   }
 
-  /** The keys of a lease, in order. */
+  /** Returns the keys attached to a lease, in key order. */
   Set<ByteString> keys(long id) {
     TreeSet<ByteString> keys = attached.get(id);
     return keys == null ? Set.of() : Collections.unmodifiableSet(keys);

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** Reads keys, with the safe point's among them. */
+/** Reads key ranges from the history, adding the virtual safe point key where it is in range. */
 final class RangeReader {
   private final History history;
   private final LongSupplier safePoint;
@@ -19,7 +19,7 @@ final class RangeReader {
     this.safePoint = safePoint;
   }
 
-  /** All pairs of a span as a reader at {@code revision} sees them, in order. */
+  /** Returns all pairs in a span that are visible at {@code revision}, in key order. */
   List<KeyValue> pairs(Span span, long revision) {
     List<KeyValue> pairs = new ArrayList<>();
     history.scan(span, revision, version -> pairs.add(version.pair()));
@@ -33,7 +33,7 @@ final class RangeReader {
     return pairs;
   }
 
-  /** Answers a request whose revision can be read; without a header. */
+  /** Executes a range request whose revision is readable. The response has no header. */
   RangeResponse.Builder read(RangeRequest request) {
     long revision = request.getRevision() <= 0 ? History.NEWEST : request.getRevision();
     List<KeyValue> pairs = pairs(Span.of(request.getKey(), request.getRangeEnd()), revision);
@@ -67,7 +67,7 @@ final class RangeReader {
     return (min == 0 || revision >= min) && (max == 0 || revision <= max);
   }
 
-  /** Pairs come by key; naming another target without an order means ascending. */
+  /** Sorts by key by default. A sort target without an explicit order sorts ascending. */
   private static void sort(List<KeyValue> pairs, RangeRequest request) {
     Comparator<KeyValue> order =
         switch (request.getSortTarget()) {

@@ -4,8 +4,8 @@ import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 
 /**
- * Reason why a request is refused: clients know etcd's refusals by these codes and these very
- * words.
+ * Reasons for rejecting a request. Clients recognise etcd errors by these exact status codes and
+ * messages.
  */
 public enum Refusal {
   EMPTY_KEY(RpcStatus.INVALID_ARGUMENT, "etcdserver: key is not provided"),
@@ -44,7 +44,7 @@ public enum Refusal {
     return text;
   }
 
-  /** What a client is answered. */
+  /** Returns the exception to send to the client. */
   public RpcException exception() {
     return new RpcException(status, text);
   }

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Rules that a request must keep whatever the state: checked before it is proposed. */
+/** Validates requests before they are proposed. The checks do not depend on the state. */
 public final class RequestRules {
 
-  /** Including nested transactions, because each operation is compared with all deletions. */
+  /** Includes nested transactions, because each operation is checked against all deletions. */
   private static final int ALL_OPERATIONS_MAX = 1024;
 
   private static final int DEPTH_MAX = 16;
@@ -23,7 +23,7 @@ public final class RequestRules {
   /** etcd's default. */
   private static final int REQUEST_BYTES_MAX = 3 << 19;
 
-  /** What a list of operations writes. No key may be written twice at one revision. */
+  /** The write set of a list of operations. A key may be written only once per revision. */
   private record Footprint(Set<ByteString> puts, List<Span> deletions) {
     Footprint() {
       this(new HashSet<>(), new ArrayList<>());
@@ -48,7 +48,7 @@ public final class RequestRules {
 
   private RequestRules() {}
 
-  /** Throws what refuses a transaction. */
+  /** Validates a transaction and throws if it must be rejected. */
   public static void check(TxnRequest request) {
     if (request.getSerializedSize() > REQUEST_BYTES_MAX) {
       throw Refusal.TOO_LARGE.exception();
@@ -56,7 +56,7 @@ public final class RequestRules {
     new RequestRules().footprint(request, 0);
   }
 
-  /** Whether a transaction leaves everything as it is, whatever its comparisons give. */
+  /** Returns whether a transaction is read-only in both of its branches. */
   public static boolean changesNothing(TxnRequest request) {
     return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
         .allMatch(
@@ -69,7 +69,7 @@ public final class RequestRules {
                 });
   }
 
-  /** Throws what refuses a read. */
+  /** Validates a range request and throws if it must be rejected. */
   public static void check(RangeRequest request) {
     require(!request.getKey().isEmpty(), Refusal.EMPTY_KEY);
     require(

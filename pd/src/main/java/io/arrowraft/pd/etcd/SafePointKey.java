@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.arrowraft.proto.mvccpb.KeyValue;
 
 /**
- * The key under which TiDB's garbage collector publishes the safe point, and from which clients
- * learn which snapshots they may still read.
+ * The key under which TiDB's garbage collector publishes the safe point. Clients read it to
+ * determine which snapshots are still readable.
  */
 public final class SafePointKey {
   public static final ByteString NAME =
@@ -13,7 +13,7 @@ public final class SafePointKey {
 
   private SafePointKey() {}
 
-  /** The pair that shows a safe point, as if it had been there from the beginning. */
+  /** Returns the key-value pair for a safe point, as if it had been created at revision 1. */
   public static KeyValue showing(long safePoint) {
     return KeyValue.newBuilder()
         .setKey(NAME)
@@ -24,7 +24,7 @@ public final class SafePointKey {
         .build();
   }
 
-  /** Whether a request for {@code key} up to {@code rangeEnd} means this key, too. */
+  /** Returns whether the range from {@code key} to {@code rangeEnd} includes the safe point key. */
   public static boolean isIn(ByteString key, ByteString rangeEnd) {
     return Span.of(key, rangeEnd).contains(NAME);
   }

@@ -29,7 +29,10 @@ final class ScanBudget {
     this.requestBytes = requestBytes;
   }
 
-  /** Whether the comparisons and reads of both branches fit. The largest read is free. */
+  /**
+   * Returns whether the comparisons and reads of both branches fit the budget. The largest read is
+   * not counted.
+   */
   static boolean allows(TxnRequest request, RangeReader reader) {
     return new ScanBudget(reader, request.getSerializedSize()).fits(request);
   }

@@ -3,17 +3,17 @@ package io.arrowraft.pd.etcd;
 import com.google.protobuf.ByteString;
 
 /**
- * Keys from {@code start} to before {@code end}, as etcd's requests name them.
+ * A key range of an etcd request, from {@code start} (inclusive) to {@code end} (exclusive).
  *
- * @param end null: there is no end
+ * @param end the exclusive end, or null if unbounded
  */
 public record Span(ByteString start, ByteString end) {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   /**
-   * The keys that a request means.
+   * Converts the key and range end of a request to a span.
    *
-   * @param rangeEnd empty: the one key; a zero byte: all keys from {@code key} on
+   * @param rangeEnd empty for a single key, or a zero byte for all keys from {@code key} on
    */
   public static Span of(ByteString key, ByteString rangeEnd) {
     if (rangeEnd.isEmpty()) {
@@ -22,7 +22,7 @@ public record Span(ByteString start, ByteString end) {
     return new Span(key, rangeEnd.equals(ZERO) ? null : rangeEnd);
   }
 
-  /** Whether no key can be in it. */
+  /** Returns whether the span contains no keys. */
   boolean isEmpty() {
     return end != null && compare(start, end) >= 0;
   }

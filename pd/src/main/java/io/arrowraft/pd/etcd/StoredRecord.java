@@ -8,12 +8,12 @@ import io.arrowraft.proto.pd.EtcdVersion;
 import java.nio.ByteBuffer;
 
 /**
- * One change of what is stored.
+ * A put or deletion of one persisted record.
  *
- * <p>Keys: {@code v <revision> <order>} a version, {@code l <id>} a lease, {@code m} the revisions;
- * numbers are big endian.
+ * <p>The key is {@code v <revision> <order>} for a version, {@code l <id>} for a lease, and {@code
+ * m} for the current and compacted revisions. Numbers are big-endian.
  *
- * @param value null deletes the record
+ * @param value the new value, or null to delete the record
  */
 public record StoredRecord(ByteString key, EtcdRecord value) {
   private static final ByteString REVISIONS = ByteString.copyFromUtf8("m");
@@ -45,7 +45,7 @@ public record StoredRecord(ByteString key, EtcdRecord value) {
     return new StoredRecord(REVISIONS, EtcdRecord.newBuilder().setRevisions(revisions).build());
   }
 
-  /** The same record's removal. */
+  /** Returns the deletion of this record. */
   StoredRecord deletion() {
     return new StoredRecord(key, null);
   }

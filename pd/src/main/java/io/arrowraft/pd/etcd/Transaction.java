@@ -13,11 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One transaction. All comparisons, those of transactions inside it too, are made on the state as
- * it was; then it is known whether anything has to be refused; then it is carried out.
+ * Executes one etcd transaction in three phases. It first evaluates all comparisons, including
+ * nested ones, against the initial state. It then validates the selected operations, and finally
+ * runs them.
  */
 final class Transaction {
-  /** A transaction whose comparisons have been made. */
+  /** A transaction whose comparisons have been evaluated. */
   private record Decided(boolean succeeded, List<RequestOp> operations, List<Decided> inner) {}
 
   private final EtcdState state;
@@ -42,7 +43,7 @@ final class Transaction {
     return new Decided(holds, operations, inner);
   }
 
-  /** Why nothing of it can be carried out, if so. */
+  /** Returns the reason for rejecting the whole transaction, or empty if it can run. */
   Optional<Refusal> refusal() {
     return refusal(decided);
   }
@@ -99,7 +100,7 @@ final class Transaction {
         }
         case REQUEST_TXN -> answer.setResponseTxn(run(part.inner().get(inner++), writing));
         case REQUEST_NOT_SET -> {
-          // Refused before it was proposed.
+          // Rejected by validation before the proposal.
         }
       }
     }

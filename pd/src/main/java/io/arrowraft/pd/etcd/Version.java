@@ -5,13 +5,13 @@ import io.arrowraft.proto.mvccpb.Event;
 import io.arrowraft.proto.mvccpb.KeyValue;
 
 /**
- * A key as one revision left it.
+ * The state of a key at one revision.
  *
- * @param pair of a deleted key only its name and the revision
- * @param order place among the changes of the revision
+ * @param pair the key-value pair; for a deletion, only the key and revision are set
+ * @param order position among the changes of the revision
  */
 public record Version(KeyValue pair, boolean deleted, int order) {
-  /** What a version costs in memory beside key and value, about. */
+  /** Approximate memory overhead of a version in addition to its key and value. */
   private static final long OVERHEAD_BYTES = 200L;
 
   ByteString key() {
@@ -26,7 +26,7 @@ public record Version(KeyValue pair, boolean deleted, int order) {
     return OVERHEAD_BYTES + pair.getKey().size() + pair.getValue().size();
   }
 
-  /** The change that brought it about, without what was there before. */
+  /** Returns the watch event for this version, without the previous value. */
   public Event.Builder event() {
     return Event.newBuilder()
         .setType(deleted ? Event.EventType.DELETE : Event.EventType.PUT)

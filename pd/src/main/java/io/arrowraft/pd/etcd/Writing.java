@@ -9,28 +9,25 @@ import io.arrowraft.proto.mvccpb.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Everything that changes at one revision. */
+/** Applies and collects the changes of one revision. */
 final class Writing {
   private final History history;
   private final Leases leases;
   private final long revision;
   private final List<Version> written = new ArrayList<>();
 
-  /**
-   * @param revision of the changes
-   */
   Writing(History history, Leases leases, long revision) {
     this.history = history;
     this.leases = leases;
     this.revision = revision;
   }
 
-  /** What has changed, in order. */
+  /** Returns the versions written so far, in order. */
   List<Version> written() {
     return written;
   }
 
-  /** The revision that the store has now. */
+  /** Returns the store's current revision, which advances only with the first write. */
   long now() {
     return written.isEmpty() ? revision - 1 : revision;
   }

@@ -1,12 +1,12 @@
 package io.arrowraft.pd.flow;
 
-/** Kind of traffic, and who bears it. */
+/** A kind of traffic, together with the peers that carry its load. */
 public enum Aspect {
-  /** Reads, which the leader serves, and followers where clients ask them. */
+  /** Reads, served by the leader or, for replica reads, by followers. */
   READ(false),
-  /** Writes, which every peer stores. */
+  /** Writes, counted on every peer. */
   WRITE(true),
-  /** Writes, as far as they are the leader's work. */
+  /** Writes, counted on the leader only. */
   WRITE_LEADER(true);
 
   private final boolean writes;

@@ -1,10 +1,10 @@
 package io.arrowraft.pd.flow;
 
 /**
- * A region with much traffic, as far as one store bears it: writes with the leader, reads wherever
- * they are served.
+ * The traffic of a hot region on one store. Writes are attributed to the leader's store, and reads
+ * to the store that serves them.
  *
- * @param storeId of the leader, or for reads of the replica that serves them
- * @param hits reports in a row that said so
+ * @param storeId the leader's store or, for reads, the store of the serving replica
+ * @param hits the hot degree: incremented by each hot report and decremented by each cold one
  */
 public record HotRegion(long regionId, long storeId, Rates rates, int hits) {}

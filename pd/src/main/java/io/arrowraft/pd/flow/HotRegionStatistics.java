@@ -18,17 +18,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
 
-/** Keeps the traffic of regions and stores. */
+/** Tracks the traffic rates of regions and stores, and detects hot regions. */
 public final class HotRegionStatistics implements HotView {
   private static final double HALF_LIFE_NANOS = Duration.ofSeconds(30).toNanos();
   private static final long FORGET_NANOS = Duration.ofMinutes(10).toNanos();
 
-  /** Below these rates nobody is hot: the values of PD. */
+  /** Minimum rates for a region to count as hot, the same as in PD. */
   private static final Rates WRITE_FLOOR = new Rates(1024, 32, 32);
 
   private static final Rates READ_FLOOR = new Rates(8192, 128, 128);
 
-  /** A hot region has this much more than the mean of all. */
+  /** Factor by which a hot region's rate must exceed the mean of all regions. */
   private static final double STANDS_OUT = 1.5;
 
   private static final int HITS_MAX = 20;
@@ -56,7 +56,9 @@ public final class HotRegionStatistics implements HotView {
   private Rates allWrites = Rates.NONE;
 
   /**
-   * @param hitsNeeded reports in a row that make a region hot
+   * Creates empty statistics.
+   *
+   * @param hitsNeeded number of consecutive hot reports after which a region is hot
    */
   public HotRegionStatistics(TimeSource time, IntSupplier hitsNeeded) {
     this.time = time;
@@ -64,7 +66,7 @@ public final class HotRegionStatistics implements HotView {
     reset();
   }
 
-  /** Forgets everything. */
+  /** Clears all statistics. */
   public void reset() {
     regions.clear();
     hotReads.clear();
@@ -77,7 +79,7 @@ public final class HotRegionStatistics implements HotView {
     allWrites = Rates.NONE;
   }
 
-  /** Takes what a region's leader reports. */
+  /** Updates the statistics from a region heartbeat. */
   public void report(RegionInfo info) {
     long now = time.nanos();
     Region region = regions.get(info.id());
@@ -100,7 +102,8 @@ public final class HotRegionStatistics implements HotView {
               part);
       boolean reads = traffic.bytesRead() + traffic.keysRead() + traffic.reads() > 0;
       if (reads || now - region.readAtNanos >= 2 * HALF_LIFE_NANOS) {
-        // Stores may report reads with their own heartbeats instead: nothing here means little.
+        // Stores may report reads in store heartbeats instead, so zero reads here are not
+        // conclusive.
         region.readAtNanos = now;
         region.read =
             region.read.towards(
@@ -113,7 +116,7 @@ public final class HotRegionStatistics implements HotView {
     }
   }
 
-  /** Takes note of where a region's replicas are, and who serves the reads of those that left. */
+  /** Records the placement of a region's replicas and reassigns the read load of removed ones. */
   private void place(RegionInfo info, Region region) {
     long[] before = region.stores;
     region.leaderStore = info.leaderStore();
@@ -127,8 +130,8 @@ public final class HotRegionStatistics implements HotView {
       if (!isFollower(region, share.storeId())) {
         boolean left = region.leaderStore != share.storeId();
         drop(share);
-        // Until stores say otherwise, whoever took its place serves what it served. What a new
-        // leader serves is reported as the leader's part.
+        // Until stores report otherwise, assume that the newest replica serves the reads of the
+        // removed one. A new leader's reads are reported as leader traffic.
         if (left
             && isFollower(region, region.youngestStore)
             && shares.find(info.id(), region.youngestStore) == null) {
@@ -140,7 +143,10 @@ public final class HotRegionStatistics implements HotView {
     }
   }
 
-  /** Takes what a store reports of its busiest peers, and so also of those that are not. */
+  /**
+   * Updates read rates from a store heartbeat, which lists the store's busiest peers. Followers
+   * that are not listed count as idle.
+   */
   public void report(StoreStats stats) {
     long now = time.nanos();
     long store = stats.getStoreId();
@@ -218,7 +224,7 @@ public final class HotRegionStatistics implements HotView {
         seconds);
   }
 
-  /** Forgets a region that is gone. */
+  /** Removes the statistics of a region that no longer exists. */
   public void forget(long regionId) {
     Region region = regions.remove(regionId);
     if (region != null) {
@@ -229,7 +235,7 @@ public final class HotRegionStatistics implements HotView {
     }
   }
 
-  /** Lets regions cool down that have not been heard of for long. */
+  /** Removes hot regions and follower read rates that have not been reported for a long time. */
   public void sweep() {
     long now = time.nanos();
     for (TreeMap<Long, Region> hot : List.of(hotReads, hotWrites)) {
@@ -341,7 +347,10 @@ public final class HotRegionStatistics implements HotView {
     return more ? Math.min(HITS_MAX, before + 1) : Math.max(0, before - 1);
   }
 
-  /** Seconds that a report is about; 0 if it came at the same time as the one before. */
+  /**
+   * Returns the seconds covered by a report: its stated interval, or else the time since the
+   * previous report, which may be 0.
+   */
   private static double elapsed(long said, long nanosSince) {
     return said > 0 ? said : nanosSince / 1e9;
   }

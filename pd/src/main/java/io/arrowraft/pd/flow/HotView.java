@@ -2,20 +2,22 @@ package io.arrowraft.pd.flow;
 
 import java.util.List;
 
-/** View of the traffic at one moment, as far as it is known. */
+/** A read-only view of the current traffic statistics. */
 public interface HotView {
-  /** Whether a region has had much traffic, of reads or writes, for some time. */
+  /** Returns whether a region has sustained high read or write traffic. */
   boolean isHot(long regionId);
 
-  /** Regions with much traffic, by id; one whose reads two stores serve may be there twice. */
+  /**
+   * Returns the hot regions by id. A region may appear once for each store that serves its reads.
+   */
   List<HotRegion> hot(boolean writes);
 
-  /** A region's rates at its leader. */
+  /** Returns a region's rates at its leader. */
   Rates rates(long regionId, boolean writes);
 
-  /** What a region's replica on a store serves of its reads. */
+  /** Returns the read rates of a region's replica on the given store. */
   Rates reads(long regionId, long storeId);
 
-  /** What a store bears. */
+  /** Returns a store's total load for one kind of traffic. */
   Rates load(Aspect aspect, long storeId);
 }

@@ -4,7 +4,7 @@ package io.arrowraft.pd.flow;
 public record Rates(double bytes, double keys, double queries) {
   public static final Rates NONE = new Rates(0, 0, 0);
 
-  /** What traffic is measured by. */
+  /** A dimension in which traffic is measured. */
   public enum Measure {
     BYTES,
     KEYS,
@@ -24,7 +24,7 @@ public record Rates(double bytes, double keys, double queries) {
         bytes + times * other.bytes, keys + times * other.keys, queries + times * other.queries);
   }
 
-  /** A part of the way from these rates to others. */
+  /** Returns these rates moved towards {@code sample} by the fraction {@code part}. */
   Rates towards(Rates sample, double part) {
     return new Rates(
         bytes + part * (sample.bytes - bytes),
@@ -32,7 +32,7 @@ public record Rates(double bytes, double keys, double queries) {
         queries + part * (sample.queries - queries));
   }
 
-  /** Whether at least one of them reaches a floor and is well above the mean. */
+  /** Returns whether any rate reaches its floor and also exceeds {@code factor} times its mean. */
   boolean exceeds(Rates floor, Rates mean, double factor) {
     return (bytes >= floor.bytes && bytes > factor * mean.bytes)
         || (keys >= floor.keys && keys > factor * mean.keys)

@@ -10,14 +10,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Shares of the reads that followers serve, by region and store. A store names its busiest replicas
- * alone, so one that it does not name any more has cooled down.
+ * Read traffic served by followers, indexed by region and by store. A store reports only its
+ * busiest replicas, so a replica that is no longer reported has cooled down.
  */
 final class ReadShares {
-  /** Below this rate of everything a share is forgotten. */
+  /** An entry is removed when all of its rates fall below this value. */
   private static final double NOTHING = 0.5;
 
-  /** What one replica serves. */
+  /** The read traffic of one follower replica. */
   static final class Share {
     private final long regionId;
     private final long storeId;
@@ -51,13 +51,13 @@ final class ReadShares {
       return atNanos;
     }
 
-    /** Comes closer to what was reported. */
+    /** Updates the moving average with a reported sample. */
     void report(Rates sample, double part, long nowNanos) {
       rates = rates.towards(sample, part);
       atNanos = nowNanos;
     }
 
-    /** Takes over what another one served. */
+    /** Copies the rates and hot degree of another replica. */
     void inherit(Share other) {
       rates = other.rates;
       hits = other.hits;
@@ -83,13 +83,13 @@ final class ReadShares {
     regionsByStore.clear();
   }
 
-  /** The share of a replica, or null if it serves nothing. */
+  /** Returns the entry of a replica, or null if it serves no reads. */
   Share find(long regionId, long storeId) {
     Map<Long, Share> shares = byRegion.get(regionId);
     return shares == null ? null : shares.get(storeId);
   }
 
-  /** The same; begun if there is none. */
+  /** Returns the entry of a replica, creating it if necessary. */
   Share begin(long regionId, long storeId, long nowNanos) {
     regionsByStore.computeIfAbsent(storeId, id -> new TreeSet<>()).add(regionId);
     return byRegion
@@ -110,13 +110,13 @@ final class ReadShares {
     }
   }
 
-  /** All shares of a region. */
+  /** Returns all entries of a region. */
   List<Share> of(long regionId) {
     TreeMap<Long, Share> shares = byRegion.get(regionId);
     return shares == null ? List.of() : List.copyOf(shares.values());
   }
 
-  /** All shares of a store, by region. */
+  /** Returns all entries of a store, ordered by region id. */
   List<Share> on(long storeId) {
     List<Share> shares = new ArrayList<>();
     regionsByStore
@@ -125,7 +125,7 @@ final class ReadShares {
     return shares;
   }
 
-  /** All of them, by region. */
+  /** Returns all entries, ordered by region id. */
   List<Share> all() {
     return byRegion.values().stream().map(TreeMap::values).flatMap(Collection::stream).toList();
   }

@@ -1,18 +1,18 @@
 /**
- * Where the traffic is: rates per region and per store, decayed over time, from what region leaders
- * and stores report.
+ * Traffic statistics: exponentially decayed rates per region and per store, computed from region
+ * and store heartbeats.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>A store's load is the sum of what its regions contribute at this moment: when a leader
- *       moves, its rates move with it at the next report.
- *   <li>A read counts for the store that served it: the leader's, or a follower's that clients
- *       asked instead.
- *   <li>A region is hot only after several reports in a row say so, and cools down as slowly.
- *   <li>Taking a report costs the same however many regions there are.
+ *   <li>A store's load is the sum of its regions' current contributions. When a leader moves, its
+ *       rates move to the new store at the next heartbeat.
+ *   <li>A read is attributed to the store that served it, whether as leader or as follower.
+ *   <li>A region becomes hot only after several consecutive hot reports, and cools down at the same
+ *       pace.
+ *   <li>The cost of processing a report is independent of the number of regions.
  * </ol>
  *
- * <p>Threading: one thread at a time, that of the placement driver's event loop.
+ * <p>Threading: confined to the placement driver's event loop.
  */
 package io.arrowraft.pd.flow;

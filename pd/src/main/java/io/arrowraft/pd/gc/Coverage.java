@@ -8,21 +8,21 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Timestamps up to which locks are resolved, for each key: the highest that was said. The whole key
- * space is divided at all times; a key of which nothing was heard is at 0.
+ * Maps each key range to the highest timestamp up to which its locks are reported as resolved. The
+ * spans always cover the whole key space; unreported keys have timestamp 0.
  */
 final class Coverage {
   /**
-   * Above what any cluster's regions come to. Beyond it everything is forgotten and heard anew,
-   * which only makes garbage collection later.
+   * Larger than the region count of any expected cluster. At this limit all spans are discarded and
+   * rebuilt from new reports, which only delays garbage collection.
    */
   static final int SPANS_MAX = 200_000;
 
-  /** By where the span starts; it ends where the next one starts. */
+  /** Keyed by start key. Each span ends where the next one starts. */
   private final TreeMap<ByteString, Long> spans = new TreeMap<>(Keys.ORDER);
 
   /**
-   * A range of keys.
+   * A key range and the timestamp up to which its locks are resolved.
    *
    * @param end exclusive; empty for the end of the key space
    */
@@ -32,14 +32,14 @@ final class Coverage {
     spans.put(ByteString.EMPTY, 0L);
   }
 
-  /** Forgets everything. */
+  /** Resets the whole key space to timestamp 0. */
   void reset() {
     spans.clear();
     spans.put(ByteString.EMPTY, 0L);
   }
 
   /**
-   * Raises a range.
+   * Raises the timestamp of a range to at least {@code resolved}.
    *
    * @param end exclusive; empty for the end of the key space
    */
@@ -63,7 +63,10 @@ final class Coverage {
     spans.putIfAbsent(key, spans.floorEntry(key).getValue());
   }
 
-  /** Neighbours that are equally far are one: what is kept is bounded by the number of regions. */
+  /**
+   * Merges adjacent spans with equal timestamps, so that the span count is bounded by the region
+   * count.
+   */
   private void join(ByteString start, ByteString end) {
     ByteString at = start;
     while (at != null && (end.isEmpty() || Keys.compare(at, end) <= 0)) {
@@ -75,7 +78,7 @@ final class Coverage {
     }
   }
 
-  /** How far the whole key space is. */
+  /** Returns the lowest timestamp across the whole key space. */
   long lowest() {
     long lowest = -1L;
     for (long resolved : spans.values()) {
@@ -84,7 +87,7 @@ final class Coverage {
     return lowest;
   }
 
-  /** Spans that are not as far as {@code target}, in key order. */
+  /** Returns the spans whose timestamp is below {@code target}, in key order. */
   List<Span> behind(long target, int limit) {
     List<Span> behind = new ArrayList<>();
     for (Map.Entry<ByteString, Long> span : spans.entrySet()) {

@@ -22,7 +22,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Chooses targets, listens to stores, and moves the safe point. On the event loop. */
+/**
+ * Chooses GC targets, processes the stores' lock resolution reports, and advances the safe point.
+ * Confined to the event loop.
+ */
 public final class GarbageCollection {
   private static final Logger LOG = LoggerFactory.getLogger(GarbageCollection.class);
 
@@ -33,7 +36,7 @@ public final class GarbageCollection {
   private final Supplier<CompletableFuture<Long>> timestamps;
   private final Coverage coverage = new Coverage();
 
-  /** Of a leadership: what was begun in another one changes nothing any more. */
+  /** Incremented for each leadership, so that callbacks from an earlier one are ignored. */
   private long generation;
 
   private boolean choosing;
@@ -42,26 +45,28 @@ public final class GarbageCollection {
   private long chosenAtNanos;
 
   /**
-   * Where garbage collection is.
+   * The current progress of garbage collection.
    *
-   * @param target up to which locks are to be resolved
-   * @param safePoint below which nobody reads
-   * @param collectable at which old versions may be removed
-   * @param endBefore transactions that started before this are ended, so that none holds the safe
-   *     point for ever
+   * @param target timestamp up to which locks must be resolved
+   * @param safePoint timestamp below which reads are rejected
+   * @param collectable timestamp up to which old versions may be removed
+   * @param endBefore transactions that started before this timestamp are aborted, so that none
+   *     blocks the safe point indefinitely
    */
   public record Progress(long target, long safePoint, long collectable, long endBefore) {}
 
   /**
-   * Keys whose locks are not resolved up to the target.
+   * A key range whose locks are not yet resolved up to the target.
    *
    * @param end exclusive; empty for the end of the key space
-   * @param resolved up to where they are; 0: nobody has said
+   * @param resolved timestamp up to which the locks are resolved, or 0 if not reported
    */
   public record Lag(ByteString start, ByteString end, long resolved) {}
 
   /**
-   * @param timestamps gives out a timestamp of the present
+   * Creates the coordinator.
+   *
+   * @param timestamps allocates a current timestamp
    */
   public GarbageCollection(
       PdState state,
@@ -76,7 +81,9 @@ public final class GarbageCollection {
     this.timestamps = timestamps;
   }
 
-  /** Begins anew: a leadership begins. Stores say again what they have said. */
+  /**
+   * Resets the in-memory state when this member becomes leader. Stores then resend their reports.
+   */
   public void reset() {
     generation++;
     coverage.reset();
@@ -85,7 +92,7 @@ public final class GarbageCollection {
     chosen = false;
   }
 
-  /** Chooses a target if one is due. */
+  /** Chooses a new target if the run interval has elapsed. */
   public void round() {
     ScheduleConfig config = settings.config();
     if (choosing || !config.get(ClusterSettings.GC_ENABLE)) {
@@ -104,7 +111,10 @@ public final class GarbageCollection {
         .whenComplete((result, failure) -> chose(begun, failure));
   }
 
-  /** The claim of the garbage collector itself keeps others from claiming what is below. */
+  /**
+   * Proposes the target as the garbage collector's service safe point, which prevents other
+   * services from registering a lower one.
+   */
   private CompletableFuture<PdResult> choose(long now, long lifeMillis) {
     long wish = Timestamps.of(Math.max(0, Timestamps.physicalMillis(now) - lifeMillis), 0);
     return log.propose(
@@ -113,8 +123,9 @@ public final class GarbageCollection {
   }
 
   /**
-   * Moves the safe point as somebody else wishes, but not past a living claim. The wish becomes the
-   * garbage collector's own claim first, so that nobody can claim what is below meanwhile.
+   * Advances the safe point on external request, but not past an unexpired service safe point. The
+   * requested value first becomes the garbage collector's own service safe point, so that no lower
+   * one can be registered concurrently.
    */
   public CompletableFuture<PdResult> advanceTo(long safePoint) {
     return log.propose(
@@ -146,9 +157,9 @@ public final class GarbageCollection {
   }
 
   /**
-   * A store has said how far its regions are, among them perhaps some that have been merged since.
-   * Of a range that overlaps with an earlier one of the same report only the rest counts, so that
-   * it costs no more than the others.
+   * Records the ranges in which a store has resolved locks, which may include regions that have
+   * since been merged. If a range overlaps an earlier one in the same report, only the remainder is
+   * counted, so that overlaps add no processing cost.
    */
   public void report(List<ResolvedRange> resolved) {
     List<ResolvedRange> inOrder = new ArrayList<>(resolved);
@@ -192,14 +203,17 @@ public final class GarbageCollection {
             });
   }
 
-  /** Where garbage collection is now. */
+  /** Returns the current progress of garbage collection. */
   public Progress progress() {
     long safePoint = state.safePoint();
     return new Progress(
         target(), safePoint, min(safePoint, coverage.lowest()), endBefore(settings.config()));
   }
 
-  /** At most the target: what is younger than the life time of versions is always waited for. */
+  /**
+   * Returns the start timestamp below which transactions are aborted. It never exceeds the target,
+   * so transactions younger than the GC life time are never aborted.
+   */
   private long endBefore(ScheduleConfig config) {
     Duration patience =
         config
@@ -209,14 +223,17 @@ public final class GarbageCollection {
     return Timestamps.of(Math.max(0, Timestamps.physicalMillis(target()) - millis), 0);
   }
 
-  /** What keeps the safe point from the target, in key order. */
+  /** Returns the ranges that keep the safe point from reaching the target, in key order. */
   public List<Lag> lagging(int limit) {
     return coverage.behind(target(), limit).stream()
         .map(span -> new Lag(span.start(), span.end(), span.resolved()))
         .toList();
   }
 
-  /** The lowest claim; or the safe point, where somebody has moved that past all claims. */
+  /**
+   * Returns the lowest service safe point, or the GC safe point if that was advanced past all of
+   * them.
+   */
   private long target() {
     long claimed = state.lowestHold().map(ServiceHold::safePoint).orElse(0L);
     return Long.compareUnsigned(claimed, state.safePoint()) >= 0 ? claimed : state.safePoint();

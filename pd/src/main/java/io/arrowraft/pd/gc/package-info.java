@@ -1,25 +1,26 @@
 /**
- * Up to where old versions may be removed.
+ * Coordinates garbage collection by determining the timestamp up to which old versions may be
+ * removed.
  *
- * <p>Three timestamps follow one another. The <em>target</em> is where garbage collection wants to
- * go: the present less the life time of versions, held back by services. Stores resolve the locks
- * of transactions that started at or before it and report the ranges that are done. When reports
- * cover the whole key space, the <em>safe point</em> moves to the lowest of them: below it stores
- * refuse reads. What is <em>collectable</em> is never above the safe point nor above the lowest
- * report.
+ * <p>Three timestamps advance in sequence. The <em>target</em> is the current time minus the GC
+ * life time, limited by service safe points. Stores resolve the locks of transactions that started
+ * at or before the target and report the completed ranges. When the reports cover the whole key
+ * space, the <em>safe point</em> advances to the lowest reported timestamp, and stores reject reads
+ * below it. The <em>collectable</em> timestamp never exceeds the safe point or the lowest report.
  *
  * <ol>
- *   <li>Target and safe point never go back; both are in the replicated state, the target as the
- *       claim of the garbage collector itself.
- *   <li>The target is never above the claim of a service that has not expired, and a claim below
- *       the target is refused.
- *   <li>The garbage collector moves the safe point only over locks that are resolved everywhere. If
- *       somebody else moves it ({@code UpdateGCSafePoint}), nothing is collected before the locks
- *       below are resolved.
- *   <li>Reports are facts that stay true, so they are kept for each key at the highest that was
- *       heard. They are lost with the leadership; stores repeat them until they are collectable.
+ *   <li>The target and the safe point never decrease. Both are in the replicated state; the target
+ *       is stored as the garbage collector's own service safe point.
+ *   <li>The target never exceeds an unexpired service safe point, and a service safe point below
+ *       the target is rejected.
+ *   <li>The garbage collector advances the safe point only after the locks below it are resolved
+ *       everywhere. If an external client advances it ({@code UpdateGCSafePoint}), nothing is
+ *       collected until those locks are resolved.
+ *   <li>A report never becomes invalid, so the highest reported timestamp is kept for each key.
+ *       Reports are lost on a leader change; stores resend them until they are collectable.
  * </ol>
  *
- * <p>Threading: the placement driver's event loop. See docs/decisions/0001 of this module.
+ * <p>Threading: confined to the placement driver's event loop. See docs/decisions/0001 of this
+ * module.
  */
 package io.arrowraft.pd.gc;

@@ -8,14 +8,17 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Body of a request, as JSON. Whatever is wrong with it is said in words. */
+/**
+ * A JSON request body. Accessors throw an exception with a descriptive message if a field is
+ * invalid.
+ */
 record Body(JsonNode node, String example) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
-   * Reads an object.
+   * Parses a JSON object.
    *
-   * @param example shown to whoever got it wrong
+   * @param example a valid body to include in error messages
    */
   static Body object(String text, String example) {
     JsonNode node = parse(text, example);
@@ -39,7 +42,7 @@ record Body(JsonNode node, String example) {
     return node.hasNonNull(name);
   }
 
-  /** An id, which is above 0. */
+  /** Returns a required field as an id, which must be positive. */
   long id(String name) {
     JsonNode value = required(name);
     if (!value.canConvertToLong() || value.asLong() <= 0) {
@@ -87,7 +90,7 @@ record Body(JsonNode node, String example) {
     return texts;
   }
 
-  /** Keys, which are written in hexadecimal. */
+  /** Returns a field as a list of keys, decoded from hexadecimal. */
   List<ByteString> keys(String name) {
     List<ByteString> keys = new ArrayList<>();
     for (String hex : texts(name)) {

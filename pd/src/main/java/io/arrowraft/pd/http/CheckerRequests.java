@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.pd.schedule.CheckerPauses;
 import java.time.Duration;
 
-/** Requests to pause a checker. */
+/** Parses requests to pause a checker. */
 final class CheckerRequests {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** No import lasts longer, and a forgotten pause should end. */
+  /** Maximum pause. Long enough for any import, but ensures that a forgotten pause expires. */
   private static final long SECONDS_MAX = Duration.ofDays(1).toSeconds();
 
   private CheckerRequests() {}
@@ -23,7 +23,7 @@ final class CheckerRequests {
     return name;
   }
 
-  /** What {@code {"delay":300}} asks for, in seconds. */
+  /** Parses the pause duration, in seconds, from a body such as {@code {"delay":300}}. */
   static Duration delay(String body) {
     JsonNode delay;
     try {

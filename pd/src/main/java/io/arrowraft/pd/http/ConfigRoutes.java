@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Shows the settings in PD's format, and changes them online. */
+/** HTTP routes that return the settings in PD's format and change them online. */
 final class ConfigRoutes {
   private static final String EXAMPLE = "{\"leader-schedule-limit\":4}";
 
@@ -62,7 +62,10 @@ final class ConfigRoutes {
         .put("cluster-version", version);
   }
 
-  /** PD shows durations as Go does, and lists outside {@code security} as comma-separated text. */
+  /**
+   * Formats a value as PD does: durations in Go syntax, and lists outside {@code security} as
+   * comma-separated strings.
+   */
   private static JsonNode value(Configuration values, Setting<?> setting) {
     Object value = values.get(setting);
     if (value instanceof Duration duration) {

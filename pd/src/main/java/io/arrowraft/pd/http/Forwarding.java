@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Passes to the leader what only the leader can answer. What it cannot pass on is answered here,
- * where it is refused with the reason.
+ * Forwards leader-only HTTP requests to the leader. If no other member is known to be the leader,
+ * the request is handled locally, where a follower rejects it with the reason.
  */
 final class Forwarding {
   private static final List<String> API = List.of("pd", "api", "v1");
 
-  /** What every member answers for itself, as long as it is only a question. */
+  /** Paths that every member serves locally for GET and HEAD requests. */
   private static final Set<String> ANSWERED_BY_ALL = Set.of("members", "health", "version", "ping");
 
   private final MemberCalls members;

@@ -9,8 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Gauges of how far behind the present garbage collection is, brought up to date before each
- * scrape.
+ * Gauges for the lag of garbage collection behind the current time, refreshed before each scrape.
  */
 final class GcGauges {
   private final AtomicLong targetLag;

@@ -18,12 +18,12 @@ import io.arrowraft.runtime.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** HTTP routes of garbage collection: how far it is, and who holds it back. */
+/** HTTP routes for garbage collection progress and service safe points. */
 final class GcRoutes {
   private static final int LAGGING_SHOWN_MAX = 16;
   private static final String SKIP_EXAMPLE = "{\"tso\":\"460000000000000000\"}";
 
-  /** As in PD; who needs more says so. */
+  /** Maximum timestamp jump without {@code force-use-larger}, as in PD. */
   private static final Duration SKIP_MAX = Duration.ofHours(24);
 
   private final LeaderState leader;
@@ -103,8 +103,8 @@ final class GcRoutes {
   }
 
   /**
-   * Timestamps begin after one that the caller names: the way out where a safe point lies in the
-   * future, since stores may have removed what is below it.
+   * Advances the timestamp oracle past the given timestamp. This is the way to recover from a safe
+   * point in the future, because stores may already have removed the versions below it.
    */
   private CompletionStage<HttpAnswer> skipTo(Body body) {
     long to = Timestamps.physicalMillis(Paths.number("tso", body.text("tso"))) + 1;

@@ -15,7 +15,7 @@ import io.arrowraft.rpc.http.HttpRoutes;
 import java.util.List;
 import java.util.Optional;
 
-/** HTTP routes of hot regions and stores: where the traffic is. */
+/** HTTP routes for hot regions and per-store traffic. */
 final class HotRoutes {
   private final LeaderState leader;
   private final HttpTasks tasks;
@@ -38,7 +38,7 @@ final class HotRoutes {
             (request, parts) -> tasks.leading(this::stores, all -> all));
   }
 
-  /** Regions that bear much, by the stores of those that lead, and of all peers. */
+  /** Returns the hot regions, grouped both by leader store and by peer store. */
   private JsonNode regions(boolean writes) {
     ObjectNode root = Json.object();
     ObjectNode asLeader = root.putObject("as_leader");

@@ -16,7 +16,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Looks on the loop, and writes the answer on the pool. */
+/**
+ * Runs HTTP handlers: reads the state on the event loop, then builds the response on the worker
+ * pool.
+ */
 final class HttpTasks {
   private static final String NOT_LEADER = "this member of the placement driver does not lead";
   private static final int QUEUED_CHANGES_MAX = 1024;
@@ -25,7 +28,7 @@ final class HttpTasks {
   private final EventLoop loop;
   private final Executor pool;
 
-  /** The running change, followed by those that wait for it. Owned by the loop. */
+  /** The running change, followed by the queued ones. Owned by the event loop. */
   private final Queue<Runnable> changes = new ArrayDeque<>();
 
   HttpTasks(LeaderState leader, EventLoop loop, Executor pool) {
@@ -34,22 +37,22 @@ final class HttpTasks {
     this.pool = pool;
   }
 
-  /** What every member answers. */
+  /** Runs a query that any member can serve. */
   <T> CompletionStage<HttpAnswer> always(Supplier<T> look, Function<T, JsonNode> form) {
     return plain(look, seen -> json(form.apply(seen)));
   }
 
-  /** The same without JSON. */
+  /** Like {@link #always}, but for a response that is not JSON. */
   <T> CompletionStage<HttpAnswer> plain(Supplier<T> look, Function<T, HttpAnswer> form) {
     return run(false, look, form);
   }
 
-  /** What only the leader answers. */
+  /** Runs a query that only the leader can serve. */
   <T> CompletionStage<HttpAnswer> leading(Supplier<T> look, Function<T, JsonNode> form) {
     return run(true, look, seen -> json(form.apply(seen)));
   }
 
-  /** What only the leader answers, if it is there. */
+  /** Runs a leader-only lookup and responds with 404 if the result is empty. */
   <T> CompletionStage<HttpAnswer> found(
       Supplier<Optional<T>> look, Function<T, JsonNode> form, String otherwise) {
     return run(
@@ -60,7 +63,7 @@ final class HttpTasks {
                 .orElseGet(() -> HttpAnswer.error(404, otherwise)));
   }
 
-  /** A change that takes its time; begins on the loop. */
+  /** An asynchronous change, started on the event loop. */
   @FunctionalInterface
   interface Change<T> {
     CompletionStage<T> begin();

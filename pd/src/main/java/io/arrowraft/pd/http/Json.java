@@ -9,7 +9,7 @@ import java.math.MathContext;
 import java.time.Duration;
 import java.util.HexFormat;
 
-/** JSON forms of values, as PD writes them. */
+/** Formats JSON values in the same way as PD. */
 final class Json {
   private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
 
@@ -19,7 +19,7 @@ final class Json {
     return JsonNodeFactory.instance.objectNode();
   }
 
-  /** An id of 64 bits without a sign. */
+  /** Converts an unsigned 64-bit value to a non-negative number. */
   static BigInteger unsigned(long value) {
     return new BigInteger(Long.toUnsignedString(value));
   }
@@ -28,7 +28,7 @@ final class Json {
     return HexFormat.of().withUpperCase().formatHex(key.toByteArray());
   }
 
-  /** An amount with four digits and a unit, such as {@code 931.3GiB}. */
+  /** Formats a byte count with four significant digits and a unit, such as {@code 931.3GiB}. */
   static String amount(long bytes) {
     double value = bytes;
     int unit = 0;
@@ -40,7 +40,7 @@ final class Json {
         + UNITS[unit];
   }
 
-  /** A time span such as {@code 1h2m3s}. */
+  /** Formats a duration like {@code 1h2m3s}. */
   static String span(Duration span) {
     StringBuilder text = new StringBuilder();
     if (span.toHours() > 0) {

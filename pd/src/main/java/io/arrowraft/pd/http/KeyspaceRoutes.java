@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Keyspaces of API V2, at PD's paths. */
+/** HTTP routes for API V2 keyspaces, with the same paths as PD. */
 final class KeyspaceRoutes {
   private static final String PATH = "/pd/api/v2/keyspaces";
 

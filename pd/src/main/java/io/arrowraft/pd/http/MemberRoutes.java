@@ -24,7 +24,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The paths about members: who is there, who is well, who leads, who shall. */
+/**
+ * HTTP routes for listing and removing members, checking their health, and transferring leadership.
+ */
 final class MemberRoutes {
   private static final String API = "/pd/api/v1";
   private static final String VERSION = ProtocolVersion.CURRENT.toString();

@@ -9,7 +9,7 @@ import io.arrowraft.pd.operator.Step;
 import java.time.Instant;
 import java.util.List;
 
-/** Operators as PD shows them: a sentence each, or as objects where the caller asks for that. */
+/** Formats operators as PD does: as one-line descriptions or, on request, as JSON objects. */
 final class OperatorJson {
   private OperatorJson() {}
 

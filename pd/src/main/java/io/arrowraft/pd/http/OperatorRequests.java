@@ -21,9 +21,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Operators that people ask for, under the names that PD gave them. */
+/** Creates operators from administrative requests, using PD's operator names. */
 final class OperatorRequests {
-  /** An example for each name, shown to whoever gets one wrong. */
+  /** An example request for each operator name, included in error messages. */
   static final Map<String, String> EXAMPLES = examples();
 
   private static final List<String> ROLES = List.of("leader", "follower", "voter", "learner");
@@ -69,10 +69,10 @@ final class OperatorRequests {
   }
 
   /**
-   * Begins what is asked for.
+   * Starts the requested operators.
    *
-   * @return what was begun, in words, or how much of it
-   * @throws IllegalArgumentException if it makes no sense, in words for whoever asked
+   * @return a confirmation message or, for a bulk scatter, a summary of how much was started
+   * @throws IllegalArgumentException if the request is invalid, with a message for the caller
    */
   CompletableFuture<JsonNode> begin() {
     String name = body.text("name");
@@ -133,7 +133,9 @@ final class OperatorRequests {
     return change(region, "admin-promote-learner").role(store, PeerRole.Voter).build();
   }
 
-  /** Peers on exactly the stores that are named, in the roles that are named with them. */
+  /**
+   * Builds an operator that places the peers on exactly the listed stores, with the listed roles.
+   */
   private Operator transferRegion(RegionInfo region) {
     List<Long> wanted = body.ids("to_store_ids");
     List<String> roles = body.texts("peer_roles");
@@ -163,7 +165,9 @@ final class OperatorRequests {
     return change.build();
   }
 
-  /** Whether the peer that leads is to be a follower, and nobody else is named as the leader. */
+  /**
+   * Returns whether the request makes the current leader a follower without naming a new leader.
+   */
   private static boolean mustFollow(RegionInfo region, List<Long> wanted, List<String> roles) {
     int place = wanted.indexOf(region.leaderStore());
     return place >= 0
@@ -245,7 +249,7 @@ final class OperatorRequests {
     leader.advance(operator.regionId());
   }
 
-  /** Why a region cannot be worked on, in words. */
+  /** Returns an error message that explains why no operator can be started for a region. */
   static String busy(LeaderState leader, long region) {
     return leader
         .controller()

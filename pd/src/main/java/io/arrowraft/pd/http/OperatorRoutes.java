@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The operators that run and that have run, and those that people want; and the checkers. */
+/** HTTP routes for listing, creating and cancelling operators, and for pausing checkers. */
 final class OperatorRoutes {
   private final LeaderState leader;
   private final EventLoop loop;

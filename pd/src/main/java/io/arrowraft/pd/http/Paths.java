@@ -1,6 +1,6 @@
 package io.arrowraft.pd.http;
 
-/** Parts of paths and queries. */
+/** Helpers for HTTP paths and query parameters. */
 final class Paths {
   static final String API = "/pd/api/v1";
 

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 
-/** The state of the cluster as gauges that are brought up to date before each scrape. */
+/** Gauges for the cluster state, refreshed before each scrape. */
 final class PdGauges {
   private static final List<String> STATES =
       List.of("Up", "Disconnected", "Down", "Offline", "Tombstone");
@@ -88,7 +88,7 @@ final class PdGauges {
     }
   }
 
-  /** Takes note of how many operators have ended in which way. */
+  /** Updates the counts of finished operators by final status. */
   void refreshEnded(ToLongFunction<OperatorStatus> count) {
     ended.forEach((status, value) -> value.set(count.applyAsLong(status)));
   }

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Answers what operators ask one member of the placement driver, and does what they want. */
+/** Serves the administrative HTTP API of one placement driver member. */
 public final class PdHttp implements HttpHandler {
   private static final String VERSION = ProtocolVersion.CURRENT.toString();
 
@@ -38,9 +38,11 @@ public final class PdHttp implements HttpHandler {
   private final HttpRoutes routes;
 
   /**
-   * @param members asked about themselves, and who else there is to ask
-   * @param loop owns {@code leader}
-   * @param pool writes the answers; refuses when it is full
+   * Creates the handler and registers all routes.
+   *
+   * @param members provides the member list and calls to other members
+   * @param loop event loop that owns {@code leader}
+   * @param pool executor that writes the responses; rejects tasks when it is full
    */
   public PdHttp(
       PdConfig config,
@@ -77,7 +79,7 @@ public final class PdHttp implements HttpHandler {
     return forwarding.handle(request, routes);
   }
 
-  /** Answers here whatever it is: for questions that another member has passed on. */
+  /** Returns a handler that never forwards, for requests already forwarded by another member. */
   public HttpHandler direct() {
     return routes;
   }
@@ -115,7 +117,7 @@ public final class PdHttp implements HttpHandler {
     return status;
   }
 
-  /** What the leader knows at one moment. */
+  /** A snapshot of the leader's state for computing metrics. */
   private record Picture(
       boolean serving,
       List<StoreStatus> stores,

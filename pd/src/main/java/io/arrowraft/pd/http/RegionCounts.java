@@ -3,7 +3,7 @@ package io.arrowraft.pd.http;
 import io.arrowraft.pd.region.RegionInfo;
 import java.util.List;
 
-/** Counts of regions: all of them, and those that something is wrong with. */
+/** Counts all regions, and the unhealthy ones by kind of problem. */
 final class RegionCounts {
 
   private final long regions;
@@ -13,7 +13,9 @@ final class RegionCounts {
   private long withMissingPeers;
 
   /**
-   * @param replicas peers that each region should have
+   * Counts the given regions.
+   *
+   * @param replicas required number of peers per region
    */
   RegionCounts(List<RegionInfo> all, int replicas) {
     regions = all.size();

@@ -9,14 +9,14 @@ import io.arrowraft.proto.metapb.PeerRole;
 import io.arrowraft.proto.pdpb.PeerStats;
 import java.util.List;
 
-/** A region as PD shows it. */
+/** Formats regions as JSON in PD's format. */
 final class RegionJson {
   private RegionJson() {}
 
   /**
-   * Several regions.
+   * Formats a list of regions.
    *
-   * @param count how many there are in all
+   * @param count total number of matching regions, which may exceed the length of the list
    */
   static ObjectNode list(long count, List<RegionInfo> regions) {
     ObjectNode root = Json.object().put("count", count);

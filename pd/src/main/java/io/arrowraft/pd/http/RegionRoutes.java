@@ -26,16 +26,19 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The regions: by id, by key, of a store, the largest, and those with something wrong. */
+/**
+ * HTTP routes for looking up regions by id, key or store, and for listing the top or unhealthy
+ * ones.
+ */
 final class RegionRoutes {
   private static final int REGIONS_DEFAULT = 10_000;
   private static final int REGIONS_MAX = 100_000;
   private static final int TOP_DEFAULT = 16;
 
   /**
-   * What a check compares regions with.
+   * The expected placement that region checks compare against.
    *
-   * @param offline stores that are being emptied
+   * @param offline stores that are being drained
    */
   private record Norm(PlacementRules rules, Set<Long> offline) {
     int replicas(RegionInfo region) {
@@ -208,7 +211,7 @@ final class RegionRoutes {
         "there is no region " + Long.toUnsignedString(id));
   }
 
-  /** As PD's clients mean it: below 0 is no limit, 0 or nothing leaves it to the server. */
+  /** Parses the limit as PD does: negative means unlimited, and 0 or absent selects the default. */
   private static long limit(HttpRequest request, int otherwise) {
     String text = request.parameter("limit").orElse("0");
     if (text.startsWith("-")) {

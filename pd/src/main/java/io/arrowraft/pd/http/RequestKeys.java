@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * Keys in requests. A key in a path is percent-encoded bytes, or hexadecimal digits where the query
- * says {@code format=hex}, which is also how answers write keys.
+ * Parses keys in HTTP requests. A key in a path is percent-encoded, or hexadecimal if the query has
+ * {@code format=hex}. Responses use hexadecimal.
  */
 final class RequestKeys {
   private static final String HEX = "hex";
@@ -19,7 +19,7 @@ final class RequestKeys {
     if (request.parameter("format").filter(HEX::equals).isPresent()) {
       return hex(segment);
     }
-    // One character a byte, so that any bytes come through.
+    // ISO-8859-1 maps each byte to one character, so arbitrary bytes are preserved.
     String decoded = URLDecoder.decode(segment, StandardCharsets.ISO_8859_1);
     return ByteString.copyFrom(decoded, StandardCharsets.ISO_8859_1);
   }

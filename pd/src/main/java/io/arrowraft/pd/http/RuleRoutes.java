@@ -17,7 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Placement rules: showing, setting and removing them. */
+/** HTTP routes for reading, setting and deleting placement rules. */
 final class RuleRoutes {
   private static final String EXAMPLE =
       "{\"group_id\":\"pd\",\"id\":\"default\",\"role\":\"voter\",\"count\":3}";

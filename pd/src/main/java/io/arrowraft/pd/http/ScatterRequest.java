@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Spreads regions that are named or lie in a range. Those that cannot be moved at the moment are
- * tried again after a while, a limited number of times; the answer says how many remain. On the
- * placement driver's loop, a few regions at a time.
+ * Scatters a list or key range of regions. Regions that cannot currently be moved are retried with
+ * backoff a limited number of times, and the response reports the percentage processed. Runs in
+ * small batches on the placement driver's event loop.
  */
 final class ScatterRequest {
   private static final int REGIONS_MAX = 10_000;
@@ -38,7 +38,9 @@ final class ScatterRequest {
   private int retries;
 
   /**
-   * @throws IllegalArgumentException if the request makes no sense, in words for whoever asked
+   * Parses a scatter request.
+   *
+   * @throws IllegalArgumentException if the request is invalid, with a message for the caller
    */
   ScatterRequest(LeaderState leader, EventLoop loop, Body body) {
     this.leader = leader;
@@ -67,7 +69,10 @@ final class ScatterRequest {
     return leader.regions().scan(start, end, REGIONS_MAX + 1).stream().map(RegionInfo::id).toList();
   }
 
-  /** Begins, and answers when all regions have been seen to or given up. */
+  /**
+   * Starts scattering. The future completes when every region has been processed or has exhausted
+   * its retries.
+   */
   CompletableFuture<JsonNode> begin() {
     run();
     return answer;

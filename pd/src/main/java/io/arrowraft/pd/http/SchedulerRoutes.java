@@ -12,7 +12,7 @@ import io.arrowraft.rpc.http.HttpRoutes;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The schedulers: which run, with which settings, and which rest. */
+/** HTTP routes for listing, adding, removing, configuring and pausing schedulers. */
 final class SchedulerRoutes {
   private static final String EXAMPLE = "{\"name\":\"evict-leader-scheduler\",\"store_id\":1}";
 

@@ -12,13 +12,15 @@ import io.arrowraft.proto.pdpb.StoreStats;
 import java.time.Duration;
 import java.time.Instant;
 
-/** A store as PD shows it. */
+/** Formats stores as JSON in PD's format. */
 final class StoreJson {
   private final ScheduleConfig config;
   private final long nowMillis;
 
   /**
-   * @param config tells when a silent store is disconnected and when it is down
+   * Creates a formatter.
+   *
+   * @param config provides the heartbeat timeouts after which a store is disconnected or down
    */
   StoreJson(ScheduleConfig config, long nowMillis) {
     this.config = config;
@@ -98,7 +100,7 @@ final class StoreJson {
     }
   }
 
-  /** Up, Disconnected, Down, Offline or Tombstone. */
+  /** Returns the store's state name: Up, Disconnected, Down, Offline or Tombstone. */
   static String stateName(StoreStatus store, ScheduleConfig config) {
     if (store.meta().getState() != StoreState.Up) {
       return store.meta().getState().name();

@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** The stores: what they are, what they hold, and what is to become of them. */
+/** HTTP routes for listing stores and changing their state, labels, weights and limits. */
 final class StoreRoutes {
   private static final String LIMIT_EXAMPLE = "{\"type\":\"add-peer\",\"rate\":30}";
 
@@ -206,7 +206,9 @@ final class StoreRoutes {
   }
 
   /**
-   * @param ids stores that are meant; none: all, and those that come later too
+   * Sets the rate limit for adding or removing peers.
+   *
+   * @param ids the affected stores; empty for all stores, including future ones
    */
   private CompletionStage<HttpAnswer> limit(List<Long> ids, Body body) {
     double rate = body.number("rate", 0);

@@ -1,19 +1,19 @@
 /**
- * What operators ask the placement driver over HTTP on its client port: the paths under {@code
- * /pd/api/v1} and the names of fields that PD gave them, {@code /health} and {@code /metrics}.
+ * Serves the placement driver's administrative HTTP API on its client port: {@code /pd/api/v1} with
+ * PD-compatible paths and field names, {@code /health} and {@code /metrics}.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>State is read on the placement driver's event loop, and only copied there; JSON is written
- *       on a pool of its own, which refuses with 503 when it is full.
- *   <li>What only the leader knows is refused with 503 by a member that does not lead. Members,
- *       health, version and metrics are answered by every member.
- *   <li>Lists are bounded unless a caller asks for no limit; {@code count} tells how many there are
- *       in all.
- *   <li>Sizes of regions are MiB, as in PD; an amount with a unit is text.
+ *   <li>The placement driver's event loop only reads and copies state. JSON is serialised on a
+ *       separate pool, and requests are rejected with 503 when that pool is full.
+ *   <li>A follower that handles a leader-only request locally rejects it with 503. Every member
+ *       serves members, health, version and metrics.
+ *   <li>Lists are limited in length unless the caller disables the limit. {@code count} gives the
+ *       total number of items.
+ *   <li>Region sizes are in MiB, as in PD. A quantity with a unit is a string.
  * </ol>
  *
- * <p>Threading: any thread may ask; see the first invariant.
+ * <p>Threading: requests may arrive on any thread; see the first invariant.
  */
 package io.arrowraft.pd.http;

@@ -9,7 +9,10 @@ import io.arrowraft.proto.keyspacepb.KeyspaceMeta;
 import io.arrowraft.proto.keyspacepb.KeyspaceState;
 import java.util.TreeMap;
 
-/** A keyspace as JSON, in PD's words: so it is stored, and so operators see it. */
+/**
+ * Converts keyspaces to and from JSON with PD's field names. The same format is used for storage
+ * and for the HTTP API.
+ */
 public final class KeyspaceJson {
   private static final ObjectMapper JSON = new ObjectMapper();
 

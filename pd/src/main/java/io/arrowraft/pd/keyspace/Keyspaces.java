@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The keyspaces of a cluster that speaks API V2. */
+/** Manages the keyspaces of a cluster that uses API V2. */
 public final class Keyspaces {
-  /** Three bytes of each key. */
+  /** The keyspace id occupies three bytes of each key. */
   private static final int ID_MAX = 0xFF_FFFF;
 
   private static final String NAME = "[-A-Za-z0-9_]{1,20}";
@@ -32,7 +32,7 @@ public final class Keyspaces {
   private final TimeSource time;
   private final List<Consumer<KeyspaceMeta>> watchers = new ArrayList<>();
 
-  /** The last change that was begun: the next one has to see what came of it. */
+  /** The most recently started change. The next change waits for it in order to see its result. */
   private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
   public Keyspaces(PdState state, StateLog log, TimeSource time) {
@@ -41,12 +41,12 @@ public final class Keyspaces {
     this.time = time;
   }
 
-  /** Whether a record of the replicated settings holds a keyspace. */
+  /** Returns whether a record of the replicated settings holds a keyspace. */
   public static boolean isKeyspace(String record) {
     return record.startsWith(SETTING);
   }
 
-  /** All of them, by id. */
+  /** Returns all keyspaces, ordered by id. */
   public List<KeyspaceMeta> all() {
     return all(state);
   }
@@ -59,8 +59,8 @@ public final class Keyspaces {
   }
 
   /**
-   * Where regions have to end: no region belongs to two keyspaces. client-rust counts on it, since
-   * a scan of its begins anew behind a region that has no end.
+   * Returns the keys at which regions must be split so that no region spans two keyspaces.
+   * client-rust depends on this, because its scan restarts after a region with no end key.
    */
   public static List<ByteString> borders(PdState state) {
     if (state.apiVersion() != 2) {
@@ -76,9 +76,9 @@ public final class Keyspaces {
     return borders;
   }
 
-  /** The first key of a keyspace, as it is in regions. */
+  /** Returns the first key of a keyspace, encoded as a region boundary. */
   private static ByteString border(char kind, int id) {
-    // One past the last id carries into the kind, as in a number.
+    // For the maximum id plus one, the addition carries into the prefix byte.
     byte[] key = ByteBuffer.allocate(Integer.BYTES).putInt((kind << 24) + id).array();
     return ByteString.copyFrom(Memcomparable.encode(Bytes.wrap(key)));
   }
@@ -92,9 +92,10 @@ public final class Keyspaces {
   }
 
   /**
-   * Makes a keyspace.
+   * Creates a keyspace.
    *
-   * @return fails with {@link IllegalArgumentException} if there cannot be one of this name
+   * @return a future that fails with {@link IllegalArgumentException} if the keyspace cannot be
+   *     created with this name
    */
   public CompletableFuture<KeyspaceMeta> create(String name, Map<String, String> config) {
     return next(
@@ -125,9 +126,10 @@ public final class Keyspaces {
   }
 
   /**
-   * Brings a keyspace into another state.
+   * Changes the state of a keyspace.
    *
-   * @return fails with {@link IllegalArgumentException} if there is no such way
+   * @return a future that fails with {@link IllegalArgumentException} if the transition is not
+   *     allowed
    */
   public CompletableFuture<KeyspaceMeta> change(int id, KeyspaceState next) {
     return next(
@@ -161,9 +163,9 @@ public final class Keyspaces {
   }
 
   /**
-   * Refuses what needs keyspaces on a cluster without.
+   * Checks that the cluster uses API V2.
    *
-   * @throws IllegalArgumentException with what the caller can do instead
+   * @throws IllegalArgumentException if it does not, with advice for the caller
    */
   public void requireV2() {
     if (state.apiVersion() != 2) {
@@ -173,7 +175,10 @@ public final class Keyspaces {
     }
   }
 
-  /** Has {@code watcher} told of each change that is made here; returns how to end that. */
+  /**
+   * Registers a listener for changes made on this member, and returns an action that unregisters
+   * it.
+   */
   public Runnable watch(Consumer<KeyspaceMeta> watcher) {
     watchers.add(watcher);
     return () -> watchers.remove(watcher);

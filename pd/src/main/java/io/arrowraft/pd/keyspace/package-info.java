@@ -1,12 +1,12 @@
 /**
- * Keyspaces of API V2.
+ * Manages the keyspaces of API V2.
  *
  * <ol>
- *   <li>Keyspace 0, {@code DEFAULT}, is there from the start and stays as it is.
- *   <li>Ids and names are given once: a keyspace that is given up becomes a tombstone.
- *   <li>Changes are made by the leader, one after the other, and stored as settings.
+ *   <li>Keyspace 0, {@code DEFAULT}, always exists and cannot be changed.
+ *   <li>Ids and names are never reused: a deleted keyspace remains as a tombstone.
+ *   <li>The leader applies changes sequentially and stores them as settings.
  * </ol>
  *
- * <p>Threading: everything lives on the placement driver's loop.
+ * <p>Threading: confined to the placement driver's event loop.
  */
 package io.arrowraft.pd.keyspace;

@@ -29,13 +29,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A running member of the placement driver, over RocksDB and gRPC. */
+/** A running placement driver member, backed by RocksDB and gRPC. */
 public final class PdProcess implements AutoCloseable {
   private static final Duration START_BOUND = Duration.ofSeconds(30);
   private static final Duration STOP_BOUND = Duration.ofSeconds(10);
   private static final int HTTP_QUESTIONS_MAX = 64;
 
-  /** What to close, the last opened first. */
+  /** Resources to close, in reverse order of opening. */
   private final OpenResources opened = new OpenResources();
 
   private final PdConfig config;
@@ -43,7 +43,7 @@ public final class PdProcess implements AutoCloseable {
   private CompletableFuture<Long> started;
   private DataDirectory directory;
 
-  /** Set before the driver listens, whose port it shares. */
+  /** Set before the driver starts listening, because HTTP shares its port. */
   private volatile HttpHandler http;
 
   private long clusterId;
@@ -53,13 +53,13 @@ public final class PdProcess implements AutoCloseable {
   }
 
   /**
-   * Starts a member and waits until it serves, or follows one that does.
+   * Starts a member and waits until it serves as leader or follows a leader.
    *
-   * @param root data directory; made if it is not there
-   * @param faults told when the member must stop at once
-   * @param telemetry shown under {@code /metrics}
-   * @throws RuntimeException naming the port or the directory if one of them is in use or of
-   *     another cluster
+   * @param root data directory; created if it does not exist
+   * @param faults notified of faults that require the member to stop immediately
+   * @param telemetry exposed at {@code /metrics}
+   * @throws RuntimeException if the port or directory is in use or belongs to another cluster; the
+   *     message names it
    */
   public static PdProcess start(
       Path root, PdConfig config, FaultHandler faults, Telemetry telemetry) {
@@ -67,8 +67,8 @@ public final class PdProcess implements AutoCloseable {
   }
 
   /**
-   * The same without waiting: members that begin a group together need one another for that. To be
-   * followed by {@link #awaitServing}.
+   * Starts a member without waiting, which is necessary when several members bootstrap a group and
+   * depend on each other. Call {@link #awaitServing} afterwards.
    */
   public static PdProcess begin(
       Path root, PdConfig config, FaultHandler faults, Telemetry telemetry) {
@@ -82,7 +82,10 @@ public final class PdProcess implements AutoCloseable {
     }
   }
 
-  /** Waits until the member serves, or follows one that does; closes it if it does not. */
+  /**
+   * Waits until the member serves as leader or follows a leader. Closes the member on failure or
+   * timeout.
+   */
   public PdProcess awaitServing() {
     try {
       clusterId =
@@ -105,7 +108,7 @@ public final class PdProcess implements AutoCloseable {
     }
   }
 
-  /** {@code host:port} that clients should use. */
+  /** Returns the {@code host:port} advertised to clients. */
   public String address() {
     return driver.address();
   }
@@ -114,7 +117,7 @@ public final class PdProcess implements AutoCloseable {
     return clusterId;
   }
 
-  /** Its HTTP API, for callers in the same process. */
+  /** Returns the HTTP API handler, for callers in the same process. */
   public HttpHandler http() {
     return http;
   }
@@ -167,7 +170,7 @@ public final class PdProcess implements AutoCloseable {
     http = driver.http(telemetry, loops.newPool("pd-http", 1, HTTP_QUESTIONS_MAX));
     opened.add(this::stopDriver);
     started = driver.start();
-    // Told by whoever waits; without one, what fails here goes unnoticed.
+    // Failures are reported by awaitServing. If it is never called, they are ignored.
     started.exceptionally(failure -> 0L);
   }
 

@@ -1,10 +1,11 @@
 /**
- * A member of the placement driver on this machine: its directory, its engines, its threads and its
- * port, wired by hand. One of the shells.
+ * Assembles a placement driver member for a real process, with its data directory, storage engines,
+ * threads and port. This package is one of the shells and wires its dependencies manually.
  *
  * <ol>
- *   <li>What is opened here is closed here, in the reverse order.
- *   <li>A directory is claimed for its cluster before anybody is told of this member.
+ *   <li>Resources opened here are closed here, in reverse order.
+ *   <li>The data directory is marked as belonging to its cluster before the member is reported as
+ *       started.
  * </ol>
  */
 package io.arrowraft.pd.main;

@@ -25,11 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Founding of a group: each of its members has an empty directory, and knows that all others have.
- * An empty directory says nothing of what was in it before, so it asks those that it is to begin
- * with, until every one has answered. Each has drawn a token; the cluster's id is made of all of
- * them, so whoever founds a cluster founds the same one, and a member that has lost its directory
- * since is told from the one that was there. Lives on the loop.
+ * Bootstraps a new group after confirming that every initial member has an empty directory. An
+ * empty directory alone could also mean lost data, so this member polls the other initial members
+ * until all have responded.
+ *
+ * <p>Each member generates a random token, and the cluster id is derived from all tokens. Every
+ * founder therefore computes the same id, and a member that later lost its directory can be
+ * distinguished from the original. Confined to the event loop.
  */
 public final class Founding {
   private static final Logger LOG = LoggerFactory.getLogger(Founding.class);
@@ -42,10 +44,10 @@ public final class Founding {
   private final MemberLog log;
   private final CompletableFuture<Callbacks.Founded> founded = new CompletableFuture<>();
 
-  /** By name: what each of those that have answered has drawn. */
+  /** Tokens of the members that have responded, by member name. */
   private final Map<String, Long> tokens = new TreeMap<>();
 
-  /** Who has not answered yet, for people. For use by any thread. */
+  /** Members that have not responded yet, for diagnostics. May be read from any thread. */
   private volatile List<String> awaited = List.of();
 
   public Founding(GroupConfig config, EventLoop loop, RpcClient client, MemberLog log) {
@@ -56,11 +58,11 @@ public final class Founding {
   }
 
   /**
-   * Founds the cluster with all others of the initial cluster.
+   * Bootstraps the cluster together with the other initial members.
    *
-   * @param token of this directory, kept there before anybody hears it
-   * @return fails if another one belongs to a cluster already, of which this directory knows
-   *     nothing
+   * @param token this directory's token, which must be persisted before it is sent to any member
+   * @return a future that fails if another member already belongs to a cluster that this directory
+   *     did not found
    */
   public CompletableFuture<Callbacks.Founded> begin(long token) {
     tokens.put(config.name(), token);
@@ -68,7 +70,7 @@ public final class Founding {
     return founded;
   }
 
-  /** What hinders this member from beginning, for people; empty if nothing does. */
+  /** Returns a human-readable reason why bootstrap is blocked, or an empty string if it is not. */
   public String hindrance() {
     List<String> silent = awaited;
     return silent.isEmpty()
@@ -78,7 +80,7 @@ public final class Founding {
             + String.join(", ", silent);
   }
 
-  /** What this member answers to others that begin. */
+  /** Returns this member's response to another member's bootstrap request. */
   FoundResponse answer() {
     MemberIdentity identity = log.identity();
     Long token = tokens.get(config.name());
@@ -166,7 +168,10 @@ public final class Founding {
     }
   }
 
-  /** It has a cluster: the one that this directory is founding, or one that it knows nothing of. */
+  /**
+   * Handles a response from a member that already belongs to a cluster. Succeeds only if this
+   * directory is one of that cluster's founders.
+   */
   private void heardMember(InitialMember other, FoundResponse answer) {
     Founder self =
         Founder.newBuilder().setName(config.name()).setToken(tokens.get(config.name())).build();
@@ -199,7 +204,10 @@ public final class Founding {
         .toList();
   }
 
-  /** Positive, since some clients show it signed. */
+  /**
+   * Derives the cluster id from the tokens. The id is positive, because some clients display it as
+   * signed.
+   */
   private static long clusterId(List<Founder> founders) {
     StringBuilder all = new StringBuilder();
     founders.forEach(

@@ -17,7 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A newcomer's way into a running cluster: asks until it is admitted or refused for good. */
+/**
+ * Joins a new member to a running cluster, retrying until it is admitted or permanently rejected.
+ */
 public final class Joining {
   private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
   private static final Duration PAUSE = Duration.ofMillis(300);
@@ -38,10 +40,10 @@ public final class Joining {
   }
 
   /**
-   * Asks for admission.
+   * Requests admission to the cluster.
    *
-   * @param addresses of members, of whom each knows the leader
-   * @param token the same at each attempt
+   * @param addresses addresses of existing members, used to discover the leader
+   * @param token identifies this member; the same for every attempt
    */
   public static CompletableFuture<Callbacks.Admission> ask(
       RpcClient client,

@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Calls that this member makes to others on behalf of operators. Callable from any thread. */
+/** Sends RPCs to other members on behalf of the HTTP API. May be called from any thread. */
 public final class MemberCalls {
   private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(15);
 
   /**
-   * Whether a member could be reached and knows a leader.
+   * The result of a member health check.
    *
-   * @param healthy of the member as it was at the time of asking
+   * @param healthy whether the member was reachable and had a leader at the time of the check
    */
   public record Health(Member member, boolean healthy) {}
 
@@ -40,17 +40,17 @@ public final class MemberCalls {
     this.loop = loop;
   }
 
-  /** The members, asked on the loop. */
+  /** Returns the member directory, which must be used on the event loop. */
   public MemberDirectory book() {
     return book;
   }
 
-  /** What the leader can do to them, on the loop. */
+  /** Returns the leader's membership operations, which must be used on the event loop. */
   public MemberChanges changes() {
     return changes;
   }
 
-  /** Asks all members how they are. */
+  /** Checks the health of all members. */
   public CompletableFuture<List<Health>> health() {
     CompletableFuture<List<Health>> result = new CompletableFuture<>();
     loop.execute(
@@ -92,7 +92,7 @@ public final class MemberCalls {
     return result;
   }
 
-  /** The leader, if it is another member that is known to lead. */
+  /** Returns the leader, or empty if it is unknown or is this member. */
   public CompletableFuture<Optional<Member>> otherLeader() {
     return new OnLoop(loop)
         .run(
@@ -101,7 +101,7 @@ public final class MemberCalls {
                     book.leader().filter(leader -> leader.id() != book.self().id())));
   }
 
-  /** Has another member answer a question. */
+  /** Forwards an HTTP request to another member. */
   public CompletableFuture<HttpAnswer> ask(Member member, HttpRequest request) {
     return client
         .call(

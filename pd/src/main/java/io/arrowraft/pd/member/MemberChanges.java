@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Changes that the leader makes to the membership. Lives on the loop. */
+/** Performs membership changes on the leader. Confined to the event loop. */
 public final class MemberChanges {
-  /** More would make every decision slower and none safer. */
+  /** More members would slow down every commit with no practical gain in safety. */
   private static final int MEMBERS_MAX = 9;
 
   private final MemberDirectory book;
@@ -33,9 +33,10 @@ public final class MemberChanges {
   }
 
   /**
-   * What another member knows of the others may be old, and decides nothing.
+   * Checks that this member is the serving leader. A follower's view of the membership may be stale
+   * and must not be used for decisions.
    *
-   * @throws RpcException if this member does not lead
+   * @throws RpcException if this member is not the leader
    */
   public void requireLeader() {
     if (!leader.serving()) {
@@ -45,11 +46,11 @@ public final class MemberChanges {
   }
 
   /**
-   * Admits a newcomer as a learner.
+   * Admits a new member as a learner.
    *
-   * @return the member; fails if another one has its name
-   * @throws IllegalArgumentException if it has none, or cannot be reached: clients and the other
-   *     members are told of it
+   * @return a future of the member record; fails if the name is already taken
+   * @throws IllegalArgumentException if the name is blank or the address is invalid; both are
+   *     published to clients and other members
    */
   CompletableFuture<MemberRecord> admit(String name, String address, long token) {
     if (name.isBlank()) {
@@ -88,14 +89,14 @@ public final class MemberChanges {
             });
   }
 
-  /** Members to be given to a newcomer. */
+  /** Returns the member records to send to a joining member. */
   List<MemberRecord> records() {
     return List.copyOf(leader.state().members());
   }
 
   /**
-   * Removes a member. One that leads hands leadership over first, and this fails with {@link
-   * NotLeaderException}: the next leader is to be asked.
+   * Removes a member. If that member is the leader, it transfers leadership instead and the future
+   * fails with {@link NotLeaderException}; the caller must retry on the new leader.
    */
   public CompletableFuture<PdResult> remove(long id) {
     if (leader.state().member(id).isEmpty()) {
@@ -117,7 +118,7 @@ public final class MemberChanges {
                     new NotLeaderException("leadership has been handed over; ask again")));
   }
 
-  /** Hands leadership to a member, or to the fittest. */
+  /** Transfers leadership to the given member or, if none is given, to the best candidate. */
   public CompletableFuture<PdResult> transfer(Optional<Long> to) {
     Optional<Long> target = to.or(this::successor);
     if (target.isPresent() && target.get() == log.memberId()) {
@@ -136,9 +137,9 @@ public final class MemberChanges {
   }
 
   /**
-   * Records where a member is reached, unless that is known.
+   * Records a member's address if it has changed.
    *
-   * @throws IllegalArgumentException if that cannot be an address
+   * @throws IllegalArgumentException if the address is invalid
    */
   CompletableFuture<PdResult> move(long id, String address) {
     RpcAddress.parse(address);
@@ -147,18 +148,19 @@ public final class MemberChanges {
         : leader.log().propose(new PdCommand.MoveMember(id, address));
   }
 
-  /** Whether the state says where a member is reached, or does not know the member. */
+  /** Returns true if the state already has this address for the member, or has no such member. */
   boolean knows(long id, String address) {
     return leader.state().member(id).map(m -> m.getAddress().equals(address)).orElse(true);
   }
 
-  /** Whether there is such a member. */
+  /** Returns whether the member exists. */
   boolean has(long id) {
     return leader.state().member(id).isPresent();
   }
 
   /**
-   * Who should lead if this member does not: of the highest priority, then with the longest log.
+   * Returns the best candidate for a leadership transfer: the active voter with the highest
+   * priority, with ties broken by the longest log.
    */
   public Optional<Long> successor() {
     Optional<GroupView> view = log.view();

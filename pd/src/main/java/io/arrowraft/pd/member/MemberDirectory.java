@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The members as the state and the group know them. Lives on the loop. */
+/**
+ * Lists the members by combining the replicated state with the Raft configuration. Confined to the
+ * event loop.
+ */
 public final class MemberDirectory implements Members {
   private final String name;
   private final Supplier<String> address;
@@ -21,8 +24,10 @@ public final class MemberDirectory implements Members {
   private final LeaderState leader;
 
   /**
-   * @param address of this member, known once it listens
-   * @param scheme of the URLs of all members
+   * Creates the directory.
+   *
+   * @param address supplies this member's address, which is known once it is listening
+   * @param scheme URL scheme of all members
    */
   public MemberDirectory(
       String name, Supplier<String> address, String scheme, MemberLog log, LeaderState leader) {
@@ -66,13 +71,13 @@ public final class MemberDirectory implements Members {
     return log.clusterId();
   }
 
-  /** The member with an id. */
+  /** Returns the member with the given id. */
   Optional<Member> find(long id) {
     return all().stream().filter(member -> member.id() == id && id != 0).findFirst();
   }
 
   private Member described(MemberRecord record, boolean voter) {
-    // Of itself a member knows better than the state where it is reached.
+    // Use the live address for this member, because the recorded one may be stale.
     String where = record.getId() == log.memberId() ? address.get() : record.getAddress();
     return new Member(record.getName(), record.getId(), where, record.getPriority(), voter, scheme);
   }

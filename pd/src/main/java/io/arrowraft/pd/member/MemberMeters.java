@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The group of the placement driver in numbers. */
+/** Metrics of the placement driver's Raft group. */
 public final class MemberMeters {
   private final AtomicInteger members = new AtomicInteger();
   private final Counter leaderChanges;

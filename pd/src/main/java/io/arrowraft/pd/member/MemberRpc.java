@@ -19,7 +19,7 @@ import io.arrowraft.proto.pdpb.PDGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.rpc.RpcMethod;
 
-/** RPC methods by which members ask one another. */
+/** RPC methods for communication between members. */
 final class MemberRpc {
   static final RpcMethod<GetMembersRequest, GetMembersResponse> GET_MEMBERS =
       RpcMethods.of(PDGrpc.getGetMembersMethod());

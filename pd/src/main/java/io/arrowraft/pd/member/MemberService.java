@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Service by which this member answers others. */
+/** Serves the RPCs that other members send to this one. */
 public final class MemberService {
-  /** What a member is asked that does not know its cluster yet. */
+  /** Methods that may be called by a member that does not have a cluster id yet. */
   public static final Set<String> OPEN =
       Set.of(MemberRpc.FOUND.fullName(), MemberRpc.JOIN.fullName());
 
@@ -36,8 +36,10 @@ public final class MemberService {
   }
 
   /**
-   * @param loop owns everything
-   * @param http answers questions that another member passes on; null while nobody does
+   * Creates the service.
+   *
+   * @param loop event loop that owns all state
+   * @param http supplies the handler for forwarded HTTP requests, or null while there is none
    */
   public static RpcService of(
       MemberDirectory book,

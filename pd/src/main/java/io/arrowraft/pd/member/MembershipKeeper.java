@@ -18,22 +18,25 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks after the membership: one look every half second. Lives on the loop. */
+/**
+ * Runs membership maintenance every 500 ms, such as promoting learners, transferring leadership and
+ * announcing address changes. Confined to the event loop.
+ */
 public final class MembershipKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipKeeper.class);
   private static final Duration EVERY = Duration.ofMillis(500);
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Entries that a member may lack and still count as caught up. */
+  /** Maximum number of entries by which a member may lag and still count as caught up. */
   private static final long LAG_MAX = 16;
 
-  /** A member that hears of no leader for this long asks whether it has been removed. */
+  /** Time without a leader after which a member checks whether it has been removed. */
   private static final Duration LEADERLESS_MAX = Duration.ofSeconds(10);
 
-  /** A transfer to a member of higher priority that did not succeed is tried again no sooner. */
+  /** Minimum interval between attempts to transfer leadership to a member of higher priority. */
   private static final Duration PREFER_EVERY = Duration.ofSeconds(10);
 
-  /** A leader that cannot serve for this long lets another one lead. */
+  /** Time after which a leader that cannot serve transfers leadership. */
   private static final Duration UNFIT_MAX = Duration.ofSeconds(2);
 
   private final MemberDirectory book;
@@ -52,7 +55,7 @@ public final class MembershipKeeper {
   private long preferredAt;
   private boolean preferredBefore;
 
-  /** What it looks after. */
+  /** The components that maintenance operates on. */
   public record Subject(
       MemberDirectory book, MemberLog log, MemberChanges changes, VersionWatch versions) {}
 
@@ -68,7 +71,7 @@ public final class MembershipKeeper {
     this.meters = meters;
   }
 
-  /** Begins to look. */
+  /** Starts the periodic checks. */
   public void start() {
     leaderSeenAt = time.nanos();
     schedule();
@@ -139,8 +142,9 @@ public final class MembershipKeeper {
   }
 
   /**
-   * There is no lease as long as a member may still act on an order to take over: for ever, if it
-   * died of it. Whoever leads next has given no such order.
+   * Transfers leadership because this leader cannot obtain a lease. No lease is granted while a
+   * member may still act on an earlier transfer request, which lasts indefinitely if that member
+   * has crashed. The next leader has no such outstanding request.
    */
   private void abdicate() {
     fitAt = time.nanos();

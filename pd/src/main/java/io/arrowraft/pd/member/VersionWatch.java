@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out when the last member and the last store have been upgraded, and has the state say so.
- * Until then all of them do without what one of them does not know. Lives on the leader's loop.
+ * Raises the cluster version in the replicated state once all members and stores have been
+ * upgraded. Until then, features that any of them lacks stay disabled. Confined to the leader's
+ * event loop.
  */
 public final class VersionWatch {
   private static final Logger LOG = LoggerFactory.getLogger(VersionWatch.class);
@@ -39,7 +40,10 @@ public final class VersionWatch {
     this.loop = loop;
   }
 
-  /** Looks once; asks the other members only if the stores are further than what is known. */
+  /**
+   * Runs one check. Queries the other members only if all stores are already ahead of the cluster
+   * version.
+   */
   void look() {
     ProtocolVersion stores = lowestOfStores();
     if (asking || !isNews(stores) || !leader.state().bootstrapped()) {

@@ -3,13 +3,10 @@ package io.arrowraft.pd.operator;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Influence of running operators on stores: what these will hold more, or less, once the operators
- * are done.
- */
+/** The expected change in each store's leaders and regions once the running operators complete. */
 public final class Influence {
 
-  /** The difference for one store; sizes in MiB. */
+  /** The expected change for one store. Sizes are in MiB. */
   public record OfStore(int leaders, long leaderMib, int regions, long regionMib) {
     static final OfStore NONE = new OfStore(0, 0, 0, 0);
 
@@ -24,12 +21,12 @@ public final class Influence {
 
   private final Map<Long, OfStore> stores = new HashMap<>();
 
-  /** Takes into account that a store will lead a region, or no longer. */
+  /** Records that a store will gain or lose the leadership of a region. */
   public void leader(long store, int more, long mib) {
     stores.put(store, of(store).plus(more, 0, mib));
   }
 
-  /** Takes into account that a store will have a peer more, or less. */
+  /** Records that a store will gain or lose a peer. */
   public void region(long store, int more, long mib) {
     stores.put(store, of(store).plus(0, more, mib));
   }

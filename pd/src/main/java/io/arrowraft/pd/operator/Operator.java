@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Steps to take one after the other with one region.
+ * A sequence of steps that changes one region.
  *
- * @param description what users see of it, such as {@code balance-leader}
- * @param partner the other region of a merge, whose operator begins and ends with this one; 0: none
+ * @param description name shown to users, such as {@code balance-leader}
+ * @param partner the other region of a merge, whose operator starts and finishes with this one; 0
+ *     if none
  */
 public record Operator(
     long regionId,
@@ -17,25 +18,25 @@ public record Operator(
     Priority priority,
     long partner) {
 
-  /** What kind of work it is, for limits. */
+  /** The category of an operator, used for concurrency limits. */
   public enum Kind {
     /** Repairs the set of peers. */
     REPLICA,
-    /** Moves peers, though none is missing. */
+    /** Moves peers of a region that is not missing any. */
     REGION,
-    /** Moves the leader among the peers. */
+    /** Transfers leadership to another peer. */
     LEADER,
-    /** Spreads traffic. */
+    /** Balances the traffic of hot regions. */
     HOT,
-    /** Makes one region of two. */
+    /** Merges two regions. */
     MERGE,
-    /** Divides a region. */
+    /** Splits a region. */
     SPLIT,
-    /** Was asked for from outside. */
+    /** Requested by an administrator or client. */
     ADMIN
   }
 
-  /** Which of two operators for one region is to run. */
+  /** Decides which of two competing operators for a region runs. */
   public enum Priority {
     LOW,
     NORMAL,
@@ -50,28 +51,28 @@ public record Operator(
     }
   }
 
-  /** An operator of the usual priority, on its own. */
+  /** Creates an operator with the default priority for its kind and no merge partner. */
   public Operator(long regionId, Kind kind, String description, List<Step> steps) {
     this(regionId, kind, description, steps, usualPriority(kind), 0);
   }
 
-  /** The same with another priority. */
+  /** Returns a copy with the given priority. */
   public Operator withPriority(Priority other) {
     return new Operator(regionId, kind, description, steps, other, partner);
   }
 
-  /** Whether it gives a region peers or takes them away. */
+  /** Returns whether this operator adds or removes peers. */
   public boolean changesPeers() {
     return steps.stream()
         .anyMatch(step -> step instanceof Step.AddLearner || step instanceof Step.RemovePeer);
   }
 
-  /** Whether it moves a leader. */
+  /** Returns whether this operator transfers leadership. */
   public boolean movesLeader() {
     return steps.stream().anyMatch(Step.TransferLeader.class::isInstance);
   }
 
-  /** Its kind as text, such as {@code admin,leader}. */
+  /** Returns the kind as a string, such as {@code admin,leader}. */
   public String kindText() {
     String name = kind.name().toLowerCase(Locale.ROOT);
     if (kind != Kind.ADMIN && kind != Kind.HOT) {

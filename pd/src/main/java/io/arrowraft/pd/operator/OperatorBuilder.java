@@ -11,18 +11,18 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /**
- * Finds the steps from the peers that a region has to those that it should have.
+ * Plans the steps that transform a region's current peers into the target peers.
  *
- * <p>New peers come first, as learners. Then votes change hands, in one joint step if there are
- * several to change. What is no longer wanted goes last. Leadership leaves a peer before its vote
- * does.
+ * <p>New peers are added first, as learners. Promotions and demotions follow, in one joint
+ * consensus step if there are several. Removals come last. Leadership is transferred away from a
+ * peer before it is demoted or removed.
  */
 public final class OperatorBuilder {
   private final RegionInfo region;
   private final String description;
   private final Operator.Kind kind;
 
-  /** Peers as they should be, by store; a role is Voter or Learner. */
+  /** Target peers by store id. Each role is Voter or Learner. */
   private final TreeMap<Long, Peer> wanted = new TreeMap<>();
 
   private LongPredicate mayLead = store -> true;
@@ -33,7 +33,7 @@ public final class OperatorBuilder {
   private final List<Step> steps = new ArrayList<>();
   private long leaderNow;
 
-  /** Begins with the peers of a region, which must not be in a joint configuration. */
+  /** Starts from the region's current peers. The region must not be in a joint configuration. */
   public OperatorBuilder(RegionInfo region, Operator.Kind kind, String description) {
     this.region = region;
     this.kind = kind;
@@ -41,7 +41,7 @@ public final class OperatorBuilder {
     region.peers().forEach(peer -> wanted.put(peer.getStoreId(), peer));
   }
 
-  /** Wants a new peer, whose id is new. */
+  /** Adds a peer, which must have a newly allocated id. */
   public OperatorBuilder add(Peer peer) {
     require(
         !wanted.containsKey(peer.getStoreId()),
@@ -50,30 +50,30 @@ public final class OperatorBuilder {
     return this;
   }
 
-  /** Wants the peer on a store gone. */
+  /** Removes the peer on the given store. */
   public OperatorBuilder remove(long store) {
     requirePeerOn(store);
     wanted.remove(store);
     return this;
   }
 
-  /** Wants the peer on a store to vote, or not to. */
+  /** Sets the role of the peer on the given store to voter or learner. */
   public OperatorBuilder role(long store, PeerRole role) {
     requirePeerOn(store);
     wanted.put(store, wanted.get(store).toBuilder().setRole(role).build());
     return this;
   }
 
-  /** Wants the leader on a store. */
+  /** Places the leader on the given store. */
   public OperatorBuilder leader(long store) {
     leaderStore = store;
     return this;
   }
 
   /**
-   * Says where leaders may go if one has to move.
+   * Specifies which stores may receive the leader if it has to move.
    *
-   * @param order the better store first
+   * @param order orders stores by preference, best first
    */
   public OperatorBuilder leaders(LongPredicate allowed, Comparator<Long> order) {
     mayLead = allowed;
@@ -81,16 +81,17 @@ public final class OperatorBuilder {
     return this;
   }
 
-  /** Whether several votes may change hands at once; else they change one by one. */
+  /** Sets whether joint consensus may be used. Without it, voters are changed one at a time. */
   public OperatorBuilder joint(boolean allowed) {
     joint = allowed;
     return this;
   }
 
   /**
-   * The operator.
+   * Builds the operator.
    *
-   * @throws IllegalArgumentException if the wish makes no sense, in words for whoever wished
+   * @throws IllegalArgumentException if the requested change is invalid, with a message for the
+   *     user
    */
   public Operator build() {
     Peer leader =
@@ -129,7 +130,7 @@ public final class OperatorBuilder {
     boolean leaderLoses = losing.stream().anyMatch(peer -> peer.getStoreId() == leaderNow);
     if (leaderLoses) {
       if (!votedBefore(finalLeader)) {
-        // Nobody who votes now will do: the successor gets its vote first.
+        // The new leader is not a voter yet, so promote it first.
         promoted.removeIf(peer -> peer.getStoreId() == finalLeader.getStoreId());
         steps.add(new Step.Promote(finalLeader));
       }
@@ -175,7 +176,10 @@ public final class OperatorBuilder {
     }
   }
 
-  /** Who leads in the end: the one wished for, else who leads now, else the best of the voters. */
+  /**
+   * Returns the final leader: the requested one, else the current one if it remains a voter, else
+   * the best voter.
+   */
   private Peer finalLeader() {
     List<Peer> voters = wanted.values().stream().filter(OperatorBuilder::votes).toList();
     require(!voters.isEmpty(), "region " + region.id() + " would be left without a voter");

@@ -16,7 +16,7 @@ import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The operators that run, and how the last ones ended. */
+/** Runs operators and keeps a history of recently finished ones. */
 public final class OperatorController {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorController.class);
   private static final long REPEAT_NANOS = Duration.ofSeconds(1).toNanos();
@@ -33,7 +33,9 @@ public final class OperatorController {
   private final RecentMoves leaderMoves;
 
   /**
-   * @param alive tells whether a store has been heard of lately
+   * Creates a controller.
+   *
+   * @param alive tests whether a store has sent a heartbeat recently
    */
   public OperatorController(
       TimeSource time, RegionTree regions, StoreLimiter limiter, LongPredicate alive) {
@@ -45,7 +47,7 @@ public final class OperatorController {
     this.leaderMoves = new RecentMoves(time);
   }
 
-  /** Forgets everything: a leadership has ended. */
+  /** Discards all operators and history after a leader change. */
   public void reset() {
     running.clear();
     counts.clear();
@@ -55,19 +57,19 @@ public final class OperatorController {
     limiter.reset();
   }
 
-  /** The operators that run, by region. */
+  /** Returns the running operators, ordered by region id. */
   public List<Operator> running() {
     return running.values().stream().map(each -> each.operator).toList();
   }
 
-  /** The operators that run and how far they are, by region. */
+  /** Returns the progress of the running operators, ordered by region id. */
   public List<Progress> progress() {
     return running.values().stream()
         .map(each -> each.progress(OperatorStatus.RUNNING, ""))
         .toList();
   }
 
-  /** The region's running operator, or else its last one. */
+  /** Returns the progress of the region's running operator, or else of its most recent one. */
   public Optional<Progress> progress(long regionId) {
     Running now = running.get(regionId);
     return now != null
@@ -75,12 +77,17 @@ public final class OperatorController {
         : history.last(regionId);
   }
 
-  /** Operators that ended at {@code sinceMillis} of the wall clock or later, the latest first. */
+  /**
+   * Returns the operators that finished at or after wall-clock time {@code sinceMillis}, newest
+   * first.
+   */
   public List<Progress> endedSince(long sinceMillis) {
     return history.since(sinceMillis);
   }
 
-  /** How many operators have ended with a status since this member started. */
+  /**
+   * Returns the number of operators that finished with the given status since this member started.
+   */
   public long ended(OperatorStatus status) {
     return ends.getOrDefault(status, 0L);
   }
@@ -89,32 +96,37 @@ public final class OperatorController {
     return running.size();
   }
 
-  /** Whether an operator runs for the region. */
+  /** Returns whether an operator is running for the region. */
   public boolean isBusy(long regionId) {
     return running.containsKey(regionId);
   }
 
-  /** How many operators of a kind run. */
+  /** Returns the number of running operators of the given kind. */
   public int count(Operator.Kind kind) {
     return counts.getOrDefault(kind, 0);
   }
 
-  /** Whether the region's peers were moved a short while ago. */
+  /** Returns whether the region's peers were moved recently. */
   public boolean movedLately(long regionId) {
     return moves.contains(regionId);
   }
 
-  /** Whether moving a peer would undo what was done a short while ago, or carry it on. */
+  /**
+   * Returns whether a peer move would reverse a recent move, or move a recently added peer again.
+   */
   public boolean wouldUndo(long regionId, long from, long to) {
     return moves.wouldUndo(regionId, from, to);
   }
 
-  /** Whether the region's leader was moved a short while ago, with its peer or alone. */
+  /**
+   * Returns whether the region's leader was moved recently, by a transfer or together with its
+   * peer.
+   */
   public boolean leaderMovedLately(long regionId) {
     return leaderMoves.contains(regionId);
   }
 
-  /** What the operators that run will change. */
+  /** Returns the expected effect of the running operators on each store. */
   public Influence influence() {
     Influence influence = new Influence();
     for (Running each : running.values()) {
@@ -134,8 +146,8 @@ public final class OperatorController {
   }
 
   /**
-   * Begins an operator; refused if one of the same priority runs for the region, or a store has no
-   * room for it at the moment.
+   * Starts an operator. Returns false if one of equal or higher priority is running for the region,
+   * or if a store limit is currently exhausted.
    */
   public boolean begin(Operator operator) {
     if (!fits(operator)) {
@@ -145,7 +157,7 @@ public final class OperatorController {
     return true;
   }
 
-  /** Begins both operators of a merge, or none. */
+  /** Starts both operators of a merge, or neither. */
   public boolean begin(Operator source, Operator target) {
     if (!fits(source) || !fits(target)) {
       return false;
@@ -155,13 +167,13 @@ public final class OperatorController {
     return true;
   }
 
-  /** Takes note of an operator that had nothing to do. */
+  /** Records an operator that had nothing to do as successful. */
   public void recordDone(Operator operator) {
     long now = time.wallMillis();
     history.add(new Progress(operator, OperatorStatus.SUCCESS, 0, now, now, ""));
   }
 
-  /** Ends the region's operator, if one runs. */
+  /** Cancels the region's running operator, if any. */
   public boolean cancel(long regionId, String reason) {
     Running now = running.get(regionId);
     if (now == null) {
@@ -172,8 +184,8 @@ public final class OperatorController {
   }
 
   /**
-   * A store has started again. Leaders that were to move there for the sake of balance stay where
-   * they are: it is in no state yet to take them.
+   * Handles a store restart by cancelling leader-balancing transfers to that store, which is not
+   * yet ready to accept leaders.
    */
   public void storeStarted(long id) {
     for (Running each : List.copyOf(running.values())) {
@@ -185,7 +197,10 @@ public final class OperatorController {
     }
   }
 
-  /** What the region's leader should do now, seeing the region as it is. */
+  /**
+   * Advances the region's operator according to the region's current state, and returns the next
+   * command for its leader, if any.
+   */
   public Optional<RegionHeartbeatResponse> advance(RegionInfo region) {
     Running now = running.get(region.id());
     if (now == null) {
@@ -220,7 +235,10 @@ public final class OperatorController {
                 .build());
   }
 
-  /** The target of a merge may have changed since the operator was made. */
+  /**
+   * Refreshes the target region of a merge command, which may have changed since the operator was
+   * created.
+   */
   private RegionHeartbeatResponse.Builder withTargetAsItIs(RegionHeartbeatResponse.Builder order) {
     if (order.hasMerge()) {
       regions
@@ -230,11 +248,11 @@ public final class OperatorController {
     return order;
   }
 
-  /** Ends operators whose time is up or whose region is gone. */
+  /** Finishes operators that have timed out or whose region no longer exists. */
   public void sweep() {
     for (Running each : List.copyOf(running.values())) {
       if (running.get(each.operator.regionId()) != each) {
-        continue; // Its partner has ended, and it with it.
+        continue; // Already finished together with its merge partner.
       }
       Optional<RegionInfo> region = regions.find(each.operator.regionId());
       if (region.isEmpty()) {
@@ -256,7 +274,10 @@ public final class OperatorController {
         .isPresent();
   }
 
-  /** Regions whose leader has not been told for a while what to do, in case an order was lost. */
+  /**
+   * Returns the regions whose command has not been sent recently and should be resent in case it
+   * was lost.
+   */
   public List<Long> overdue() {
     List<Long> overdue = new ArrayList<>();
     for (Running each : running.values()) {
@@ -291,7 +312,10 @@ public final class OperatorController {
         .log("operator begins");
   }
 
-  /** What was moved is remembered, from the end of the move on; what needs repair is not. */
+  /**
+   * Starts the cooldown for a moved region; called again when the move finishes. Repairs have no
+   * cooldown.
+   */
   private void rest(Operator operator) {
     if (operator.changesPeers() && operator.kind() != Operator.Kind.REPLICA) {
       moves.add(operator);
@@ -331,7 +355,7 @@ public final class OperatorController {
     private long deadlineNanos;
     private long lookedAtNanos;
 
-    /** Of the region, when the step was first ordered; 0 if it was not. */
+    /** The region's conf version when the step's command was first sent, or 0 if not sent yet. */
     private long orderedAt;
 
     Running(Operator operator) {
@@ -353,7 +377,7 @@ public final class OperatorController {
       return true;
     }
 
-    /** Whether the step may be ordered for the region's peers as they are. */
+    /** Returns whether the step's command may be sent at the region's current conf version. */
     boolean mayOrder(RegionInfo region) {
       long confVersion = region.epoch().getConfVer();
       if (orderedAt == 0) {

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * History of how the last operators ended: the last of each region, and all in order. Both are
- * bounded.
+ * Keeps finished operators, both in order of completion and as the latest per region. Both
+ * collections are limited in size.
  */
 final class OperatorHistory {
   private static final int ENDED_MAX = 4096;
@@ -39,7 +39,7 @@ final class OperatorHistory {
     return Optional.ofNullable(last.get(regionId));
   }
 
-  /** Those that ended at {@code sinceMillis} or later, the latest first. */
+  /** Returns the operators that finished at or after {@code sinceMillis}, newest first. */
   List<Progress> since(long sinceMillis) {
     List<Progress> found = new ArrayList<>();
     for (Progress each : ended) {

@@ -3,12 +3,12 @@ package io.arrowraft.pd.operator;
 import io.arrowraft.proto.pdpb.OperatorStatus;
 
 /**
- * Progress of an operator.
+ * The progress of an operator.
  *
- * @param step the step that it is at, from 0
- * @param beganMillis wall-clock time
- * @param endedMillis wall-clock time; 0 while it runs
- * @param reason why it ended, if that needs saying; else empty
+ * @param step zero-based index of the current step
+ * @param beganMillis wall-clock start time
+ * @param endedMillis wall-clock finish time, or 0 while running
+ * @param reason why the operator finished, or empty if no explanation is needed
  */
 public record Progress(
     Operator operator,

@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Regions that were moved a short while ago, and between which stores, so that schedulers with
- * different aims cannot play ball with a region: what has just come to a store stays there, and
- * does not go back to where it came from.
+ * Tracks recent peer moves so that schedulers with conflicting goals do not move a region back and
+ * forth. During a cooldown period, a peer stays on its new store and the region does not return to
+ * the old one.
  */
 final class RecentMoves {
   private static final long REST_NANOS = Duration.ofMinutes(10).toNanos();
   private static final int REGIONS_MAX = 200_000;
 
-  /** When one region last came to stores, and when it last left stores. */
+  /** The times at which one region was last added to and removed from each store. */
   private static final class Region {
     private final TreeMap<Long, Long> cameAtNanos = new TreeMap<>();
     private final TreeMap<Long, Long> leftAtNanos = new TreeMap<>();
@@ -58,7 +58,10 @@ final class RecentMoves {
     return known != null && !isLongAgo(known.atNanos);
   }
 
-  /** Whether a move would take a peer from where it has just come, or bring one back. */
+  /**
+   * Returns whether a move would remove a recently added peer, or return to a store that the region
+   * recently left.
+   */
   boolean wouldUndo(long region, long from, long to) {
     Region known = moved.get(region);
     return known != null && (isRecent(known.cameAtNanos, from) || isRecent(known.leftAtNanos, to));

@@ -21,47 +21,47 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 
-/** One change of one region, small enough for one entry of its log. */
+/** A single change to one region, small enough for one Raft log entry. */
 public sealed interface Step {
-  /** Time for what needs no data to be copied. */
+  /** Timeout for steps that copy no data. */
   Duration QUICK = Duration.ofMinutes(1);
 
-  /** Time for a replica to be built, of whatever size. */
+  /** Timeout for steps that may have to build a replica of any size. */
   Duration SLOW = Duration.ofMinutes(10);
 
-  /** Whether {@code region} shows that the step is done. */
+  /** Returns whether {@code region} shows that the step is complete. */
   boolean isDone(RegionInfo region);
 
-  /** The order for the leader; empty while the region is not ready for it. */
+  /** Returns the command for the region leader, or empty if the region is not ready for it. */
   Optional<RegionHeartbeatResponse.Builder> order(RegionInfo region);
 
   /**
-   * Whether the order may be given only while the region's peers are as they were when it was first
-   * given.
+   * Returns whether the command may be resent only while the region's peers are unchanged since it
+   * was first sent.
    */
   default boolean isForOnce() {
     return false;
   }
 
   /**
-   * Why the step cannot be done any more.
+   * Returns the reason why the step can no longer complete, if any.
    *
-   * @param alive tells whether a store has been heard of lately
+   * @param alive tests whether a store has sent a heartbeat recently
    */
   default Optional<String> obstacle(RegionInfo region, LongPredicate alive) {
     return Optional.empty();
   }
 
-  /** Adds what the step will change to the load of stores. */
+  /** Adds the step's expected effect on store load to {@code influence}. */
   default void foresee(RegionInfo region, Influence influence) {}
 
-  /** How long the step may take. */
+  /** Returns the step's timeout. */
   Duration patience();
 
-  /** The step in words. */
+  /** Returns a human-readable description of the step. */
   String describe();
 
-  /** Adds a replica that does not vote, and waits until it has caught up. */
+  /** Adds a learner and waits until it has caught up. */
   record AddLearner(Peer peer) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
@@ -85,7 +85,9 @@ public sealed interface Step {
       return withoutStore(List.of(peer), alive).or(() -> taken);
     }
 
-    /** The id of a peer that was added and taken out again is not used for another replica. */
+    /**
+     * Returns true, because the id of a peer that was added and then removed must not be reused.
+     */
     @Override
     public boolean isForOnce() {
       return true;
@@ -109,7 +111,7 @@ public sealed interface Step {
     }
   }
 
-  /** Gives a replica its vote. */
+  /** Promotes a learner to voter. */
   record Promote(Peer peer) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
@@ -141,7 +143,7 @@ public sealed interface Step {
     }
   }
 
-  /** Takes a replica's vote. */
+  /** Demotes a voter to learner. */
   record Demote(Peer peer) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
@@ -172,7 +174,7 @@ public sealed interface Step {
     }
   }
 
-  /** Gives and takes votes at once: the region enters a joint configuration. */
+  /** Enters a joint configuration to promote and demote several peers atomically. */
   record EnterJoint(List<Peer> promoted, List<Peer> demoted) implements Step {
     public EnterJoint {
       promoted = List.copyOf(promoted);
@@ -223,7 +225,7 @@ public sealed interface Step {
     }
   }
 
-  /** Leaves the joint configuration, which the leader does by itself when it can. */
+  /** Leaves the joint configuration. The leader also does this automatically when it can. */
   record LeaveJoint() implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
@@ -281,7 +283,7 @@ public sealed interface Step {
     }
   }
 
-  /** Hands leadership to a voter. */
+  /** Transfers leadership to a voter. */
   record TransferLeader(Peer to) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
@@ -323,15 +325,15 @@ public sealed interface Step {
   /**
    * Splits a region.
    *
-   * @param policy at {@code keys}, or wherever the store finds the middle
-   * @param version of the region's epoch when the split was wanted
+   * @param policy whether to split at {@code keys} or at a midpoint chosen by the store
+   * @param version the region's epoch version when the split was requested
    */
   record Split(CheckPolicy policy, List<ByteString> keys, long version) implements Step {
     public Split {
       keys = List.copyOf(keys);
     }
 
-    /** Splits at keys. */
+    /** Creates a step that splits at the given keys. */
     public static Split at(List<ByteString> keys) {
       return new Split(CheckPolicy.USEKEY, keys, 0);
     }
@@ -366,11 +368,11 @@ public sealed interface Step {
     }
   }
 
-  /** Makes the region a part of its neighbour. */
+  /** Merges the region into an adjacent region. */
   record Merge(Region source, Region target) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
-      // The region does not report any more when the step is done: the controller sees it vanish.
+      // A merged region stops sending heartbeats. The controller detects completion by its removal.
       return false;
     }
 
@@ -398,7 +400,7 @@ public sealed interface Step {
     }
   }
 
-  /** Waits while a neighbour becomes a part of the region. */
+  /** Waits for an adjacent region to be merged into this one. */
   record PassiveMerge(Region source, Region target) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Handover of leadership that comes first when a peer that is to lose its vote leads. An operator
- * hands leadership over in a step of its own, but an election afterwards asks nobody.
+ * Transfers leadership away from a peer that is about to be demoted or removed. Operators already
+ * plan a separate transfer step, but a later election can make that peer the leader again.
  */
 final class StepDown {
   private StepDown() {}
@@ -19,7 +19,7 @@ final class StepDown {
     return leaving.stream().anyMatch(region::isLeader);
   }
 
-  /** An order to hand leadership to a voter that stays; empty while there is none that is well. */
+  /** Returns a command to transfer leadership to a remaining voter, or empty if none is healthy. */
   static Optional<RegionHeartbeatResponse.Builder> order(RegionInfo region, List<Peer> leaving) {
     return staying(region, leaving)
         .filter(region::healthy)
@@ -28,8 +28,8 @@ final class StepDown {
   }
 
   /**
-   * Why the leader cannot hand over, however long one waits: the voter that was to stay has been
-   * removed since the operator was planned.
+   * Returns a reason if the transfer can never succeed, because the voter that was to remain has
+   * been removed since the operator was planned.
    */
   static Optional<String> obstacle(RegionInfo region, List<Peer> leaving) {
     return isNeeded(region, leaving) && staying(region, leaving).findAny().isEmpty()

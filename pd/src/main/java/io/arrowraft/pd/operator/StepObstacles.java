@@ -11,11 +11,16 @@ import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reasons why a step cannot be done any more, in words. */
+/**
+ * Checks for conditions that make a step impossible. Each check returns a human-readable reason.
+ */
 final class StepObstacles {
   private StepObstacles() {}
 
-  /** Regions merge only where both have their peers; a repair may have moved some since. */
+  /**
+   * Checks that the peers are still placed as planned. A merge requires both regions on the same
+   * stores, and a repair may have moved a peer.
+   */
   static Optional<String> notWhere(RegionInfo region, Region planned) {
     return rolesByStore(region.peers()).equals(rolesByStore(planned.getPeersList()))
         ? Optional.empty()
@@ -27,7 +32,10 @@ final class StepObstacles {
         .collect(Collectors.toMap(Peer::getStoreId, Peer::getRole, (first, second) -> first));
   }
 
-  /** A replica whose store is gone does not get well, and the region is to be repaired first. */
+  /**
+   * Checks that the peers' stores are alive. A replica on a lost store does not recover, and
+   * repairing the region takes precedence.
+   */
   static Optional<String> withoutStore(List<Peer> peers, LongPredicate alive) {
     return peers.stream()
         .map(Peer::getStoreId)
@@ -47,8 +55,8 @@ final class StepObstacles {
   }
 
   /**
-   * The order of an operator before this one may have been on its way, and have changed some of the
-   * same votes. The leader refuses to change those again, and so everything else with them.
+   * Checks whether a delayed command from an earlier operator has already changed some of these
+   * roles. The leader would then reject the entire joint change.
    */
   static Optional<String> halfDone(RegionInfo region, List<Peer> promoted, List<Peer> demoted) {
     return Stream.concat(

@@ -10,7 +10,7 @@ import io.arrowraft.proto.pdpb.CheckPolicy;
 import io.arrowraft.proto.pdpb.RegionHeartbeatResponse;
 import java.util.List;
 
-/** Orders of steps, as the leader of a region gets them in the answer to its heartbeat. */
+/** Builds the heartbeat responses that carry step commands to a region leader. */
 final class StepOrders {
   private StepOrders() {}
 

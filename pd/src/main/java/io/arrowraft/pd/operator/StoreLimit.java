@@ -1,13 +1,13 @@
 package io.arrowraft.pd.operator;
 
 /**
- * Limits on how many peers a store may gain and lose.
+ * Rate limits for adding peers to a store and removing peers from it.
  *
- * @param addPerMinute large peers that are added in a minute
- * @param removePerMinute large peers that are removed in a minute
+ * @param addPerMinute number of full-size peers that may be added per minute
+ * @param removePerMinute number of full-size peers that may be removed per minute
  */
 public record StoreLimit(double addPerMinute, double removePerMinute) {
-  /** From this rate on nothing is counted. */
+  /** Rates at or above this value disable the limit. */
   public static final double UNLIMITED = 100_000;
 
   public StoreLimit {

@@ -8,21 +8,21 @@ import java.util.Map;
 import java.util.function.LongFunction;
 
 /**
- * Tokens that operators need to add peers to stores and to remove them, so that copying data leaves
- * a store time for its work. Small regions cost less, empty ones nothing.
+ * Limits peer additions and removals per store with token buckets, so that copying data does not
+ * starve a store's regular work. Small regions cost fewer tokens, and empty regions cost none.
  */
 public final class StoreLimiter {
-  /** Larger regions cost a whole peer. */
+  /** Regions larger than this cost a whole token. */
   private static final long SMALL_MIB = 20;
 
   private static final double WHOLE = 1;
   private static final double SMALL = 0.2;
   private static final double NANOS_PER_MINUTE = 60e9;
 
-  /** Tenths do not add up exactly. */
+  /** Tolerance for floating-point error in sums of fractional tokens. */
   private static final double ROUNDING = 1e-9;
 
-  /** What tokens are for. */
+  /** The operation that a bucket limits. */
   public enum Type {
     ADD_PEER,
     REMOVE_PEER
@@ -43,7 +43,9 @@ public final class StoreLimiter {
   private final Map<Type, Map<Long, Bucket>> buckets = new EnumMap<>(Type.class);
 
   /**
-   * @param limits the limit of a store at the moment
+   * Creates a limiter.
+   *
+   * @param limits returns the current limit of a store
    */
   public StoreLimiter(TimeSource time, LongFunction<StoreLimit> limits) {
     this.time = time;
@@ -53,7 +55,7 @@ public final class StoreLimiter {
     }
   }
 
-  /** Whether a store may gain or lose a peer of {@code mib} now. */
+  /** Returns whether a store may currently gain or lose a peer of {@code mib} MiB. */
   public boolean allows(long store, Type type, long mib) {
     double cost = cost(mib);
     return cost == 0
@@ -61,7 +63,7 @@ public final class StoreLimiter {
         || filled(store, type).tokens >= cost - ROUNDING;
   }
 
-  /** Whether every store that an operator touches allows it. */
+  /** Returns whether every store affected by the operator has enough tokens. */
   public boolean allows(Operator operator, RegionInfo region) {
     for (Step step : operator.steps()) {
       if (step instanceof Step.AddLearner add
@@ -76,7 +78,7 @@ public final class StoreLimiter {
     return true;
   }
 
-  /** Takes the tokens of an operator that begins. */
+  /** Consumes the tokens for an operator that is starting. */
   void take(Operator operator, RegionInfo region) {
     for (Step step : operator.steps()) {
       if (step instanceof Step.AddLearner add) {
@@ -100,7 +102,7 @@ public final class StoreLimiter {
 
   private Bucket filled(long store, Type type) {
     double perMinute = limits.apply(store).rate(type);
-    // What a second brings may be taken at once, and a whole peer always.
+    // The burst capacity is one second's worth of tokens, and at least one whole token.
     double most = Math.max(WHOLE, perMinute / 60);
     Bucket bucket = buckets.get(type).computeIfAbsent(store, id -> new Bucket(most, time.nanos()));
     long now = time.nanos();

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Placement rules that put learners on the stores labelled {@code engine=columnar}. */
 public final class ColumnarRules {
-  /** Sorts behind {@link Rule#DEFAULT_GROUP}, so that voters are made up first. */
+  /** Sorts after {@link Rule#DEFAULT_GROUP}, so that missing voters are added first. */
   public static final String GROUP = "pd-columnar";
 
   /** Id of the rule for all regions. */
@@ -16,12 +16,15 @@ public final class ColumnarRules {
 
   private ColumnarRules() {}
 
-  /** So many learners of every region. */
+  /** Returns a rule that gives every region the given number of columnar learners. */
   public static Rule everywhere(int learners) {
     return rule(ALL, false, ByteString.EMPTY, ByteString.EMPTY, learners);
   }
 
-  /** So many between two region keys, instead of what holds everywhere. */
+  /**
+   * Returns a rule that sets the number of columnar learners for a key range, overriding the global
+   * rule.
+   */
   public static Rule between(String id, ByteString start, ByteString end, int learners) {
     return rule(id, true, start, end, learners);
   }

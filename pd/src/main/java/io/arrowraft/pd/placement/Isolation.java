@@ -4,16 +4,18 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Isolation of stores: how far apart they are, by labels from the widest to the narrowest such as
- * zone and host.
+ * Scores how well stores are isolated from each other, using location labels ordered from widest to
+ * narrowest, such as zone and host.
  */
 public final class Isolation {
-  /** More than the replicas of any region, so that one wider label outweighs all narrower ones. */
+  /**
+   * Exceeds the replica count of any region, so that one wider label outweighs all narrower ones.
+   */
   private static final double BASE = 100;
 
   private Isolation() {}
 
-  /** Sum over all others of how far a store is away from them. */
+  /** Returns the sum of the distances from a store to each of the others. */
   public static double score(
       List<String> labels, Located store, Collection<? extends Located> others) {
     double score = 0;
@@ -25,7 +27,7 @@ public final class Isolation {
     return score;
   }
 
-  /** How well stores are spread, over all their pairs. */
+  /** Returns the sum of the distances between all pairs of stores. */
   public static double score(List<String> labels, List<? extends Located> stores) {
     double score = 0;
     for (int i = 0; i < stores.size(); i++) {
@@ -35,8 +37,8 @@ public final class Isolation {
   }
 
   /**
-   * Whether a store shares no value of the label that must differ, nor of a wider one together,
-   * with any other.
+   * Returns whether a store differs from every other store in the {@code level} label or a wider
+   * one.
    */
   public static boolean isolated(
       List<String> labels, String level, Located store, Collection<? extends Located> others) {
@@ -60,7 +62,8 @@ public final class Isolation {
   private static int firstDifference(List<String> labels, Located a, Located b) {
     for (int i = 0; i < labels.size(); i++) {
       String of = a.label(labels.get(i));
-      // Without a label a store may be anywhere: it counts as near to none.
+      // The location of a store without the label is unknown, so it counts as different from all
+      // others.
       if (of.isEmpty() || !of.equals(b.label(labels.get(i)))) {
         return i;
       }

@@ -23,7 +23,7 @@ public record LabelConstraint(String key, Op op, List<String> values) {
       return text;
     }
 
-    /** The operation with a name such as {@code notIn}. */
+    /** Returns the operation with the given name, such as {@code notIn}. */
     public static Op named(String name) {
       return Arrays.stream(values())
           .filter(op -> op.text.equals(name))
@@ -50,7 +50,7 @@ public record LabelConstraint(String key, Op op, List<String> values) {
     }
   }
 
-  /** Whether a store meets it. */
+  /** Returns whether a store satisfies this constraint. */
   public boolean matches(Located store) {
     String value = store.label(key);
     return switch (op) {

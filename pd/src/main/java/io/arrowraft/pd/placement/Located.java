@@ -1,16 +1,17 @@
 package io.arrowraft.pd.placement;
 
-/** A store, as far as placement looks at it. */
+/** The id and labels of a store, as used by placement rules. */
 public interface Located {
   long id();
 
   /**
-   * The value of a label, by its key without regard to case; empty if the store has no such one.
+   * Returns the value of a label, or an empty string if it is not set. Keys are case-insensitive.
    */
   String label(String key);
 
   /**
-   * Whether the store is kept for analytics: it gets nothing but learners that a rule sends there.
+   * Returns whether the store is reserved for analytics. Such a store holds only learners that a
+   * rule explicitly places on it.
    */
   default boolean isColumnar() {
     return label(ColumnarRules.LABEL).equals(ColumnarRules.ENGINE);

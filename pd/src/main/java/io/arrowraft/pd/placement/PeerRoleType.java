@@ -4,14 +4,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Role that a replica is to have. */
+/** The role that a placement rule requires of a replica. */
 public enum PeerRoleType {
   LEADER,
   VOTER,
   FOLLOWER,
   LEARNER;
 
-  /** The role with a name such as {@code voter}. */
+  /** Returns the role with the given name, such as {@code voter}. */
   public static PeerRoleType named(String name) {
     return Arrays.stream(values())
         .filter(role -> role.text().equals(name))
@@ -30,7 +30,7 @@ public enum PeerRoleType {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Whether a replica of the role votes. */
+  /** Returns whether a replica with this role votes. */
   public boolean votes() {
     return this != LEARNER;
   }

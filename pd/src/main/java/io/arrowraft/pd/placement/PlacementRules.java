@@ -13,20 +13,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** All rules, and which of them hold where. */
+/** The set of all placement rules, indexed by the key ranges to which they apply. */
 public final class PlacementRules {
   private final TreeMap<String, Rule> rules = new TreeMap<>();
   private final TreeMap<String, RuleGroup> groups = new TreeMap<>();
 
-  /** Rules in force from a key on, up to the next such key. */
+  /** Maps the start key of each segment to the rules that apply until the next segment. */
   private final TreeMap<ByteString, List<Rule>> segments = new TreeMap<>(Keys.ORDER);
 
-  /** Where regions end whatever holds on both sides. */
+  /** Keys at which regions must be split even if the rules are the same on both sides. */
   private final TreeSet<ByteString> divisions = new TreeSet<>(Keys.ORDER);
 
   /**
-   * @throws IllegalArgumentException if somewhere no voter or several leaders are wanted, in words
-   *     for whoever set the rules
+   * Creates and validates a rule set.
+   *
+   * @throws IllegalArgumentException if some key range would have no voter or more than one leader,
+   *     with a message for the user
    */
   public PlacementRules(Collection<Rule> rules, Collection<RuleGroup> groups) {
     rules.forEach(rule -> this.rules.put(rule.groupId() + "/" + rule.id(), rule));
@@ -46,14 +48,14 @@ public final class PlacementRules {
     }
   }
 
-  /** The same rules for regions that end at {@code keys} besides. */
+  /** Returns a copy that additionally requires region boundaries at {@code keys}. */
   public PlacementRules dividedAt(Collection<ByteString> keys) {
     PlacementRules divided = new PlacementRules(rules.values(), groups.values());
     divided.divisions.addAll(keys);
     return divided;
   }
 
-  /** Rules by group and id. */
+  /** Returns all rules, ordered by group and id. */
   public Collection<Rule> rules() {
     return Collections.unmodifiableCollection(rules.values());
   }
@@ -73,7 +75,10 @@ public final class PlacementRules {
     return groups.getOrDefault(id, new RuleGroup(id, 0, false));
   }
 
-  /** Rules in force for a region; of one that should be split, those for its first part. */
+  /**
+   * Returns the rules for a region. If it spans a rule boundary, returns the rules at its start
+   * key.
+   */
   public List<Rule> rulesFor(RegionInfo region) {
     return rulesAt(region.startKey());
   }
@@ -82,7 +87,7 @@ public final class PlacementRules {
     return segments.floorEntry(key).getValue();
   }
 
-  /** Keys inside a range at which regions have to end: other rules begin to hold, for one. */
+  /** Returns the keys within a range at which regions must be split, such as rule boundaries. */
   public List<ByteString> splitKeys(ByteString start, ByteString end) {
     if ((segments.size() == 1 && divisions.isEmpty())
         || (!end.isEmpty() && Keys.compare(start, end) >= 0)) {

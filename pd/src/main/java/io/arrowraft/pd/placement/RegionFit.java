@@ -10,10 +10,10 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /**
- * The best assignment of a region's peers to the rules that hold for it. Earlier rules choose
- * first: an assignment is better if it serves the first rule better, then the second, and so on.
+ * The best assignment of a region's peers to its placement rules. Assignments are compared by how
+ * well they satisfy the first rule, then the second, and so on.
  *
- * @param orphans peers that no rule has use for
+ * @param orphans peers that are not assigned to any rule
  */
 public record RegionFit(List<RuleFit> rules, List<Peer> orphans) {
   public RegionFit {
@@ -22,10 +22,10 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans) {
   }
 
   /**
-   * Finds it.
+   * Computes the best fit.
    *
-   * @param stores the store with an id, or null if there is none
-   * @param weak tells which peers a rule should rather do without
+   * @param stores returns the store with an id, or null if it does not exist
+   * @param weak identifies peers that should preferably not be assigned to a rule
    */
   public static RegionFit of(
       RegionInfo region,
@@ -35,19 +35,22 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans) {
     return new Search(region, rules, stores, weak).run();
   }
 
-  /** Whether every rule has what it wants and nobody is left over. */
+  /** Returns whether every rule is satisfied and there are no orphan peers. */
   public boolean satisfied() {
     return orphans.isEmpty() && rules.stream().allMatch(RuleFit::satisfied);
   }
 
-  /** The part for the rule that a peer stands for. */
+  /** Returns the fit of the rule to which a peer is assigned. */
   public Optional<RuleFit> ruleOf(Peer peer) {
     return rules.stream()
         .filter(fit -> fit.peers().stream().anyMatch(p -> p.getId() == peer.getId()))
         .findFirst();
   }
 
-  /** Whether one fit serves the rules at least as well as another one of the same rules. */
+  /**
+   * Compares this fit with another for the same rules. Returns a positive value if this one is
+   * better.
+   */
   public int compareTo(RegionFit other) {
     for (int i = 0; i < Math.min(rules.size(), other.rules.size()); i++) {
       int comparison = rules.get(i).compareTo(other.rules.get(i));
@@ -58,7 +61,7 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans) {
     return Integer.compare(other.orphans.size(), orphans.size());
   }
 
-  /** Tries the ways to assign peers, of which there are few: a region has few peers. */
+  /** Searches all assignments exhaustively, which is cheap because a region has few peers. */
   private static final class Search {
     private final RegionInfo region;
     private final List<Rule> rules;

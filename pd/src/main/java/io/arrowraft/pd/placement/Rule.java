@@ -8,15 +8,15 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * Wants replicas.
+ * A placement rule, which requires a number of replicas with a given role for a key range.
  *
- * @param index rules of a group apply in this order
- * @param override whether earlier rules of the group do not apply where this one does
- * @param startKey first key
- * @param endKey first key that is not meant any more; empty: the end of the key space
- * @param constraints all of which a store must meet
- * @param locationLabels from the widest to the narrowest; replicas are spread over their values
- * @param isolationLevel the label whose values must differ between replicas; empty: none must
+ * @param index order in which the rules of a group apply
+ * @param override whether this rule disables earlier rules of its group within its range
+ * @param startKey inclusive start of the range
+ * @param endKey exclusive end of the range; empty for the end of the key space
+ * @param constraints label constraints that a store must all satisfy
+ * @param locationLabels labels across whose values replicas are spread, from widest to narrowest
+ * @param isolationLevel label whose values must differ between replicas; empty for no requirement
  */
 public record Rule(
     String groupId,
@@ -30,7 +30,7 @@ public record Rule(
     List<LabelConstraint> constraints,
     List<String> locationLabels,
     String isolationLevel) {
-  /** Group of the rule that applies if nobody has set any. */
+  /** Group of the default rule, which applies when no rules are configured. */
   public static final String DEFAULT_GROUP = "pd";
 
   public static final String DEFAULT_ID = "default";
@@ -66,7 +66,10 @@ public record Rule(
     }
   }
 
-  /** The rule that applies if nobody has set any: voters, anywhere. */
+  /**
+   * Returns the default rule, which places voters for the whole key space without label
+   * constraints.
+   */
   public static Rule usual(int replicas, List<String> locationLabels, String isolationLevel) {
     return new Rule(
         DEFAULT_GROUP,
@@ -82,7 +85,7 @@ public record Rule(
         isolationLevel);
   }
 
-  /** Checks a name of a rule or a group. */
+  /** Validates the name of a rule or group. */
   static void requireName(String what, String name) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
@@ -90,7 +93,7 @@ public record Rule(
     }
   }
 
-  /** Whether a store may hold such a replica. */
+  /** Returns whether a store may hold a replica for this rule. */
   public boolean matches(Located store) {
     if (store.isColumnar() && !asksForLearnersByEngine()) {
       return false;
@@ -103,7 +106,10 @@ public record Rule(
     return true;
   }
 
-  /** Whether it is of the only kind that may send replicas to columnar stores. */
+  /**
+   * Returns whether this is a learner rule with an engine constraint. Only such rules may place
+   * replicas on columnar stores.
+   */
   public boolean asksForLearnersByEngine() {
     return role == PeerRoleType.LEARNER
         && constraints.stream().anyMatch(each -> each.key().equalsIgnoreCase(ColumnarRules.LABEL));

@@ -4,12 +4,12 @@ import io.arrowraft.proto.metapb.Peer;
 import java.util.List;
 
 /**
- * The peers that stand for one rule.
+ * The peers assigned to one rule.
  *
- * @param peers at most as many as the rule wants
- * @param misplaced those of them whose role is another than the rule wants
- * @param weak how many of them are on stores that they must leave, or are down for good
- * @param isolation how well they are spread
+ * @param peers the assigned peers, at most the rule's count
+ * @param misplaced the assigned peers whose role differs from the rule's
+ * @param weak number of assigned peers that are permanently down or on stores they must leave
+ * @param isolation isolation score of the peers; higher is better
  */
 public record RuleFit(
     Rule rule, List<Peer> peers, List<Peer> misplaced, int weak, double isolation) {
@@ -18,12 +18,15 @@ public record RuleFit(
     misplaced = List.copyOf(misplaced);
   }
 
-  /** Whether the rule has all that it wants. */
+  /** Returns whether the rule has the required number of peers, all with the correct role. */
   public boolean satisfied() {
     return peers.size() == rule.count() && misplaced.isEmpty();
   }
 
-  /** Whether this is better than another fit of the same rule. */
+  /**
+   * Compares this fit with another for the same rule. Returns a positive value if this one is
+   * better.
+   */
   int compareTo(RuleFit other) {
     if (peers.size() != other.peers.size()) {
       return Integer.compare(peers.size(), other.peers.size());

@@ -3,10 +3,10 @@ package io.arrowraft.pd.placement;
 import java.util.Comparator;
 
 /**
- * Group of rules, and how these stand to other groups.
+ * A group of placement rules and its precedence over other groups.
  *
- * @param index groups apply in this order
- * @param override whether earlier groups do not apply where rules of this one do
+ * @param index order in which groups apply
+ * @param override whether this group's rules disable earlier groups within their ranges
  */
 public record RuleGroup(String id, int index, boolean override) {
   static final Comparator<RuleGroup> ORDER =

@@ -1,18 +1,18 @@
 /**
- * Which stores should hold a region's replicas, and in which role.
+ * Placement rules, which determine the stores and roles of a region's replicas.
  *
- * <p>A {@link io.arrowraft.pd.placement.Rule} wants a number of replicas of one role for a key
- * range, on stores whose labels meet its constraints, spread over the values of its location
- * labels. A {@link io.arrowraft.pd.placement.PlacementRules} says which rules hold for a region,
- * and where regions have to be split because rules change. A {@link
- * io.arrowraft.pd.placement.RegionFit} assigns the peers that a region has to the rules, in the
- * best way; what remains to be done is what the fit lacks.
+ * <p>A {@link io.arrowraft.pd.placement.Rule} requires a number of replicas with one role for a key
+ * range. The replicas must be on stores whose labels satisfy the rule's constraints, and are spread
+ * across the values of its location labels. {@link io.arrowraft.pd.placement.PlacementRules}
+ * determines which rules apply to a region, and where regions must be split at rule boundaries. A
+ * {@link io.arrowraft.pd.placement.RegionFit} is the best assignment of a region's current peers to
+ * the rules; its unmet requirements are the remaining scheduling work.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>Everywhere in the key space rules want at least one voter, and at most one leader.
- *   <li>Everything here is a value, and a fit depends on nothing but its arguments.
+ *   <li>For every key, the rules require at least one voter and at most one leader.
+ *   <li>All classes are immutable values, and a fit depends only on its arguments.
  * </ol>
  */
 package io.arrowraft.pd.placement;

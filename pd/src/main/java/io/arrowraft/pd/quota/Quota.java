@@ -35,7 +35,7 @@ public enum Quota {
     this.remedy = remedy;
   }
 
-  /** The error message if {@code total}, the usage after a request, exceeds this quota. */
+  /** Returns an error message if {@code total}, the usage after a request, exceeds this quota. */
   public Optional<String> check(long total, ScheduleConfig config) {
     long max = config.get(setting).longValue();
     return total <= max

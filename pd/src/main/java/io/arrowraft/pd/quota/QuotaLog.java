@@ -105,7 +105,10 @@ public final class QuotaLog implements StateLog {
     return List.of();
   }
 
-  /** The other records have a fixed size, and their number follows from that of the stores. */
+  /**
+   * Counts only variable-size records. The others have a fixed size and are limited by the store
+   * count.
+   */
   private static long metadataBytes(String name, String value) {
     boolean counted =
         Keyspaces.isKeyspace(name) || Settings.isRuleOrGroup(name) || Settings.isScheduler(name);
@@ -131,7 +134,10 @@ public final class QuotaLog implements StateLog {
         .sum();
   }
 
-  /** A store that registers again keeps the labels that it does not name, so they accumulate. */
+  /**
+   * Counts a store's labels after the command. Labels accumulate, because a store that registers
+   * again keeps any that it omits.
+   */
   private long labelsAfter(PdCommand command) {
     List<StoreLabel> labels = new ArrayList<>();
     if (command instanceof PdCommand.PutStore c) {

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Ids from which a random one is picked in constant time. Their order depends on nothing but the
- * calls.
+ * A set of ids that supports random selection in constant time. The element order is determined
+ * solely by the sequence of calls.
  */
 final class IdSet {
   private final Map<Long, Integer> places = new HashMap<>();
@@ -51,7 +51,7 @@ final class IdSet {
     return ids[index];
   }
 
-  /** Any of them; there must be one. */
+  /** Returns a random id. The set must not be empty. */
   long pick(RandomGenerator random) {
     return ids[random.nextInt(size)];
   }

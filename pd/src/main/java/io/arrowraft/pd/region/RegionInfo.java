@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A region as it was last described.
+ * The most recently reported state of a region.
  *
- * @param leader the peer that leads, or empty while nobody has said so
+ * @param leader the leader peer, or empty if none has been reported
  * @param term Raft term of the report; 0 if it did not come from a leader
- * @param down peers that the leader has not heard of for a while
- * @param pending peers that still lack log or snapshot
- * @param approximateBytes size of the data
- * @param traffic what the region has served since the report before
+ * @param down peers that have not responded to the leader for some time
+ * @param pending peers that are still catching up on the log or a snapshot
+ * @param approximateBytes approximate size of the data
+ * @param traffic traffic since the previous report
  */
 public record RegionInfo(
     Region meta,
@@ -34,7 +34,7 @@ public record RegionInfo(
     pending = List.copyOf(pending);
   }
 
-  /** A region of whose traffic nothing is known. */
+  /** Creates a region without traffic statistics. */
   public RegionInfo(
       Region meta,
       Optional<Peer> leader,
@@ -54,12 +54,12 @@ public record RegionInfo(
         RegionTraffic.UNKNOWN);
   }
 
-  /** A region of which only the shape is known. */
+  /** Creates a region from its metadata and leader only, without statistics. */
   public static RegionInfo shape(Region meta, Optional<Peer> leader) {
     return new RegionInfo(meta, leader, 0, List.of(), List.of(), 0, 0);
   }
 
-  /** What a leader says of its region. */
+  /** Creates a region from its leader's heartbeat. */
   public static RegionInfo of(RegionHeartbeatRequest report) {
     return new RegionInfo(
         report.getRegion(),
@@ -94,13 +94,13 @@ public record RegionInfo(
     return meta.getPeersList();
   }
 
-  /** Whether {@code key} lies in the region. */
+  /** Returns whether {@code key} is within the region's range. */
   public boolean contains(ByteString key) {
     return Keys.compare(startKey(), key) <= 0
         && (endKey().isEmpty() || Keys.compare(key, endKey()) < 0);
   }
 
-  /** The region's peer on a store. */
+  /** Returns the region's peer on the given store. */
   public Optional<Peer> peerOn(long storeId) {
     for (Peer peer : peers()) {
       if (peer.getStoreId() == storeId) {
@@ -110,27 +110,30 @@ public record RegionInfo(
     return Optional.empty();
   }
 
-  /** The region's peer with an id. */
+  /** Returns the region's peer with the given id. */
   public Optional<Peer> peer(long peerId) {
     return peers().stream().filter(peer -> peer.getId() == peerId).findFirst();
   }
 
-  /** The store of the leader; 0 while the leader is unknown. */
+  /** Returns the leader's store id, or 0 if the leader is unknown. */
   public long leaderStore() {
     return leader.map(Peer::getStoreId).orElse(0L);
   }
 
-  /** Size of the data in MiB, at least 1: even an empty region costs something to keep. */
+  /** Returns the data size in MiB. The minimum is 1, because even an empty region has overhead. */
   public long mib() {
     return Math.max(1, approximateBytes >> 20);
   }
 
-  /** Whether a peer leads. */
+  /** Returns whether the peer is the leader. */
   public boolean isLeader(Peer peer) {
     return leader.isPresent() && leader.get().getId() == peer.getId();
   }
 
-  /** Whether a change of the peers is under way, so that another must not begin. */
+  /**
+   * Returns whether the region is in a joint configuration, during which no other membership change
+   * may start.
+   */
   public boolean inJointState() {
     for (Peer peer : peers()) {
       if (peer.getRole() == PeerRole.IncomingVoter || peer.getRole() == PeerRole.DemotingVoter) {
@@ -140,7 +143,7 @@ public record RegionInfo(
     return false;
   }
 
-  /** Whether the leader has not heard of a peer for a while. */
+  /** Returns whether the leader reports the peer as down. */
   public boolean isDown(Peer peer) {
     for (PeerStats silent : down) {
       if (silent.getPeer().getId() == peer.getId()) {
@@ -150,7 +153,7 @@ public record RegionInfo(
     return false;
   }
 
-  /** Whether the leader says that a peer is up and has all of the log. */
+  /** Returns whether the leader reports the peer as neither down nor pending. */
   public boolean healthy(Peer peer) {
     for (Peer lagging : pending) {
       if (lagging.getId() == peer.getId()) {
@@ -160,7 +163,10 @@ public record RegionInfo(
     return !isDown(peer);
   }
 
-  /** Whether stores hold as much of it, and in the same roles, as they did as of another report. */
+  /**
+   * Returns whether another report has the same metadata, size, leader and pending peers, and thus
+   * the same per-store statistics.
+   */
   boolean hasSamePeersAs(RegionInfo other) {
     return meta.equals(other.meta)
         && mib() == other.mib()

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes changed shapes to the replicated state, one command at a time: what changes meanwhile is
- * gathered into the next. At most one entry per region waits.
+ * Persists changed region metadata to the replicated state. One command is in flight at a time, and
+ * changes that arrive meanwhile are batched into the next. At most one change per region is queued.
  */
 public final class RegionRecorder {
   private static final Logger LOG = LoggerFactory.getLogger(RegionRecorder.class);
@@ -32,7 +32,7 @@ public final class RegionRecorder {
     this.log = log;
   }
 
-  /** Takes note of what a report did to the tree. */
+  /** Queues the changes that an accepted report made to the region tree. */
   public void record(Region region, ReportOutcome.Accepted outcome) {
     for (long id : outcome.removed()) {
       changed.remove(id);
@@ -46,7 +46,8 @@ public final class RegionRecorder {
   }
 
   /**
-   * Forgets what has not been written: a leadership has ended, and the next leader hears it anew.
+   * Discards unwritten changes after a leader change. The new leader receives them through
+   * heartbeats.
    */
   public void reset() {
     changed.clear();

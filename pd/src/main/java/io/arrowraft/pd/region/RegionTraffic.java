@@ -5,9 +5,9 @@ import io.arrowraft.proto.pdpb.RegionHeartbeatRequest;
 import io.arrowraft.proto.pdpb.TimeInterval;
 
 /**
- * Traffic that a region has served between two reports.
+ * The traffic of a region between two reports.
  *
- * @param seconds between the reports; 0: not said
+ * @param seconds interval between the reports, or 0 if not reported
  */
 public record RegionTraffic(
     long bytesWritten,
@@ -17,7 +17,7 @@ public record RegionTraffic(
     long writes,
     long reads,
     long seconds) {
-  /** Nothing is known. */
+  /** Placeholder for a region without traffic statistics. */
   public static final RegionTraffic UNKNOWN = new RegionTraffic(0, 0, 0, 0, 0, 0, 0);
 
   static RegionTraffic of(RegionHeartbeatRequest report) {
@@ -32,7 +32,7 @@ public record RegionTraffic(
         seconds(report.getInterval()));
   }
 
-  /** Requests that change something. */
+  /** Returns the number of write requests. */
   public static long writes(QueryStats queries) {
     return queries.getPut()
         + queries.getDelete()
@@ -43,12 +43,12 @@ public record RegionTraffic(
         + queries.getAcquirePessimisticLock();
   }
 
-  /** Requests that read. */
+  /** Returns the number of read requests. */
   public static long reads(QueryStats queries) {
     return queries.getGet() + queries.getScan() + queries.getCoprocessor();
   }
 
-  /** Length of an interval in seconds, 0 if it is not one. */
+  /** Returns the length of an interval in seconds, or 0 if it is empty or invalid. */
   public static long seconds(TimeInterval interval) {
     return Math.max(0, interval.getEndTimestamp() - interval.getStartTimestamp());
   }

@@ -15,14 +15,17 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/** Regions by range and by id. */
+/** Indexes regions by key range, by id and by store. */
 public final class RegionTree {
   private final TreeMap<ByteString, RegionInfo> byStart = new TreeMap<>(Keys.ORDER);
   private final Map<Long, RegionInfo> byId = new HashMap<>();
   private final Map<Long, StorePeers> peersByStore = new HashMap<>();
   private final IdSet ids = new IdSet();
 
-  /** Begins anew from the shapes on record; leaders are unknown until they report. */
+  /**
+   * Rebuilds the tree from persisted region metadata. Leaders are unknown until they send a
+   * heartbeat.
+   */
   public void reset(Collection<Region> recorded) {
     byStart.clear();
     byId.clear();
@@ -33,7 +36,7 @@ public final class RegionTree {
     recorded.forEach(region -> report(RegionInfo.shape(region, Optional.empty())));
   }
 
-  /** Takes what a region's leader reports. */
+  /** Applies a report from a region's leader, unless it is stale. */
   public ReportOutcome report(RegionInfo reported) {
     RegionInfo known = byId.get(reported.id());
     if (known != null) {
@@ -58,10 +61,10 @@ public final class RegionTree {
   }
 
   /**
-   * Takes the shape of a region from another source than its leader, such as a finished split or
-   * the records on disk.
+   * Applies region metadata from a source other than a heartbeat, such as a completed split or a
+   * persisted record.
    *
-   * @param parentId region whose leader is a likely leader of this one too; 0: none
+   * @param parentId region whose leader's store probably also leads this region; 0 if none
    */
   public ReportOutcome reshape(Region meta, long parentId) {
     RegionInfo known = byId.get(meta.getId());
@@ -94,7 +97,7 @@ public final class RegionTree {
       }
     }
     if (known != null && reported.hasSamePeersAs(known)) {
-      // The usual report: nothing has changed but what was served.
+      // Fast path for the common heartbeat, in which only the statistics have changed.
       byStart.put(reported.startKey(), reported);
       byId.put(reported.id(), reported);
       return new ReportOutcome.Accepted(false, List.of());
@@ -133,20 +136,20 @@ public final class RegionTree {
     }
   }
 
-  /** What a store holds. */
+  /** Returns the peers on a store. */
   public StorePeers storePeers(long storeId) {
     return peersByStore.getOrDefault(storeId, StorePeers.EMPTY);
   }
 
-  /** Any region. */
+  /** Returns a random region, or empty if there are none. */
   public Optional<RegionInfo> random(RandomGenerator random) {
     return ids.size() == 0 ? Optional.empty() : find(ids.pick(random));
   }
 
   /**
-   * The first regions that begin after {@code key}, in key order.
+   * Returns up to {@code limit} regions that start after {@code key}, in key order.
    *
-   * @param inclusive whether one that begins at the key is among them
+   * @param inclusive whether to include a region that starts exactly at the key
    */
   public List<RegionInfo> startingAfter(ByteString key, boolean inclusive, int limit) {
     List<RegionInfo> found = new ArrayList<>();
@@ -159,26 +162,26 @@ public final class RegionTree {
     return found;
   }
 
-  /** The region that ends where one begins. */
+  /** Returns the adjacent region on the left. */
   public Optional<RegionInfo> before(RegionInfo region) {
     return Optional.ofNullable(byStart.lowerEntry(region.startKey()))
         .map(Map.Entry::getValue)
         .filter(before -> before.endKey().equals(region.startKey()));
   }
 
-  /** The region that begins where one ends. */
+  /** Returns the adjacent region on the right. */
   public Optional<RegionInfo> after(RegionInfo region) {
     return region.endKey().isEmpty() ? Optional.empty() : startingAt(region.endKey());
   }
 
-  /** The region that holds {@code key}. */
+  /** Returns the region that contains {@code key}. */
   public Optional<RegionInfo> find(ByteString key) {
     return Optional.ofNullable(byStart.floorEntry(key))
         .map(Map.Entry::getValue)
         .filter(region -> region.contains(key));
   }
 
-  /** The region before the one that holds {@code key}, if it ends where that one begins. */
+  /** Returns the adjacent region to the left of the one that contains {@code key}. */
   public Optional<RegionInfo> findPrevious(ByteString key) {
     return find(key)
         .map(RegionInfo::startKey)
@@ -189,25 +192,28 @@ public final class RegionTree {
                     .filter(before -> before.endKey().equals(start)));
   }
 
-  /** The region with an id. */
+  /** Returns the region with the given id. */
   public Optional<RegionInfo> find(long id) {
     return Optional.ofNullable(byId.get(id));
   }
 
-  /** The region that begins exactly at {@code key}. */
+  /** Returns the region that starts exactly at {@code key}. */
   public Optional<RegionInfo> startingAt(ByteString key) {
     return Optional.ofNullable(byStart.get(key));
   }
 
   /**
-   * Up to {@code limit} regions that touch [start, end), in key order; an empty end is the end of
-   * the key space.
+   * Returns up to {@code limit} regions that overlap [start, end), in key order. An empty end
+   * denotes the end of the key space.
    */
   public List<RegionInfo> scan(ByteString start, ByteString end, int limit) {
     return scan(start, end, limit, region -> true);
   }
 
-  /** The same, of the regions that are {@code wanted}. */
+  /**
+   * Returns up to {@code limit} regions that overlap [start, end) and match {@code wanted}, in key
+   * order.
+   */
   public List<RegionInfo> scan(
       ByteString start, ByteString end, int limit, Predicate<RegionInfo> wanted) {
     List<RegionInfo> found = new ArrayList<>();
@@ -222,7 +228,7 @@ public final class RegionTree {
     return found;
   }
 
-  /** All regions in key order. */
+  /** Returns all regions in key order. */
   public Collection<RegionInfo> all() {
     return Collections.unmodifiableCollection(byStart.values());
   }
@@ -232,8 +238,8 @@ public final class RegionTree {
   }
 
   /**
-   * Whether the leader of every region is known, and every key has a region. Before that there may
-   * be replicas of which only an earlier leader of the placement driver has heard.
+   * Returns whether the regions cover the whole key space and all have a known leader. Until then,
+   * there may be replicas that were reported only to a previous placement driver leader.
    */
   public boolean isComplete() {
     ByteString reached = ByteString.EMPTY;
@@ -248,7 +254,8 @@ public final class RegionTree {
 
   private List<RegionInfo> overlapping(ByteString start, ByteString end) {
     Map.Entry<ByteString, RegionInfo> first = byStart.floorEntry(start);
-    // The usual report changes nothing of the range, and so overlaps itself alone.
+    // Fast path: a heartbeat usually leaves the range unchanged, so the region overlaps only
+    // itself.
     if (first != null && first.getKey().equals(start) && first.getValue().endKey().equals(end)) {
       return List.of(first.getValue());
     }

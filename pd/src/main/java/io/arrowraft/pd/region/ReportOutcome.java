@@ -2,15 +2,15 @@ package io.arrowraft.pd.region;
 
 import java.util.List;
 
-/** Outcome of a report: what it did to the tree. */
+/** The result of applying a region report to the tree. */
 public sealed interface ReportOutcome {
 
   /**
-   * The tree now says what the report said.
+   * The report was applied.
    *
-   * @param shapeChanged whether range or peers differ from before, so that the record on disk is
-   *     out of date
-   * @param removed regions that had to give way
+   * @param shapeChanged whether the range or peers changed, so that the persisted record is out of
+   *     date
+   * @param removed ids of the overlapping regions that were removed
    */
   record Accepted(boolean shapeChanged, List<Long> removed) implements ReportOutcome {
     public Accepted {
@@ -18,6 +18,6 @@ public sealed interface ReportOutcome {
     }
   }
 
-  /** The report is older than the tree; nothing changed. */
+  /** The report was ignored because the tree has newer information. */
   record Stale(String reason) implements ReportOutcome {}
 }

@@ -5,12 +5,12 @@ import io.arrowraft.proto.metapb.PeerRole;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
-/** Peers that one store holds: region ids by the role of its peer, and sums. */
+/** The peers on one store: region ids grouped by peer role, and their total sizes. */
 public final class StorePeers {
-  /** A store that holds nothing. */
+  /** Represents a store without peers. */
   static final StorePeers EMPTY = new StorePeers();
 
-  /** What a peer is to its region. */
+  /** The role of a peer in its region. */
   public enum Kind {
     LEADER,
     FOLLOWER,
@@ -46,7 +46,7 @@ public final class StorePeers {
     pending.remove(region.id());
   }
 
-  /** Peers on the store, of any role. */
+  /** Returns the number of peers on the store, of any role. */
   public int regions() {
     return leaders.size() + followers.size() + learners.size();
   }
@@ -55,12 +55,12 @@ public final class StorePeers {
     return leaders.size();
   }
 
-  /** Peers that lack log or snapshot. */
+  /** Returns the number of peers that are still catching up on the log or a snapshot. */
   public int pending() {
     return pending.size();
   }
 
-  /** Sum of the sizes of all peers' regions, each counted as at least 1 MiB. */
+  /** Returns the total size of all peers in MiB, counting each as at least 1 MiB. */
   public long mib() {
     return mib;
   }
@@ -73,18 +73,18 @@ public final class StorePeers {
     return set(kind).size();
   }
 
-  /** The id at a place between 0 and {@link #count}; places change with every report. */
+  /** Returns the region id at an index below {@link #count}. Any report may change the order. */
   public long at(Kind kind, int place) {
     return set(kind).at(place);
   }
 
-  /** Any region whose peer here is of a kind. */
+  /** Returns a random region whose peer on this store has the given role. */
   public OptionalLong pick(Kind kind, RandomGenerator random) {
     IdSet ids = set(kind);
     return ids.size() == 0 ? OptionalLong.empty() : OptionalLong.of(ids.pick(random));
   }
 
-  /** Any region whose peer here lacks log or snapshot. */
+  /** Returns a random region whose peer on this store is pending. */
   public OptionalLong pickPending(RandomGenerator random) {
     return pending.size() == 0 ? OptionalLong.empty() : OptionalLong.of(pending.pick(random));
   }

@@ -1,17 +1,17 @@
 /**
- * Where every key lives: the map of regions, built from what their leaders report.
+ * The routing table that maps keys to regions, built from the heartbeats of region leaders.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>Regions in the tree never overlap. Of two that would, the one with the higher version stays
- *       (the newcomer on a tie).
- *   <li>A report whose epoch regresses in either part, or whose term is older at the same epoch,
- *       changes nothing.
- *   <li>Look-ups by key, by id and by store see the same regions.
- *   <li>Nothing that the schedulers ask for scans all regions.
+ *   <li>Regions in the tree never overlap. On a conflict the higher version wins, and on a tie the
+ *       newer report.
+ *   <li>A report is ignored if either part of its epoch is lower, or if its term is lower at the
+ *       same epoch.
+ *   <li>Lookups by key, by id and by store see the same regions.
+ *   <li>No scheduler query scans all regions.
  * </ol>
  *
- * <p>Threading: one thread at a time, that of the placement driver's event loop.
+ * <p>Threading: confined to the placement driver's event loop.
  */
 package io.arrowraft.pd.region;

@@ -21,15 +21,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Applies committed entries and snapshots to the state and its records. Lives on the loop. */
+/**
+ * Applies committed entries and snapshots to the in-memory state and its persisted records.
+ * Confined to the event loop.
+ */
 final class AppliedState {
-  /** Entries between two compactions of the log. */
+  /** Number of entries between log compactions. */
   private static final long COMPACT_EVERY = 1000;
 
-  /** Applied entries that are kept for members that lag a little. */
+  /** Number of applied entries retained for slightly lagging members. */
   private static final long KEEP_BEHIND = 1000;
 
-  /** Entries of so many bytes are compacted whatever their number, up to the last few. */
+  /**
+   * Above this size, the log is compacted to its last few entries regardless of the entry count.
+   */
   private static final long LOG_BYTES_MAX = 64L << 20;
 
   private static final long KEEP_LARGE_BEHIND = 32;
@@ -47,9 +52,10 @@ final class AppliedState {
   private long bytesSinceCompaction;
 
   /**
-   * @param membersChanged run after something of the members, or the cluster's id or version, has
-   *     changed
-   * @param etcdChanged run after keys of etcd have changed
+   * Creates the applier.
+   *
+   * @param membersChanged run after the members, the cluster id or the cluster version have changed
+   * @param etcdChanged run after etcd keys have changed
    */
   AppliedState(
       PdState state,
@@ -66,19 +72,21 @@ final class AppliedState {
     this.etcdChanged = etcdChanged;
   }
 
-  /** The group is open, with everything up to {@code applied} applied. */
+  /**
+   * Called when the group has been opened, with all entries up to {@code applied} already applied.
+   */
   void begin(RaftGroup<CompletableFuture<PdResult>> opened, Membership current, long applied) {
     group = opened;
     membership = current;
     compactedTo = applied;
   }
 
-  /** The group is closed. */
+  /** Called when the group has been closed. */
   void end() {
     group = null;
   }
 
-  /** The membership as of the last applied entry. */
+  /** Returns the membership as of the last applied entry. */
   Membership membership() {
     return membership;
   }
@@ -128,7 +136,7 @@ final class AppliedState {
           compact();
         });
     if (durable) {
-      // A member that has forgotten a change counts votes of those that have gone since.
+      // Sync first: a member that lost the change in a crash would count votes of removed members.
       writer.run(records::sync, () -> answers.forEach(Runnable::run));
     }
     if (changed || newMembership || hadCluster != (state.clusterId() != 0)) {
@@ -173,7 +181,7 @@ final class AppliedState {
     }
   }
 
-  /** Replaces the state by a snapshot whose content has arrived. */
+  /** Replaces the state with a fully received snapshot. */
   void install(Snapshot snapshot, Runnable installed) {
     StateRecordStore.Mark mark =
         new StateRecordStore.Mark(

@@ -6,14 +6,14 @@ import io.arrowraft.proto.pd.MemberRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Callbacks by which the replicated state asks something of the member around it, on the loop. */
+/** Callbacks from the replicated state to the enclosing member, invoked on the event loop. */
 public interface Callbacks {
 
   /**
-   * An id for this member, and who is there already.
+   * The result of joining a cluster.
    *
-   * @param identity with its id and its cluster
-   * @param members whom it hears from first
+   * @param identity the assigned member id and the cluster id
+   * @param members the existing members, from which the first messages will arrive
    */
   record Admission(MemberIdentity identity, List<MemberRecord> members) {
     public Admission {
@@ -22,10 +22,10 @@ public interface Callbacks {
   }
 
   /**
-   * What those that begin together have agreed on.
+   * The result of bootstrap, agreed on by all initial members.
    *
-   * @param clusterId the same at all of them
-   * @param founders their directories
+   * @param clusterId the cluster id, identical on all members
+   * @param founders the names and directory tokens of the initial members
    */
   record Founded(long clusterId, List<Founder> founders) {
     public Founded {
@@ -33,35 +33,36 @@ public interface Callbacks {
     }
   }
 
-  /** {@code host:port} of this member. */
+  /** Returns the {@code host:port} of this member. */
   String address();
 
   /**
-   * Asks a running cluster for admission until it is granted.
+   * Requests admission to a running cluster, retrying until it is granted.
    *
-   * @param token the same at each attempt, so that it is granted once
+   * @param token the same for every attempt, which makes admission idempotent
    */
   CompletableFuture<Admission> join(long token);
 
   /**
-   * Makes sure that all who are to begin a cluster with this member have empty directories too.
+   * Bootstraps a cluster after verifying that all other initial members also have empty
+   * directories.
    *
-   * @param token kept in this member's
+   * @param token the token persisted in this member's directory
    */
   CompletableFuture<Founded> found(long token);
 
-  /** The cluster's id has become known, or what all its nodes speak at least has risen. */
+  /** Called when the cluster id becomes known or the cluster version increases. */
   void clusterChanged();
 
-  /** This member has gained or lost leadership. */
+  /** Called when this member gains or loses leadership. */
   void leadershipChanged(boolean leads);
 
-  /** The membership, the members' properties or the known leader may have changed. */
+  /** Called when the membership, a member's properties or the known leader may have changed. */
   void membersChanged();
 
-  /** Keys or leases of etcd have changed in the state. */
+  /** Called when etcd keys or leases have changed. */
   void etcdChanged();
 
-  /** This member has been removed from the group, and takes part no longer. */
+  /** Called when this member has been removed from the group and has stopped participating. */
   void removed();
 }

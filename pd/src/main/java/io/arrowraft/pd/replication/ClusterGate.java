@@ -8,9 +8,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.LongSupplier;
 
-/** Keeps out what another cluster sends, and snapshots whose content is not here. */
+/**
+ * Filters incoming Raft messages. Drops messages from other clusters, and snapshot messages whose
+ * content has not been received.
+ */
 final class ClusterGate implements GroupMember {
-  /** Told where a member says that it is reached. */
+  /** Receives the address that a member advertises in its messages. */
   @FunctionalInterface
   interface Heard {
     void from(long member, String address);
@@ -23,10 +26,13 @@ final class ClusterGate implements GroupMember {
   private final Runnable afterSnapshot;
 
   /**
-   * @param clusterId 0 while it is not known, and then everything is let in
-   * @param heard told of every sender, since a member that lags may be led by one that it does not
-   *     know yet
-   * @param afterSnapshot run when the group has seen a snapshot's message, and may not want it
+   * Creates the filter.
+   *
+   * @param clusterId supplies the cluster id; while it is 0, messages from any cluster are accepted
+   * @param heard notified of every sender, because a lagging member may not have a record of its
+   *     leader yet
+   * @param afterSnapshot run after the group has processed a snapshot message, which it may have
+   *     ignored
    */
   ClusterGate(
       GroupMember inner,
@@ -41,7 +47,7 @@ final class ClusterGate implements GroupMember {
     this.afterSnapshot = afterSnapshot;
   }
 
-  /** What each message carries of its sender: its cluster, and where it is reached. */
+  /** Encodes the sender's cluster id and address, which every message carries. */
   static Bytes mark(long clusterId, String address) {
     byte[] where = address.getBytes(StandardCharsets.UTF_8);
     return Bytes.wrap(

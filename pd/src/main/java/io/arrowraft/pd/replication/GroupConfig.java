@@ -5,13 +5,14 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /**
- * With whom a member replicates its state.
+ * Configures the Raft group in which a member replicates its state.
  *
- * @param name of this member
- * @param initialCluster all members that begin together, this one among them; empty for a group of
- *     one. Looked at in an empty directory; later only for addresses that have changed meanwhile
- * @param join members of a running cluster that this one is to join, {@code host:port}; looked at
- *     in an empty directory only
+ * @param name name of this member
+ * @param initialCluster all initial members, including this one; empty for a single-member group.
+ *     Used for bootstrap if the directory is empty, and afterwards only as a source of changed
+ *     addresses
+ * @param join {@code host:port} of members of a running cluster to join; used only if the directory
+ *     is empty
  */
 @RecordBuilder
 public record GroupConfig(
@@ -42,8 +43,9 @@ public record GroupConfig(
   }
 
   /**
-   * A group of one. Elections in 1 to 2 s, leases of 720 ms: a leader that dies is replaced within
-   * three seconds, and a lease always ends before an election can.
+   * Returns the configuration of a single-member group. The election timeout is 1 to 2 s and the
+   * lease 720 ms, so a failed leader is replaced within three seconds and a lease always expires
+   * before an election can complete.
    */
   public static GroupConfig alone(String name) {
     return new GroupConfig(name, List.of(), List.of(), RaftGroupConfig.defaults());

@@ -3,13 +3,13 @@ package io.arrowraft.pd.replication;
 import io.arrowraft.raft.core.RaftStatus;
 
 /**
- * The group as one member sees it at one moment.
+ * A point-in-time view of the Raft group from one member.
  *
  * @param self this member's id
- * @param status of the protocol; replication progress only where this member leads
+ * @param status Raft status; includes replication progress only on the leader
  */
 public record GroupView(long self, RaftStatus status) {
-  /** The leader's id; 0 while none is known. */
+  /** Returns the leader's id, or 0 if it is unknown. */
   public long leader() {
     return status.leaderId();
   }
@@ -18,7 +18,7 @@ public record GroupView(long self, RaftStatus status) {
     return status.leaderId() == self;
   }
 
-  /** Whether a peer has all but the last {@code lag} entries, and was heard of lately. */
+  /** Returns whether a peer was recently active and lags by at most {@code lag} entries. */
   public boolean hasCaughtUp(long peer, long lag) {
     return status.peers().stream()
         .anyMatch(p -> p.peer() == peer && p.active() && status.lastIndex() - p.match() <= lag);

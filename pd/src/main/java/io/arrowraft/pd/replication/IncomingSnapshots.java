@@ -14,13 +14,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * The content of the one snapshot that may be on its way in. Each piece goes to the engine before
- * the next one comes, beside the records that hold, so that no more than one is in memory. The
- * whole takes their place in one batch: a crash before leaves the old state, and the leader sends
- * again. Safe for use by any thread.
+ * Receives one Raft snapshot at a time. Each chunk is staged in the engine, alongside the live
+ * records, before the next is accepted, so at most one chunk is in memory. The staged records
+ * replace the live ones in a single batch. A crash before that leaves the old state, and the leader
+ * resends the snapshot. Thread-safe.
  */
 final class IncomingSnapshots {
-  /** More than the state of any cluster: what is larger would only fill the disk. */
+  /** Larger than the state of any cluster; keeps an oversized snapshot from filling the disk. */
   private static final long BYTES_MAX = 4L << 30;
 
   private final StateRecordStore records;
@@ -34,22 +34,22 @@ final class IncomingSnapshots {
     this.writer = writer;
   }
 
-  /** Where to put the content of a snapshot; empty while another one is here. */
+  /** Returns a sink for a snapshot's content, or empty while another snapshot is in progress. */
   synchronized Optional<SnapshotSink> accept(Snapshot snapshot) {
     if (arriving != null || arrived != null) {
       return Optional.empty();
     }
     arriving = new Arriving(snapshot);
-    // What an earlier one has left behind, or a crash.
+    // Remove records left staged by an earlier snapshot or a crash.
     writer.run(records::dropStaged, () -> {});
     return Optional.of(arriving);
   }
 
   /**
-   * A snapshot that has arrived takes the place of the state.
+   * Replaces the state with a fully received snapshot.
    *
-   * @param mark up to where it holds
-   * @param installed told of the new state, on the owner's loop
+   * @param mark log position and membership of the snapshot
+   * @param installed receives the new state, on the owner's event loop
    */
   void install(Snapshot snapshot, StateRecordStore.Mark mark, Consumer<PdState> installed) {
     synchronized (this) {
@@ -60,7 +60,7 @@ final class IncomingSnapshots {
           snapshot,
           "arrived",
           arrived);
-      // Until it is done no other one may come.
+      // No other snapshot may be accepted until installation completes.
       installing = true;
     }
     CompletableFuture<PdState> state = new CompletableFuture<>();
@@ -75,12 +75,12 @@ final class IncomingSnapshots {
         });
   }
 
-  /** Whether the content of a snapshot is here. */
+  /** Returns whether the snapshot's content has been fully received. */
   synchronized boolean has(Snapshot snapshot) {
     return snapshot.equals(arrived);
   }
 
-  /** Forgets what has arrived and is not wanted. */
+  /** Discards the received snapshot unless it is being installed. */
   synchronized void drop() {
     if (!installing) {
       arrived = null;
@@ -112,7 +112,7 @@ final class IncomingSnapshots {
       List<StateWrite> read;
       try {
         read = StatePieces.decode(UnsafeByteOperations.unsafeWrap(piece));
-        // What cannot be loaded must not get as far as to the engine.
+        // Validate the records so that unloadable ones never reach the engine.
         PdState probe = new PdState();
         read.forEach(record -> probe.load(record.key(), record.value()));
       } catch (RuntimeException malformed) {

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One of the members that begin a group together.
+ * One of the members that bootstrap a group.
  *
- * @param name unlike that of any other member
- * @param address {@code host:port} of clients and of other members
+ * @param name unique member name
+ * @param address {@code host:port} used by clients and by other members
  */
 public record InitialMember(String name, String address) {
-  /** Set in every id that comes from a name, so that none meets an id from the pool. */
+  /** Bit set in every name-derived id, so that it cannot collide with an id from the pool. */
   private static final long NAMED = 1L << 62;
 
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
@@ -30,7 +30,10 @@ public record InitialMember(String name, String address) {
     }
   }
 
-  /** The member's id: all that begin together draw the same one from its name (FNV-1a). */
+  /**
+   * Returns the member id, an FNV-1a hash of the name, so that all initial members compute the same
+   * value.
+   */
   public long id() {
     long hash = FNV_OFFSET;
     for (byte b : name.getBytes(StandardCharsets.UTF_8)) {
@@ -40,9 +43,9 @@ public record InitialMember(String name, String address) {
   }
 
   /**
-   * Reads {@code name=host:port,name=host:port}; a scheme before the host is left out.
+   * Parses {@code name=host:port,name=host:port}. A URL scheme before the host is ignored.
    *
-   * @throws IllegalArgumentException saying what is wrong with it
+   * @throws IllegalArgumentException if the list is invalid
    */
   public static List<InitialMember> parse(String text) {
     List<InitialMember> members = new ArrayList<>();

@@ -15,10 +15,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Addresses of members: as they say themselves with each message, as the state says, and as the
- * initial cluster says in which this process was started. Where these differ they are tried in
- * turn, since each may be the newest; a member refuses what is meant for another. Written on the
- * loop, read by any thread.
+ * Resolves member addresses from three sources: the members' own messages, the replicated state,
+ * and this process's initial cluster setting. If they differ, they are tried in rotation, because
+ * any of them may be the most recent. This is safe because a member rejects messages addressed to
+ * another. Written on the event loop and read from any thread.
  */
 final class MemberAddresses implements StoreAddresses {
   private final Map<Long, String> configured = new TreeMap<>();
@@ -32,18 +32,18 @@ final class MemberAddresses implements StoreAddresses {
     refresh();
   }
 
-  /** Takes note of the members in the state. */
+  /** Updates the addresses from the member records in the replicated state. */
   void publish(Collection<MemberRecord> members) {
     recorded.clear();
     for (MemberRecord member : members) {
       recorded.put(member.getId(), member.getAddress());
     }
-    // Of those that are no members only the ones that lead this one may matter, and they send anew.
+    // A non-member's address matters only if it is the leader, whose next message restores it.
     heard.keySet().retainAll(recorded.keySet());
     refresh();
   }
 
-  /** A member says where it is reached. */
+  /** Records the address that a member advertised in a message. */
   void hear(long member, String address) {
     if (!address.equals(heard.put(member, address))) {
       refresh();

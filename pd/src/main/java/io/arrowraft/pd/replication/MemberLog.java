@@ -7,42 +7,43 @@ import io.arrowraft.raft.core.MembershipChange;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Membership side of the group's log: what it knows of its members and does to them. Called on the
- * loop.
- */
+/** Membership queries and operations of the replicated log. Must be called on the event loop. */
 public interface MemberLog {
-  /** The group as this member sees it; empty while it is not open. */
+  /** Returns this member's view of the group, or empty while the group is not open. */
   Optional<GroupView> view();
 
-  /** This member's id; 0 before it is known. For use by any thread. */
+  /** Returns this member's id, or 0 if it is not yet known. May be called from any thread. */
   long memberId();
 
-  /** Who this member is, as its directory says; empty while the group is not open. */
+  /** Returns this member's persisted identity, which is empty until the group is open. */
   MemberIdentity identity();
 
-  /** The cluster's id; 0 before it is known. */
+  /** Returns the cluster id, or 0 if it is not yet known. */
   long clusterId();
 
   /**
-   * Changes the membership.
+   * Proposes a membership change.
    *
-   * @param member goes into the state with it; null when that stays as it is, or a member goes
-   * @return fails with {@link io.arrowraft.pd.state.NotLeaderException} if it was not or may not
-   *     have been replicated
+   * @param member record to store with the change; null if the record is unchanged or the member is
+   *     removed
+   * @return a future that fails with {@link io.arrowraft.pd.state.NotLeaderException} if the change
+   *     was not, or may not have been, replicated
    */
   CompletableFuture<PdResult> change(
       MembershipChange.StepKind kind, long peer, MemberRecord member);
 
-  /** Begins to hand leadership over; whether it has begun. The lease ends at once. */
+  /**
+   * Starts a leadership transfer and returns whether it started. The lease is invalidated
+   * immediately.
+   */
   boolean transferTo(long peer);
 
   /**
-   * Hands leadership to a member, and tells when this one leads no longer; fails if that does not
-   * come about within seconds.
+   * Transfers leadership to a member. The future completes when this member is no longer the
+   * leader, and fails after a timeout of a few seconds.
    */
   CompletableFuture<Void> handOver(long peer);
 
-  /** Keeps for good that this member has been removed, and ends the group. */
+  /** Durably records that this member has been removed, and closes the group. */
   void retire();
 }

@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds out who this member is and what it has: from its directory, from the initial cluster, or by
- * asking for admission. Lives on the loop.
+ * Establishes a member's identity and initial state at startup, by loading its directory,
+ * bootstrapping the initial cluster, or joining a running one. Confined to the event loop.
  */
 final class MemberOpening {
 
   /**
-   * A member that is ready to take part.
+   * A member that is ready to participate in the group.
    *
-   * @param mark up to where its state holds; empty for a newcomer that has none yet
+   * @param mark log position and membership of its state; empty for a new member without state
    */
   record Opened(
       StoredMember stored, MemberIdentity identity, Optional<StateRecordStore.Mark> mark) {}
@@ -47,7 +47,10 @@ final class MemberOpening {
     this.around = around;
   }
 
-  /** Fills the state; completes on the loop. Fails if something cannot be read. */
+  /**
+   * Loads the state. The future completes on the event loop, and fails if stored data cannot be
+   * read.
+   */
   CompletableFuture<Opened> open(LogStore logs, long groupId) {
     EventLoop loop = ports.loop();
     WorkerPool pool = ports.pool();
@@ -93,7 +96,10 @@ final class MemberOpening {
         () -> opened.complete(new Opened(stored, first.identity(), mark)));
   }
 
-  /** The others keep this directory's token: it must be the same one when they are asked again. */
+  /**
+   * Bootstraps the cluster. The token is persisted first, because the other members record it and
+   * it must not change on a retry.
+   */
   private void found(StoredMember stored, MemberIdentity identity) {
     MemberIdentity asking =
         identity.getFoundingToken() != 0
@@ -121,7 +127,10 @@ final class MemberOpening {
     return ports.environment().random().generator(purpose).nextLong(1, Long.MAX_VALUE);
   }
 
-  /** The token is durable before anybody hears it: asking again must be the same asking. */
+  /**
+   * Joins a running cluster. The token is persisted before it is sent, so that a retry is
+   * recognised as the same request.
+   */
   private void askToJoin(StoredMember stored, MemberIdentity identity) {
     MemberIdentity asking =
         identity.getJoinToken() != 0

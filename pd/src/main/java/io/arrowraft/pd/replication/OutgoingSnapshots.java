@@ -20,14 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots for members that are too far behind for the log: a frozen engine each, read piece by
- * piece on a worker. Bounds, membership and applied index come from that one engine snapshot.
+ * Produces Raft snapshots for members that are too far behind to catch up from the log. Each is an
+ * engine snapshot that a worker reads in chunks. The bounds, membership and applied index all come
+ * from that same engine snapshot.
  */
 final class OutgoingSnapshots {
   private static final Logger LOG = LoggerFactory.getLogger(OutgoingSnapshots.class);
   private static final int PIECE_BYTES = 256 << 10;
 
-  /** Frozen and not sent yet. */
+  /** An engine snapshot that has been taken but not yet sent. */
   private record Prepared(long token, StateRecordStore.Mark mark, EngineSnapshot engine) {}
 
   private final StateRecordStore records;
@@ -44,7 +45,7 @@ final class OutgoingSnapshots {
     this.pool = pool;
   }
 
-  /** A snapshot at or above an index, or empty while one is being made. */
+  /** Returns a snapshot at or above {@code indexMin}, or empty while one is being prepared. */
   Optional<Snapshot> snapshot(long indexMin) {
     if (prepared != null && prepared.mark().position().index() >= indexMin) {
       StateRecordStore.Position at = prepared.mark().position();
@@ -55,7 +56,9 @@ final class OutgoingSnapshots {
     return Optional.empty();
   }
 
-  /** The content of a snapshot that {@link #snapshot} has given; each can be opened once. */
+  /**
+   * Opens the content of a snapshot returned by {@link #snapshot}. Each can be opened only once.
+   */
   SnapshotSource open(Snapshot snapshot) {
     long token = ByteBuffer.wrap(snapshot.data()).getLong();
     if (prepared == null || prepared.token() != token) {
@@ -66,7 +69,7 @@ final class OutgoingSnapshots {
     return new Source(engine, pool);
   }
 
-  /** Lets go of what was not sent. Idempotent. */
+  /** Releases the unsent snapshot, if any. Idempotent. */
   void reset() {
     if (prepared != null) {
       prepared.engine().close();
@@ -74,7 +77,7 @@ final class OutgoingSnapshots {
     }
   }
 
-  /** The same for ever. */
+  /** Releases the unsent snapshot and stops preparing new ones. */
   void close() {
     closed = true;
     reset();
@@ -114,7 +117,7 @@ final class OutgoingSnapshots {
         });
   }
 
-  /** Reads a frozen engine. */
+  /** Reads an engine snapshot in chunks. */
   private static final class Source implements SnapshotSource {
     private final EngineSnapshot engine;
     private final WorkerPool pool;
@@ -177,7 +180,7 @@ final class OutgoingSnapshots {
     }
   }
 
-  /** What has been superseded meanwhile; the group asks again. */
+  /** Source for a superseded snapshot. Reading fails, and the group requests a new snapshot. */
   private static final class Gone implements SnapshotSource {
     @Override
     public CompletionStage<Optional<byte[]>> next() {

@@ -45,14 +45,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The state machine behind the placement driver's Raft group, and the log that its parts propose
- * to.
+ * The state machine of the placement driver's Raft group, and the log to which the other components
+ * propose commands.
  */
 public final class ReplicatedState implements StateLog, MemberLog {
-  /** The group's id: the first that no region can have, as regions take theirs from the id pool. */
+  /** The Raft group id. It cannot collide with a region id, because those come from the id pool. */
   private static final long GROUP_ID = Long.MAX_VALUE;
 
-  /** A transfer ends with another leader or is given up within one election timeout. */
+  /** A leadership transfer either succeeds or is aborted within one election timeout. */
   private static final Duration HAND_OVER_BOUND = Duration.ofSeconds(3);
 
   private final PdState state;
@@ -60,7 +60,9 @@ public final class ReplicatedState implements StateLog, MemberLog {
   private final Ports ports;
   private final EventLoop loop;
 
-  /** For the group: a member whose copy of the state may be wrong stops. */
+  /**
+   * Runs the group's tasks. Any failure is fatal, because this member's state may then be wrong.
+   */
   private final EventLoop groupLoop;
 
   private final LogStore logs;
@@ -80,25 +82,27 @@ public final class ReplicatedState implements StateLog, MemberLog {
   private long leadingTerm;
 
   /**
-   * Whether this member is one as of the last applied entry. A newcomer's first snapshot may be
-   * older than its admission: then it is not one yet, and has not been removed.
+   * Whether this member is in the membership as of the last applied entry. A new member's first
+   * snapshot may predate its admission; its absence then does not mean that it was removed.
    */
   private boolean belongs;
 
-  /** Where a member keeps its log and its state; both belong to whoever opened them. */
+  /** The storage for a member's log and state. The caller opens and closes both. */
   public record Storage(LogStore logs, Engine data) {}
 
   /**
-   * With what a member works.
+   * Dependencies of the replicated state.
    *
-   * @param loop owns the state
-   * @param pool for what blocks
-   * @param client reaches the other members
+   * @param loop event loop that owns the state
+   * @param pool runs blocking work
+   * @param client RPC client for the other members
    */
   public record Ports(Environment environment, EventLoop loop, WorkerPool pool, RpcClient client) {}
 
   /**
-   * @param state filled by {@link #open}
+   * Creates the replicated state.
+   *
+   * @param state populated by {@link #open}
    */
   public ReplicatedState(
       PdState state, GroupConfig config, Ports ports, Storage storage, Callbacks around) {
@@ -128,22 +132,26 @@ public final class ReplicatedState implements StateLog, MemberLog {
         new MultiRaft(
             MultiRaft.Config.defaults(config.raft().tickInterval()),
             List.of(groupLoop),
-            // Meant for a group that is not open yet, or not any more: the sender repeats it.
+            // Drop messages while the group is not open; the sender retries.
             envelope -> {});
   }
 
   /**
-   * Loads the state, joins if that is due, and opens the group. Fails if the state cannot be read
-   * or this member has been removed.
+   * Loads the state, joins the cluster if necessary, and opens the group. Fails if the state cannot
+   * be read or this member has been removed.
    */
   public CompletableFuture<Void> open() {
     return new MemberOpening(ports, config, state, records, writer, around)
         .open(logs, GROUP_ID)
-        // The future may be complete before anybody listens: then this would run on the caller.
+        // Async, because the callback would run on the caller's thread if the future is already
+        // complete.
         .thenAcceptAsync(this::start, loop::execute);
   }
 
-  /** Ends the group; proposals that are under way fail. Done when nothing more is written. */
+  /**
+   * Closes the group and fails in-flight proposals. The future completes when all writes have
+   * finished.
+   */
   public CompletableFuture<Void> close() {
     loop.requireInLoop();
     raft.close();
@@ -258,7 +266,7 @@ public final class ReplicatedState implements StateLog, MemberLog {
         () -> new NotLeaderException("nobody has taken leadership over in time"));
   }
 
-  /** Takes what other members send. */
+  /** Returns the receiver for Raft messages from other members. */
   public RaftReceiver receiver() {
     return new RaftReceiver() {
       @Override
@@ -325,7 +333,7 @@ public final class ReplicatedState implements StateLog, MemberLog {
         new ClusterGate(group, this::clusterId, incoming, addresses::hear, this::dropUnwanted));
     raft.start();
     boolean alone = membership.peers().size() == 1;
-    // One of those that begin together does not wait for a timeout.
+    // At bootstrap, one initial member campaigns without waiting for the election timeout.
     boolean first =
         !opened.stored().ranBefore()
             && !membership.peers().isEmpty()
@@ -341,7 +349,7 @@ public final class ReplicatedState implements StateLog, MemberLog {
     Membership membership = applied.membership();
     boolean removed = belongs && !membership.contains(memberId);
     belongs = membership.contains(memberId);
-    // As tasks of their own: the group is in the middle of something.
+    // Run as a separate task to avoid re-entering the Raft group.
     loop.execute(removed ? this::retire : around::membersChanged);
   }
 
@@ -361,7 +369,7 @@ public final class ReplicatedState implements StateLog, MemberLog {
     if (!leads && handingOver != null) {
       CompletableFuture<Void> handedOver = handingOver;
       handingOver = null;
-      // Whoever waits for it may close the group, which is in the middle of something.
+      // Complete in a separate task: a callback may close the group, which is still executing.
       loop.execute(() -> handedOver.complete(null));
     }
     loop.execute(around::membersChanged);
@@ -373,7 +381,7 @@ public final class ReplicatedState implements StateLog, MemberLog {
     }
   }
 
-  /** What the group asks of its state machine. */
+  /** Implements the Raft group's state machine interface. */
   private final class Owner implements StateMachine<CompletableFuture<PdResult>> {
     @Override
     public void apply(List<CommittedEntry<CompletableFuture<PdResult>>> entries) {

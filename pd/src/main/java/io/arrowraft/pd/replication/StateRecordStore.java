@@ -24,13 +24,13 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * The records of the state in an engine, with the log position and the membership up to which they
- * hold, and who this member is. Everything here blocks.
+ * Persists the state records in an engine, together with their log position, the membership, and
+ * this member's identity. All methods block.
  *
- * <p>Layout: {@code p...} or {@code r...} the records, {@code g} the letter that they begin with,
- * {@code p} if it is not there, {@code a} the applied position, {@code c} the membership as of it,
- * {@code i} the identity; values begin with a version byte. A snapshot arrives under the other
- * letter, piece by piece, and takes over by a change of {@code g}.
+ * <p>Key layout: records are stored under the prefix {@code p} or {@code r}. {@code g} holds the
+ * active prefix ({@code p} if absent), {@code a} the applied position, {@code c} the membership at
+ * that position, and {@code i} the identity. Values start with a version byte. An incoming snapshot
+ * is staged in chunks under the inactive prefix and activated by updating {@code g}.
  */
 public final class StateRecordStore {
   private static final ColumnFamily FAMILY = ColumnFamily.DEFAULT;
@@ -40,13 +40,16 @@ public final class StateRecordStore {
   private static final byte[] IDENTITY_KEY = {'i'};
   private static final byte VERSION = 1;
 
-  /** A position of the log. */
+  /** A position in the Raft log. */
   public record Position(long index, long term) {}
 
-  /** Up to where records hold. */
+  /** The log position and membership that the records reflect. */
   public record Mark(Position position, Membership membership) {}
 
-  /** Where a whole state is. The first letter of a record's key says so; all others are its own. */
+  /**
+   * One of the two key prefixes that can hold a complete state. The slot determines only the first
+   * byte of a record's key.
+   */
   private enum Slot {
     FIRST('p'),
     SECOND('r');
@@ -78,7 +81,7 @@ public final class StateRecordStore {
 
   private final Engine engine;
 
-  /** Where the records are that hold now; changed by {@link #install} alone. */
+  /** The slot of the live records. Changed only by {@link #install}. */
   private volatile Slot slot;
 
   StateRecordStore(Engine engine) {
@@ -108,7 +111,10 @@ public final class StateRecordStore {
         "where the records are has " + value.length + " bytes or an unknown version");
   }
 
-  /** Who this member is; empty in a new directory, and in one that a group of one has written. */
+  /**
+   * Returns this member's identity. Empty for a new directory, and for one written by a
+   * single-member group before identities existed.
+   */
   Optional<MemberIdentity> identity() {
     byte[] value = engine.get(FAMILY, IDENTITY_KEY);
     return value == null
@@ -116,7 +122,7 @@ public final class StateRecordStore {
         : Optional.of(decode(value, MemberIdentity.parser(), "the identity"));
   }
 
-  /** The position up to which the records hold; empty before the first write. */
+  /** Returns the applied log position, or empty before the first write. */
   Optional<Position> applied() {
     return applied(engine);
   }
@@ -134,7 +140,7 @@ public final class StateRecordStore {
     return Optional.of(new Position(fields.getLong(), fields.getLong()));
   }
 
-  /** The membership as of the applied position; empty where none has ever been kept. */
+  /** Returns the membership at the applied position, or empty if none has been stored. */
   Optional<Membership> membership() {
     return membership(engine);
   }
@@ -155,7 +161,7 @@ public final class StateRecordStore {
             m.getAutoLeave()));
   }
 
-  /** All records. */
+  /** Returns all live records. */
   List<StateWrite> records() {
     List<StateWrite> records = new ArrayList<>();
     try (EngineIterator iterator = iterator(engine)) {
@@ -166,7 +172,7 @@ public final class StateRecordStore {
     return records;
   }
 
-  /** The state that the records make. */
+  /** Builds the in-memory state from the live records. */
   private PdState state() {
     PdState state = new PdState();
     try (EngineIterator iterator = iterator(engine)) {
@@ -178,13 +184,16 @@ public final class StateRecordStore {
     return state;
   }
 
-  /** Reads records in order; the caller closes it. */
+  /** Returns an iterator over the live records in key order. The caller must close it. */
   static EngineIterator iterator(EngineReader reader) {
     Slot slot = slot(reader);
     return reader.iterator(FAMILY, IterateOptions.range(slot.start(), slot.end()));
   }
 
-  /** The record at which an iterator is, as {@link StateWrite}s name it wherever it is kept. */
+  /**
+   * Returns the iterator's current record, with its key in the slot-independent form used by {@link
+   * StateWrite}.
+   */
   static StateWrite record(EngineIterator at) {
     return new StateWrite(
         UnsafeByteOperations.unsafeWrap(
@@ -192,12 +201,15 @@ public final class StateRecordStore {
         UnsafeByteOperations.unsafeWrap(at.value()));
   }
 
-  /** Freezes everything as of one batch; the caller closes it. */
+  /** Takes a consistent engine snapshot. The caller must close it. */
   EngineSnapshot snapshot() {
     return engine.snapshot();
   }
 
-  /** Up to where the records of a snapshot hold; empty if there is no such point yet. */
+  /**
+   * Returns the log position and membership of a snapshot, or empty if either has not been stored
+   * yet.
+   */
   public static Optional<Mark> mark(EngineReader snapshot) {
     Optional<Position> position = applied(snapshot);
     Optional<Membership> membership = membership(snapshot);
@@ -206,7 +218,7 @@ public final class StateRecordStore {
         : Optional.empty();
   }
 
-  /** Keeps who this member is, durably, with records that it begins with. */
+  /** Durably stores this member's identity and initial records. */
   void begin(MemberIdentity identity, List<StateWrite> records, Optional<Mark> mark) {
     WriteBatch batch = new WriteBatch();
     batch.put(FAMILY, IDENTITY_KEY, encode(identity));
@@ -215,7 +227,7 @@ public final class StateRecordStore {
     engine.write(batch, true);
   }
 
-  /** Stores what changed up to {@code mark}, all or nothing; durable with the next sync. */
+  /** Atomically stores the changes up to {@code mark}. They become durable with the next sync. */
   void save(List<StateWrite> writes, Mark mark) {
     WriteBatch batch = new WriteBatch();
     add(writes, slot(), batch);
@@ -223,7 +235,7 @@ public final class StateRecordStore {
     engine.write(batch, false);
   }
 
-  /** Throws away what has been staged. */
+  /** Deletes all staged records. */
   void dropStaged() {
     Slot staging = slot().other();
     WriteBatch batch = new WriteBatch();
@@ -231,7 +243,7 @@ public final class StateRecordStore {
     engine.write(batch, false);
   }
 
-  /** Keeps records beside those that hold. */
+  /** Writes records to the inactive slot. */
   void stage(List<StateWrite> records) {
     WriteBatch batch = new WriteBatch();
     add(records, slot().other(), batch);
@@ -239,16 +251,16 @@ public final class StateRecordStore {
   }
 
   /**
-   * Lets what has been staged take the place of all records, durably, all or nothing.
+   * Atomically and durably replaces the live records with the staged ones.
    *
-   * @return the state that it makes
+   * @return the state built from the new records
    */
   PdState install(Mark mark) {
     Slot staged = slot().other();
     WriteBatch batch = new WriteBatch();
     batch.put(FAMILY, SLOT_KEY, new byte[] {VERSION, staged.letter});
     add(mark, batch);
-    // Syncs the pieces too, which were written before.
+    // This also syncs the previously written chunks.
     engine.write(batch, true);
     slot = staged;
     dropStaged();

@@ -7,9 +7,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Gets the records to the engine in order, on a loop of its own that waits for the disk. The state
- * in memory is ahead of it by a bounded number of batches; what a crash loses of them is in the
- * log.
+ * Writes records to the engine in order, on a dedicated loop that may block on the disk. The
+ * in-memory state is ahead by a limited number of batches; any that are lost in a crash are
+ * replayed from the log.
  */
 final class StateWriter {
   private static final int BATCHES_AHEAD_MAX = 64;
@@ -31,7 +31,7 @@ final class StateWriter {
   /**
    * Stores a batch.
    *
-   * @param room run on the owner's loop, in order, as soon as the engine is not too far behind
+   * @param room run on the owner's loop, in order, once the write backlog is below its limit
    */
   void save(List<StateWrite> writes, StateRecordStore.Mark mark, Runnable room) {
     ahead++;
@@ -51,10 +51,10 @@ final class StateWriter {
   }
 
   /**
-   * Does something after everything that was asked before.
+   * Runs a task after all previously submitted ones.
    *
-   * @param work on the disk's loop; if it fails the member stops
-   * @param done on the owner's loop
+   * @param work run on the disk loop; a failure stops the member
+   * @param done run afterwards on the owner's loop
    */
   void run(Runnable work, Runnable done) {
     disk.execute(

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * State that a member finds of itself when it starts.
+ * The persisted state that a member loads at startup.
  *
  * @param ranBefore whether its log has ever been written
  */
@@ -24,14 +24,14 @@ record StoredMember(
     Optional<Membership> membership,
     List<StateWrite> records,
     boolean ranBefore) {
-  /** The id in directories that hold no identity: only groups of one have written such. */
+  /** Member id for directories without a stored identity, which only single-member groups wrote. */
   private static final long UNNAMED_ID = 1;
 
   private static final StateRecordStore.Position START =
       new StateRecordStore.Position(
           GroupLogState.BOOTSTRAP.lastIndex(), GroupLogState.BOOTSTRAP.truncatedTerm());
 
-  /** Blocks. */
+  /** Loads the persisted state. Blocks. */
   static StoredMember load(StateRecordStore records, LogStore logs, long groupId) {
     return new StoredMember(
         records.identity(),
@@ -41,39 +41,43 @@ record StoredMember(
         logs.load(groupId).isPresent());
   }
 
-  /** Whether this member still has to be given an id by the cluster that it joins. */
+  /** Returns whether this member must join a cluster to be assigned an id. */
   boolean needsToJoin(GroupConfig config) {
     return hasNoId() && applied.isEmpty() && !config.join().isEmpty();
   }
 
-  /** Its directory is empty, but for what it has drawn to join or to begin. */
+  /** Returns whether no member id is stored. A join or bootstrap token may already exist. */
   private boolean hasNoId() {
     return identity.map(known -> known.getMemberId() == 0).orElse(true);
   }
 
-  /** Whether this member is to begin a group. */
+  /** Returns whether this member must bootstrap a group. */
   boolean needsToFound() {
     return hasNoId() && applied.isEmpty();
   }
 
-  /** Whether this is a directory of a group of one, from before members had identities. */
+  /**
+   * Returns whether the directory was written by a single-member group before identities existed.
+   */
   boolean needsIdentity() {
     return hasNoId() && applied.isPresent();
   }
 
-  /** Up to where the state holds; empty for a newcomer that has none yet. */
+  /**
+   * Returns the log position and membership of the state, or empty for a new member without state.
+   */
   Optional<StateRecordStore.Mark> mark() {
     return applied.flatMap(at -> membership.map(m -> new StateRecordStore.Mark(at, m)));
   }
 
-  /** What a member begins with. */
+  /** The initial identity, records and log position of a member. */
   record Beginning(MemberIdentity identity, List<StateWrite> records, StateRecordStore.Mark mark) {}
 
   /**
-   * What a directory of a group of one lacks that knew no other.
+   * Creates the identity and member record that a legacy single-member directory lacks.
    *
-   * @param state takes the member
-   * @param address of this member
+   * @param state updated with the member record
+   * @param address address of this member
    */
   Beginning identified(GroupConfig config, PdState state, String address) {
     return new Beginning(
@@ -83,10 +87,10 @@ record StoredMember(
   }
 
   /**
-   * The state before the first entry, the same at all members that begin together.
+   * Creates the state that precedes the first log entry, which is identical on all initial members.
    *
-   * @param state takes the members and the cluster's id
-   * @param address of this member
+   * @param state updated with the members and the cluster id
+   * @param address address of this member
    */
   Beginning beginning(
       GroupConfig config, PdState state, String address, Callbacks.Founded founded) {
@@ -115,7 +119,10 @@ record StoredMember(
         identity, writes, new StateRecordStore.Mark(START, Membership.of(voters, List.of())));
   }
 
-  /** How the group is opened at {@code mark}; empty: nothing has been applied yet. */
+  /**
+   * Returns the parameters for opening the group at {@code mark}, which is empty if nothing has
+   * been applied yet.
+   */
   GroupStart groupStart(long groupId, long self, Optional<StateRecordStore.Mark> mark) {
     return mark.map(
             at ->

@@ -4,15 +4,15 @@ import io.arrowraft.pd.operator.Operator;
 import io.arrowraft.pd.region.RegionInfo;
 import java.util.List;
 
-/** Sees whether something is wrong with a region, and how to put it right. */
+/** Checks a region for problems and proposes operators to fix them. */
 public interface Checker {
-  /** A name such as {@code merge}. */
+  /** Returns the checker's name, such as {@code merge}. */
   String name();
 
   /**
-   * Looks at a region that is free.
+   * Checks a region that is available for scheduling.
    *
-   * @return what to do about it; two operators for a merge, which belong together
+   * @return the operators to run; a merge consists of two that must start together
    */
   List<Operator> check(ClusterView view, RegionInfo region);
 }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Checkers that someone asked to rest for a while, such as an import that does not want its empty
- * regions merged. A pause ends by itself, so that a caller that dies leaves nothing behind.
+ * Tracks temporarily paused checkers. For example, an import pauses the merge checker to keep its
+ * empty regions. A pause expires automatically, so a crashed caller cannot leave a checker paused.
  */
 public final class CheckerPauses {
   /** Checkers that can be paused. */
@@ -20,12 +20,12 @@ public final class CheckerPauses {
     this.time = time;
   }
 
-  /** Pauses a checker from now on; no time at all ends a pause. */
+  /** Pauses a checker for the given duration. A zero duration resumes it. */
   public void pause(String checker, Duration span) {
     untilNanos.put(checker, time.nanos() + span.toNanos());
   }
 
-  /** Whether a checker rests at the moment. */
+  /** Returns whether a checker is currently paused. */
   public boolean isPaused(String checker) {
     Long until = untilNanos.get(checker);
     return until != null && until - time.nanos() > 0;

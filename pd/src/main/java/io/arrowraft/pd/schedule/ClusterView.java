@@ -36,24 +36,24 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * View of the cluster that schedulers and checkers have in one round: regions, stores, how both are
- * loaded, what is in force, and which regions are being worked on.
+ * The view of the cluster for one scheduling round: regions, stores, their load, the current
+ * settings and rules, and the regions that have operators.
  */
 public final class ClusterView {
 
-  /** Tells which replicas cannot be read any more. */
+  /** Identifies replicas that are corrupt and no longer readable. */
   @FunctionalInterface
   public interface Damage {
     boolean isDamaged(long storeId, long peerId);
   }
 
   /**
-   * Where a view looks.
+   * The data sources of a view.
    *
-   * @param reportedMib what a store held when it last reported how full its disk is
-   * @param damage tells which peer of a store cannot be read any more
-   * @param peerIds hands out an id for a new peer, if one is at hand
-   * @param random for picking regions
+   * @param reportedMib total region size of a store at the time of its last disk usage report
+   * @param damage identifies corrupt replicas
+   * @param peerIds allocates an id for a new peer, if one is available
+   * @param random used to sample regions
    */
   public record Sources(
       RegionTree regions,
@@ -75,7 +75,7 @@ public final class ClusterView {
   private final Set<Long> barred = new TreeSet<>();
   private final Set<Long> keeping = new TreeSet<>();
 
-  /** The cluster now. */
+  /** Creates a view of the current cluster state. */
   public ClusterView(Sources sources, List<StoreStatus> stores) {
     this.sources = sources;
     this.config = sources.settings().config();
@@ -122,61 +122,63 @@ public final class ClusterView {
     return Optional.ofNullable(stores.get(id));
   }
 
-  /** The store with an id, or null if there is none. */
+  /** Returns the store with the given id, or null if it does not exist. */
   public StoreView storeOrNull(long id) {
     return stores.get(id);
   }
 
-  /** Bars stores from being given leaders. */
+  /** Prevents the given stores from receiving leaders. */
   public void barFromLeading(Set<Long> storeIds) {
     barred.addAll(storeIds);
   }
 
-  /** Lets stores keep their leaders. */
+  /** Prevents leaders from being balanced away from the given stores. */
   public void letKeepLeaders(Set<Long> storeIds) {
     keeping.addAll(storeIds);
   }
 
   /**
-   * Whether a region can be worked on: it has a leader, no operator, and no change of peers under
-   * way.
+   * Returns whether a region can be scheduled: it has a leader, has no operator, and is not in a
+   * joint configuration.
    */
   public boolean isFree(RegionInfo region) {
     return region.leader().isPresent() && !region.inJointState() && !isTaken(region.id());
   }
 
-  /** Whether an operator runs for a region, or was proposed in this round. */
+  /** Returns whether the region has a running operator or one proposed in this round. */
   public boolean isTaken(long regionId) {
     return taken.contains(regionId) || sources.controller().isBusy(regionId);
   }
 
-  /** Whether the region was moved a short while ago, so that it should rest. */
+  /** Returns whether the region is in its cooldown period after a peer move. */
   public boolean movedLately(long regionId) {
     return sources.controller().movedLately(regionId);
   }
 
-  /** Whether moving a peer would undo what was done a short while ago, or carry it on. */
+  /**
+   * Returns whether a peer move would reverse a recent move, or move a recently added peer again.
+   */
   public boolean wouldUndo(RegionInfo region, long from, StoreView to) {
     return sources.controller().wouldUndo(region.id(), from, to.id());
   }
 
-  /** The operators that run. */
+  /** Returns the running operators. */
   public List<Operator> running() {
     return sources.controller().running();
   }
 
-  /** Whether the region's leader was moved a short while ago, so that it should rest. */
+  /** Returns whether the region is in its cooldown period after a leader move. */
   public boolean leaderMovedLately(long regionId) {
     return sources.controller().leaderMovedLately(regionId);
   }
 
-  /** Whether the store may be given a peer of {@code mib} now. */
+  /** Returns whether the store can currently accept a peer of {@code mib} MiB. */
   public boolean takesPeers(StoreView store, long mib) {
     return store.takesPeers()
         && sources.limiter().allows(store.id(), StoreLimiter.Type.ADD_PEER, mib);
   }
 
-  /** Takes an operator into account that was proposed in this round. */
+  /** Updates the view with the expected effect of an operator proposed in this round. */
   public void assume(Operator operator) {
     taken.add(operator.regionId());
     sources
@@ -189,19 +191,19 @@ public final class ClusterView {
     step.foresee(region, influence);
   }
 
-  /** Whether the store may be given a peer of a region now. */
+  /** Returns whether the store can currently accept a peer of the region. */
   public boolean takesPeer(StoreView store, RegionInfo region) {
     return store.takesPeers()
         && region.peerOn(store.id()).isEmpty()
         && sources.limiter().allows(store.id(), StoreLimiter.Type.ADD_PEER, region.mib());
   }
 
-  /** Whether the store may lose a peer of a region now. */
+  /** Returns whether the store limit currently allows removing the region's peer from the store. */
   public boolean givesPeer(long storeId, RegionInfo region) {
     return sources.limiter().allows(storeId, StoreLimiter.Type.REMOVE_PEER, region.mib());
   }
 
-  /** Whether the store may be given leaders. */
+  /** Returns whether the store can accept leaders. */
   public boolean takesLeaders(StoreView store) {
     return store.takesLeaders() && !barred.contains(store.id()) && !rejectsLeaders(store);
   }
@@ -211,12 +213,12 @@ public final class ClusterView {
     return store != null && takesLeaders(store);
   }
 
-  /** Whether leaders of the store stay where they are. */
+  /** Returns whether the store's leaders are exempt from balancing. */
   public boolean keepsLeaders(long storeId) {
     return keeping.contains(storeId);
   }
 
-  /** Whether the store has a label that is set to reject leaders. */
+  /** Returns whether the store has a label that is configured to reject leaders. */
   public boolean rejectsLeaders(StoreView store) {
     for (String property : config.get(ClusterSettings.REJECT_LEADER)) {
       int equals = property.indexOf('=');
@@ -227,23 +229,29 @@ public final class ClusterView {
     return false;
   }
 
-  /** Whether peers of the store must be replaced: it is unknown, being emptied, or down. */
+  /**
+   * Returns whether the store's peers must be replaced because it is unknown, being drained, or
+   * down.
+   */
   public boolean mustLeave(long storeId) {
     StoreView store = stores.get(storeId);
     return store == null || store.mustLeave();
   }
 
-  /** Whether a peer should rather be done without. */
+  /**
+   * Returns whether a peer should be replaced because its store must be vacated, or it is
+   * permanently down or corrupt.
+   */
   public boolean isWeak(RegionInfo region, Peer peer) {
     return mustLeave(peer.getStoreId()) || isDownForGood(region, peer) || isDamaged(peer);
   }
 
-  /** Whether the peer's store cannot read its replica any more. */
+  /** Returns whether the peer's replica is corrupt and no longer readable. */
   public boolean isDamaged(Peer peer) {
     return sources.damage().isDamaged(peer.getStoreId(), peer.getId());
   }
 
-  /** Whether a peer has been silent for as long as it takes for its store to count as down. */
+  /** Returns whether a peer has been unresponsive for at least the store-down timeout. */
   public boolean isDownForGood(RegionInfo region, Peer peer) {
     for (PeerStats down : region.down()) {
       if (down.getPeer().getId() == peer.getId()
@@ -254,12 +262,12 @@ public final class ClusterView {
     return false;
   }
 
-  /** How a region's peers stand to the rules. */
+  /** Computes the best assignment of a region's peers to its placement rules. */
   public RegionFit fit(RegionInfo region) {
     return RegionFit.of(region, rules.rulesFor(region), stores::get, peer -> isWeak(region, peer));
   }
 
-  /** Whether nothing about the region needs repair. */
+  /** Returns whether the region needs no repair. */
   public boolean isHealthy(RegionInfo region) {
     return region.down().isEmpty()
         && region.pending().isEmpty()
@@ -269,8 +277,8 @@ public final class ClusterView {
   }
 
   /**
-   * Whether a region has what the usual rule wants: so many voters, anywhere. That is what nearly
-   * all regions are like, and it takes no fit to see it.
+   * Returns whether a region satisfies a single voter rule without label requirements. This fast
+   * path covers almost all regions and avoids computing a fit.
    */
   public boolean isPlainlyWell(RegionInfo region) {
     List<Rule> inForce = rules.rulesFor(region);
@@ -294,7 +302,7 @@ public final class ClusterView {
     return true;
   }
 
-  /** Followers that could lead a region now, the one with the least to do first. */
+  /** Returns the followers that are eligible to lead the region, lowest leader score first. */
   public List<Peer> successors(RegionInfo region) {
     return region.peers().stream()
         .filter(peer -> maySucceed(region, peer))
@@ -302,7 +310,7 @@ public final class ClusterView {
         .toList();
   }
 
-  /** Whether a follower could lead a region now. */
+  /** Returns whether a follower is currently eligible to lead the region. */
   public boolean maySucceed(RegionInfo region, Peer peer) {
     return peer.getRole() == PeerRole.Voter
         && !region.isLeader(peer)
@@ -311,7 +319,7 @@ public final class ClusterView {
         && mayLead(region, peer);
   }
 
-  /** Whether the rules let a peer lead. */
+  /** Returns whether the placement rules allow a peer to be the leader. */
   public boolean mayLead(RegionInfo region, Peer peer) {
     StoreView store = stores.get(peer.getStoreId());
     if (store == null) {
@@ -338,14 +346,14 @@ public final class ClusterView {
         .thenComparing(Comparator.naturalOrder());
   }
 
-  /** Begins an operator from the peers that a region has. */
+  /** Returns an operator builder that starts from the region's current peers. */
   public OperatorBuilder change(RegionInfo region, Operator.Kind kind, String description) {
     return new OperatorBuilder(region, kind, description)
         .joint(config.get(ClusterSettings.ENABLE_JOINT_CONSENSUS))
         .leaders(this::takesLeaders, byLeaders());
   }
 
-  /** A new peer of a role on a store, if an id is at hand. */
+  /** Creates a peer with the given store and role, or returns empty if no id is available. */
   public Optional<Peer> newPeer(long storeId, PeerRole role) {
     OptionalLong id = sources.peerIds().get();
     return id.isEmpty()
@@ -354,7 +362,10 @@ public final class ClusterView {
             Peer.newBuilder().setId(id.getAsLong()).setStoreId(storeId).setRole(role).build());
   }
 
-  /** The region with the peer on one store replaced by one on another, for looking at its fit. */
+  /**
+   * Returns a copy of the region with one peer moved to another store, for evaluating the resulting
+   * fit.
+   */
   public static RegionInfo moved(RegionInfo region, long from, long to) {
     Region.Builder meta = region.meta().toBuilder();
     for (int i = 0; i < meta.getPeersCount(); i++) {

@@ -4,28 +4,31 @@ import io.arrowraft.pd.operator.Operator;
 import java.util.List;
 import java.util.Set;
 
-/** One reason to move something though nothing is missing. */
+/**
+ * Proposes operators that optimise placement for one goal, such as balance, as opposed to repairing
+ * regions.
+ */
 public interface Scheduler {
-  /** The name that PD gave it, such as {@code balance-leader-scheduler}. */
+  /** Returns the scheduler's name as in PD, such as {@code balance-leader-scheduler}. */
   String name();
 
-  /** What kind of operators it proposes, for their limit. */
+  /** Returns the kind of operator proposed, which determines the applicable concurrency limit. */
   Operator.Kind kind();
 
   /**
-   * Looks for work.
+   * Proposes operators for this round.
    *
-   * @param room how many operators may be begun
-   * @return at most {@code room} operators, for regions that are free
+   * @param room maximum number of operators that may be started
+   * @return at most {@code room} operators, for regions that are available for scheduling
    */
   List<Operator> propose(ClusterView view, int room);
 
-  /** Stores to which no leader is to be moved, by anyone. */
+  /** Returns the stores to which no scheduler or checker may move a leader. */
   default Set<Long> barredFromLeading(ClusterView view) {
     return Set.of();
   }
 
-  /** Stores from which no leader is to be moved for balance. */
+  /** Returns the stores whose leaders must not be moved for balancing. */
   default Set<Long> keepingLeaders(ClusterView view) {
     return Set.of();
   }

@@ -11,17 +11,20 @@ import io.arrowraft.proto.metapb.StoreState;
 import io.arrowraft.proto.pdpb.StoreStats;
 
 /**
- * A store as schedulers see it: its state, what it holds, and what it will hold once the operators
- * that run are done.
+ * A store as seen by schedulers: its state, its current peers, and its expected load once the
+ * running operators complete.
  */
 public final class StoreView implements Located {
-  /** A score that no amount of data reaches: full stores come above all others. */
+  /** A score higher than any data size, so that full stores rank above all others. */
   private static final double FULL = 1L << 30;
 
-  /** A weight of nothing would divide by zero. */
+  /** Minimum weight, to avoid division by zero. */
   private static final double WEIGHT_MIN = 1e-6;
 
-  /** A store with little data and this much room is not short of space, however full its disk. */
+  /**
+   * A store with few regions and this much free space is not low on space, regardless of its usage
+   * ratio.
+   */
   private static final long ROOM_MIB = 8 << 10;
 
   private static final int FEW_REGIONS = 100;
@@ -34,7 +37,9 @@ public final class StoreView implements Located {
   private final long reportedMib;
 
   /**
-   * @param reportedMib what the store held when it last reported how full its disk is
+   * Creates a view of a store.
+   *
+   * @param reportedMib total region size of the store at the time of its last disk usage report
    */
   StoreView(
       StoreStatus status,
@@ -73,7 +78,7 @@ public final class StoreView implements Located {
     return weight;
   }
 
-  /** Whether the store belongs to the cluster and is not being emptied. */
+  /** Returns whether the store is part of the cluster and is not being drained. */
   public boolean isUp() {
     return status.isUp();
   }
@@ -82,33 +87,38 @@ public final class StoreView implements Located {
     return !status.isUp() && status.meta().getState() != StoreState.Tombstone;
   }
 
-  /** Whether the store has been silent for so long that it must not be counted on. */
+  /** Returns whether the store has missed heartbeats for long enough to count as unavailable. */
   public boolean isDisconnected() {
     return !status.heardWithin(config.disconnectedAfter());
   }
 
-  /** Whether the store has been silent for so long that its peers are replaced. */
+  /**
+   * Returns whether the store has missed heartbeats for long enough that its peers are replaced.
+   */
   public boolean isDown() {
     return !status.heardWithin(config.downAfter());
   }
 
-  /** Whether peers of the store must be replaced. */
+  /** Returns whether the store's peers must be replaced. */
   public boolean mustLeave() {
     return !isUp() || isDown();
   }
 
-  /** Whether the store says that it has too much to do, or is about to stop. */
+  /** Returns whether the store reports that it is overloaded or shutting down. */
   public boolean isBusy() {
     StoreStats stats = status.stats();
     return stats.getIsBusy() || stats.getIsStopping() || stats.getIsGrpcPaused();
   }
 
-  /** Whether the store can be given peers, if not at once: it is up, answers, and has room. */
+  /**
+   * Returns whether the store is up, connected and has free space. It may still be temporarily
+   * unable to accept peers.
+   */
   public boolean isThere() {
     return isUp() && !isDisconnected() && !isLowOnSpace();
   }
 
-  /** Whether the store may be given peers now, as far as it itself is concerned. */
+  /** Returns whether the store's own state allows it to accept peers now. */
   public boolean takesPeers() {
     StoreStats stats = status.stats();
     return isThere()
@@ -119,12 +129,12 @@ public final class StoreView implements Located {
         && stats.getApplyingSnapCount() <= config.get(ClusterSettings.MAX_SNAPSHOT_COUNT);
   }
 
-  /** Whether the store may be given leaders, as far as it itself is concerned. */
+  /** Returns whether the store's own state allows it to accept leaders. */
   public boolean takesLeaders() {
     return isUp() && !isDisconnected() && !isBusy() && !isColumnar();
   }
 
-  /** Whether the disk is so full that the store gets nothing new. */
+  /** Returns whether the disk is too full for the store to receive new peers. */
   public boolean isLowOnSpace() {
     double capacity = status.stats().getCapacity();
     if (capacity <= 0) {
@@ -137,25 +147,28 @@ public final class StoreView implements Located {
     return available < capacity * (1 - config.get(ClusterSettings.LOW_SPACE_RATIO));
   }
 
-  /** Leaders, those on their way included. */
+  /** Returns the leader count, including the effect of running operators. */
   public int leaders() {
     return storePeers.leaders() + influence.of(id()).leaders();
   }
 
-  /** Peers, those on their way included. */
+  /** Returns the peer count, including the effect of running operators. */
   public int regions() {
     return storePeers.regions() + influence.of(id()).regions();
   }
 
-  /** How much the store leads, against its weight, with {@code more} leaders than now. */
+  /**
+   * Returns the leader count divided by the leader weight, assuming {@code more} additional
+   * leaders.
+   */
   public double leaderScore(int more) {
     return Math.max(0, leaders() + more) / Math.max(WEIGHT_MIN, weight.leader());
   }
 
   /**
-   * How much the store holds, against its weight, with {@code moreMib} more than now. While there
-   * is much room that is the size of the data; when little is left, what counts is how little; in
-   * between one turns into the other.
+   * Returns the store's space score divided by its region weight, assuming {@code moreMib}
+   * additional MiB. With ample free space the score is the data size; with little, it depends on
+   * the remaining space. In between, the two are interpolated.
    */
   public double regionScore(double moreMib) {
     double mib = Math.max(0, storePeers.mib() + influence.of(id()).regionMib() + moreMib);
@@ -168,7 +181,7 @@ public final class StoreView implements Located {
       return mib;
     }
     double used = status.stats().getUsedSize() / (double) (1 << 20);
-    // What a region takes on disk: less than its size where it is compressed.
+    // Ratio of disk usage to region size, which is below 1 for compressed data.
     double onDisk = used > 1 && reportedMib > 0 ? Math.min(1, used / reportedMib) : 1;
     double available = status.stats().getAvailable() / (double) (1 << 20) - more * onDisk;
     double roomy = capacity * (1 - config.get(ClusterSettings.HIGH_SPACE_RATIO));

@@ -1,21 +1,21 @@
 /**
- * What decisions about placement are made of.
+ * Interfaces and shared inputs for scheduling decisions.
  *
- * <p>A {@link io.arrowraft.pd.schedule.Scheduler} looks at a {@link
- * io.arrowraft.pd.schedule.ClusterView} and proposes operators; a {@link
- * io.arrowraft.pd.schedule.Checker} does so for one region at a time. Schedulers are in {@code
- * balance}, checkers in {@code check}; {@code round} runs them all.
+ * <p>A {@link io.arrowraft.pd.schedule.Scheduler} examines a {@link
+ * io.arrowraft.pd.schedule.ClusterView} and proposes operators. A {@link
+ * io.arrowraft.pd.schedule.Checker} does the same for one region at a time. Schedulers are in
+ * package {@code balance} and checkers in {@code check}; package {@code round} runs both.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>A decision depends on the view alone, random numbers included, which the view hands out.
- *   <li>No decision looks at all regions: stores have indexes, regions are picked at random, and
- *       patrols take turns.
- *   <li>What operators that run will change is counted as if it had happened, so that rounds do not
- *       overshoot.
+ *   <li>A decision depends only on the view, which also supplies all random numbers.
+ *   <li>No decision scans all regions: stores have indexes, regions are sampled at random, and
+ *       patrols proceed in batches.
+ *   <li>The effects of running operators are counted as already applied, so that successive rounds
+ *       do not overshoot.
  * </ol>
  *
- * <p>Threading: one thread at a time, that of the placement driver's event loop.
+ * <p>Threading: confined to the placement driver's event loop.
  */
 package io.arrowraft.pd.schedule;

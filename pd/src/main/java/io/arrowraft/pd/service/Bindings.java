@@ -12,10 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Puts the checks that all requests share in front of their handlers, and both on the loop. */
+/**
+ * Registers RPC handlers so that they run on the event loop, after the checks common to all
+ * requests.
+ */
 final class Bindings {
 
-  /** Answers one request; runs on the loop. */
+  /** Handles one request on the event loop. */
   @FunctionalInterface
   interface Handler<Q, R> {
     CompletionStage<R> handle(Q request, ResponseHeader ok, RpcCall call);
@@ -43,7 +46,7 @@ final class Bindings {
     return loop;
   }
 
-  /** A method that is served from the first start on. */
+  /** Registers a method that is available even before the cluster is bootstrapped. */
   <Q, R> void always(
       MethodDescriptor<Q, R> method, Function<Q, RequestHeader> header, Handler<Q, R> handler) {
     service.unary(
@@ -57,9 +60,9 @@ final class Bindings {
   }
 
   /**
-   * A method that needs a bootstrapped cluster.
+   * Registers a method that requires a bootstrapped cluster.
    *
-   * @param refusal a response with nothing but a header
+   * @param refusal builds a response that contains only the given error header
    */
   <Q, R> void bootstrapped(
       MethodDescriptor<Q, R> method,
@@ -80,7 +83,10 @@ final class Bindings {
                             "cluster is not bootstrapped"))));
   }
 
-  /** Runs {@code work} on the loop; whatever it throws fails the answer, not the loop. */
+  /**
+   * Runs {@code work} on the event loop. An exception fails the returned future instead of the
+   * loop.
+   */
   <R> CompletableFuture<R> onLoop(java.util.function.Supplier<CompletionStage<R>> work) {
     return new OnLoop(loop).run(work);
   }

@@ -10,11 +10,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Tells raw from transactional clients by what their connections have asked before. The protocol
- * has no word for it. Decision record 0002 has the reasons. Lives on the loop.
+ * Classifies each connection as a raw or a transactional client from its earlier requests, because
+ * the protocol does not carry the client type. See decision record 0002. Confined to the event
+ * loop.
  */
 final class ClientKinds {
-  /** Connections remembered; one that is forgotten shows its kind again. */
+  /**
+   * Maximum number of tracked connections. An evicted one is reclassified by its later requests.
+   */
   private static final int CONNECTIONS_MAX = 50_000;
 
   private enum Kind {
@@ -25,7 +28,7 @@ final class ClientKinds {
   /** Least recently used first. */
   private final LinkedHashMap<String, Kind> byConnection = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Raw clients never ask for timestamps. */
+  /** Records a timestamp request, which only transactional clients send. */
   void onTimestamp(RpcCall call) {
     if (byConnection.get(call.peer()) == null) {
       remember(call, Kind.TRANSACTIONAL);
@@ -33,23 +36,23 @@ final class ClientKinds {
   }
 
   /**
-   * How to tell regions to a caller.
+   * Returns the format in which region boundaries are returned to a caller.
    *
-   * @param keys those of the question; none for one that names a region by its id
+   * @param keys the keys in the request; empty for a lookup by region id
    */
   RegionView view(RequestHeader header, RpcCall call, Iterable<ByteString> keys) {
     if (header.getCallerComponent().equals(OwnCallers.COMPONENT)) {
       return RegionView.STORED;
     }
     for (ByteString key : keys) {
-      // Transactional clients encode whatever they ask for.
+      // Transactional clients encode every key that they look up.
       if (!key.isEmpty() && !Memcomparable.isEncoded(key.toByteArray())) {
         remember(call, Kind.RAW);
         return RegionView.STORED;
       }
     }
-    // In doubt as for raw clients: a wrong bound makes them pass over data without a word, while
-    // transactional ones refuse it and ask again.
+    // Default to the raw format. A wrong boundary makes raw clients skip data silently, whereas
+    // transactional clients reject it and retry.
     return byConnection.get(call.peer()) == Kind.TRANSACTIONAL
         ? RegionView.ENCODED
         : RegionView.STORED;

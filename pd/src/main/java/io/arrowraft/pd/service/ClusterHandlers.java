@@ -22,7 +22,7 @@ import io.arrowraft.runtime.rpc.RpcStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The cluster as a whole: bootstrap, ids, configuration. */
+/** Handles cluster-wide RPCs: bootstrap, id allocation and cluster configuration. */
 final class ClusterHandlers {
 
   private final LeaderState leader;

@@ -7,8 +7,8 @@ import io.arrowraft.proto.pd.GcReport;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Handlers of garbage collection: what stores say of the locks that they have resolved, and what
- * they are told.
+ * Handles the RPC in which stores report resolved locks and receive the garbage collection
+ * progress.
  */
 final class GcHandlers {
 

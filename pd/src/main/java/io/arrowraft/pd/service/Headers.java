@@ -8,7 +8,7 @@ import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 
-/** Headers of every request and response. */
+/** Validates request headers and builds response headers. */
 final class Headers {
   private Headers() {}
 
@@ -22,7 +22,7 @@ final class Headers {
     return header.build();
   }
 
-  /** Throws what refuses a request that this member may not carry out. */
+  /** Rejects the request unless this member is the serving leader and the cluster id matches. */
   static void require(LeaderState leader, RequestHeader header) {
     if (!leader.serving()) {
       throw notLeader();
@@ -30,7 +30,10 @@ final class Headers {
     requireCluster(leader, header);
   }
 
-  /** The same for timestamps, which may wait until the lease has been renewed. */
+  /**
+   * Like {@link #require}, but without checking the lease, because timestamp requests may wait for
+   * its renewal.
+   */
   static void requireForTimestamps(LeaderState leader, RequestHeader header) {
     if (!leader.timestamps().serving()) {
       throw notLeader();
@@ -54,7 +57,7 @@ final class Headers {
     }
   }
 
-  /** The failure as callers should see it. */
+  /** Converts a failure to the RPC error returned to the caller. */
   static RpcException wire(Throwable failure) {
     Throwable cause = Async.cause(failure);
     if (cause instanceof RpcException rpc) {

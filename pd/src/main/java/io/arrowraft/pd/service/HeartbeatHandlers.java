@@ -15,12 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handlers of region heartbeats: what region leaders report, and the orders that they are given.
+ * Handles region heartbeat streams: receives reports from region leaders and responds with operator
+ * commands.
  */
 final class HeartbeatHandlers {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatHandlers.class);
 
-  /** Reports of one stream that may wait at once. */
+  /** Maximum number of in-flight reports per stream. */
   private static final int REPORTS_IN_FLIGHT_MAX = 256;
 
   private final LeaderState leader;
@@ -35,7 +36,7 @@ final class HeartbeatHandlers {
         (orders, call) -> new Reports(orders, bindings.loop()));
   }
 
-  /** One store's stream. */
+  /** The heartbeat stream of one store. */
   private final class Reports implements RpcReceiver<RegionHeartbeatRequest> {
     private final RpcStream<RegionHeartbeatResponse> orders;
     private final EventLoop loop;
@@ -74,7 +75,10 @@ final class HeartbeatHandlers {
       leader.heartbeatStreams().close(storeId, orders);
     }
 
-    /** What is kept of a report is sent to everybody who asks for the region. */
+    /**
+     * Validates a report, because its content is later served to every client that looks up the
+     * region.
+     */
     private static void requireSound(RegionHeartbeatRequest report) {
       RegionShape.require(report.getRegion());
       int peers = report.getRegion().getPeersCount();

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The heartbeat streams of the stores, down which orders go. An order that cannot leave now is
- * repeated later.
+ * The stores' open heartbeat streams, on which operator commands are sent. A command that cannot be
+ * sent now is dropped and resent later.
  */
 public final class HeartbeatStreams {
   private final TreeMap<Long, RpcStream<RegionHeartbeatResponse>> byStore = new TreeMap<>();
@@ -22,7 +22,10 @@ public final class HeartbeatStreams {
     byStore.remove(storeId, line);
   }
 
-  /** A leadership has ended: the stores are to turn to the next leader at once. */
+  /**
+   * Fails all streams after losing leadership, so that stores reconnect to the new leader
+   * immediately.
+   */
   public void closeAll() {
     RpcException reason = new RpcException(RpcStatus.UNAVAILABLE, "not leader: leadership ended");
     List.copyOf(byStore.values()).forEach(line -> line.fail(reason));

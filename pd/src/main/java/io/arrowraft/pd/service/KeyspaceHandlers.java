@@ -26,7 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
-/** Keyspaces. Clients ask for theirs before anything else, and so hear here what they speak to. */
+/**
+ * Handles the keyspace RPCs. Clients load their keyspace first, so an API version mismatch is
+ * reported here.
+ */
 final class KeyspaceHandlers {
   private final LeaderState leader;
   private final Keyspaces keyspaces;
@@ -123,7 +126,10 @@ final class KeyspaceHandlers {
     }
   }
 
-  /** One stream of changes; it ends with the leadership, and the client asks anew. */
+  /**
+   * A stream that sends all keyspaces and then each change made on this member. After a leader
+   * change, the client must reconnect to receive further changes.
+   */
   private final class Watch implements RpcReceiver<WatchKeyspacesRequest> {
     private final RpcStream<WatchKeyspacesResponse> responses;
     private final Bindings bindings;
@@ -165,7 +171,7 @@ final class KeyspaceHandlers {
 
     @Override
     public void onComplete() {
-      // The one request is all that the client has to say; it goes on listening.
+      // The client sends only one request; responses continue after it closes its side.
     }
 
     @Override

@@ -21,12 +21,12 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * State of the leader that requests work on.
+ * The leader's state, on which requests operate.
  *
- * @param state replicated
- * @param log changes the replicated state
- * @param regions rebuilt from reports after each change of leadership, as are stores, board and
- *     lines
+ * @param state the replicated state
+ * @param log accepts proposals that change the replicated state
+ * @param regions rebuilt from heartbeats after each leader change, as are store statuses, operators
+ *     and heartbeat streams
  */
 public record LeaderState(
     PdState state,
@@ -42,9 +42,9 @@ public record LeaderState(
     Keyspaces keyspaces) {
 
   /**
-   * What a member works on that has heard nothing yet.
+   * Creates the initial state, before any heartbeat has been received.
    *
-   * @param random for picking regions
+   * @param random used to sample regions
    */
   public static LeaderState of(
       PdState state,
@@ -76,20 +76,23 @@ public record LeaderState(
     return scheduling.settings().config();
   }
 
-  /** The operators that run. */
+  /** Returns the operator controller. */
   public OperatorController controller() {
     return scheduling.controller();
   }
 
   /**
-   * Whether requests may be carried out: this member leads, and has taken over from whoever led
-   * before.
+   * Returns whether requests may be served: this member is the leader and has finished taking over
+   * from its predecessor.
    */
   public boolean serving() {
     return log.leads() && timestamps.serving();
   }
 
-  /** One round of scheduling, and the orders that are due. */
+  /**
+   * Runs one round of garbage collection and scheduling, and sends the operator commands that are
+   * due.
+   */
   public void scheduleOnce() {
     gc.round();
     scheduling.round();
@@ -100,9 +103,9 @@ public record LeaderState(
   }
 
   /**
-   * Spreads a region against the others of its group.
+   * Scatters a region relative to the other regions of its group.
    *
-   * @return whether it is, or will be, where it should be
+   * @return whether the region is already in place or an operator was started
    */
   public boolean scatter(RegionInfo region, String group) {
     Optional<Scatterer.Result> result = scheduling.scatter(region, group);
@@ -118,7 +121,7 @@ public record LeaderState(
     return begun;
   }
 
-  /** Sends the region's leader what the running operator wants of it next. */
+  /** Sends the next command of the region's running operator to the region leader. */
   public void advance(long regionId) {
     regions
         .find(regionId)

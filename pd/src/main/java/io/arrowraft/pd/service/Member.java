@@ -1,18 +1,18 @@
 package io.arrowraft.pd.service;
 
 /**
- * Member, as it presents itself.
+ * A placement driver member, as described to clients.
  *
- * @param id its peer id in the placement driver's own group; 0 while it waits to be admitted
- * @param clientAddress {@code host:port} under which clients and other members reach it
- * @param priority of two members that have caught up the one with the higher priority leads
- * @param voter whether it has a vote, or still catches up
- * @param scheme of its URL: {@code https} where there is TLS
+ * @param id peer id in the placement driver's Raft group; 0 until the member is admitted
+ * @param clientAddress {@code host:port} at which clients and other members reach it
+ * @param priority leader priority; among caught-up members, the highest is preferred as leader
+ * @param voter true for a voter, false for a learner that is still catching up
+ * @param scheme URL scheme; {@code https} if TLS is enabled
  */
 public record Member(
     String name, long id, String clientAddress, int priority, boolean voter, String scheme) {
 
-  /** The address as clients of etcd and TiKV are told it. */
+  /** Returns the URL advertised to etcd and TiKV clients. */
   public String url() {
     return scheme + "://" + clientAddress;
   }

@@ -6,8 +6,8 @@ import io.arrowraft.rpc.RpcMethods;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Handlers of the questions who is there and who leads: answered by every member, whatever the
- * caller believes.
+ * Handles GetMembers, which returns the members and the leader. Every member serves it, without
+ * checking the caller's cluster id.
  */
 final class MemberHandlers {
   private final Members members;
@@ -29,7 +29,7 @@ final class MemberHandlers {
     GetMembersResponse.Builder response =
         GetMembersResponse.newBuilder().setHeader(Headers.ok(clusterId));
     members.all().forEach(member -> response.addMembers(described(member)));
-    // Who has not heard of a cluster yet knows nobody who leads it.
+    // Report no leader until the cluster id is known.
     members
         .leader()
         .filter(leader -> clusterId != 0)

@@ -3,17 +3,17 @@ package io.arrowraft.pd.service;
 import java.util.List;
 import java.util.Optional;
 
-/** The members of the placement driver as this one knows them. Asked on the loop. */
+/** This member's view of the placement driver membership. Must be called on the event loop. */
 public interface Members {
-  /** This member. */
+  /** Returns this member. */
   Member self();
 
-  /** All members, this one included, by id. */
+  /** Returns all members, including this one, ordered by id. */
   List<Member> all();
 
-  /** The leader as far as this member knows; this member itself only once it serves. */
+  /** Returns the known leader. This member is returned only once it is serving. */
   Optional<Member> leader();
 
-  /** 0 before it is known. */
+  /** Returns the cluster id, or 0 if it is not yet known. */
   long clusterId();
 }

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Runs the work of requests on the loop; whatever it throws fails the answer, not the loop. */
+/** Runs request handlers on the event loop. An exception fails the response instead of the loop. */
 public final class OnLoop {
   private final EventLoop loop;
 
@@ -15,9 +15,9 @@ public final class OnLoop {
   }
 
   /**
-   * Runs work.
+   * Runs {@code work} on the event loop.
    *
-   * @return fails as the caller of an RPC should see it
+   * @return a future of the result, with any failure converted to an RPC error
    */
   public <R> CompletableFuture<R> run(Supplier<CompletionStage<R>> work) {
     CompletableFuture<R> answer = new CompletableFuture<>();

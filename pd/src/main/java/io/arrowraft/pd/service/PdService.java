@@ -10,19 +10,20 @@ import io.arrowraft.runtime.rpc.RpcService;
 import java.util.List;
 import java.util.Set;
 
-/** All of {@code pdpb.PD}, and our own services beside it. */
+/** Builds the {@code pdpb.PD} service and the additional services that accompany it. */
 public final class PdService {
-  /** Services of our own whose callers name the cluster in each request, as with {@code PD}. */
+  /** Arrowraft-specific services whose requests carry the cluster id, as {@code PD} requests do. */
   public static final Set<String> FOR_CLIENTS =
       Set.of(StatisticsGrpc.SERVICE_NAME, GarbageCollectionGrpc.SERVICE_NAME);
 
   private PdService() {}
 
   /**
-   * The services of one member.
+   * Creates the services of one member.
    *
-   * @param members asked at each request, since the address is known only after binding
-   * @param loop owns {@code leader}
+   * @param members queried on each request, because the address is known only after the port is
+   *     bound
+   * @param loop event loop that owns {@code leader}
    */
   public static List<RpcService> of(
       Members members, LeaderState leader, EventLoop loop, TimeSource time) {

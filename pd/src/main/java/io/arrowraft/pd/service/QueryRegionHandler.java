@@ -19,12 +19,15 @@ import io.arrowraft.runtime.rpc.RpcStream;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A stream of look-ups, each message with many: newer clients find all regions this way. */
+/**
+ * Handles the QueryRegion stream, in which each message is a batch of region lookups. Newer clients
+ * use it for all lookups.
+ */
 final class QueryRegionHandler {
-  /** Requests of one stream that may wait at once; clients send one and wait. */
+  /** Maximum number of in-flight requests per stream. Clients send one at a time. */
   private static final int REQUESTS_IN_FLIGHT_MAX = 4;
 
-  /** Look-ups in one message; clients send at most 10,000. */
+  /** Maximum number of lookups per message. Clients send at most 10,000. */
   private static final int QUERIES_MAX = 50_000;
 
   private final LeaderState leader;
@@ -78,7 +81,10 @@ final class QueryRegionHandler {
     return response.build();
   }
 
-  /** Puts a region into the answer once; its id, or 0 where there is none. */
+  /**
+   * Adds a region to the response unless already present. Returns its id, or 0 if there is no
+   * region.
+   */
   private static long add(
       Optional<RegionInfo> found, RegionView view, QueryRegionResponse.Builder response) {
     if (found.isEmpty() || !view.shows(found.get())) {
@@ -97,7 +103,7 @@ final class QueryRegionHandler {
     return region.id();
   }
 
-  /** One stream, answered in order. */
+  /** Handles one stream, responding in request order. */
   private final class Requests implements RpcReceiver<QueryRegionRequest> {
     private final RpcStream<QueryRegionResponse> responses;
     private final RpcCall call;
@@ -130,7 +136,7 @@ final class QueryRegionHandler {
 
     @Override
     public void onError(RpcException failure) {
-      // Nothing is kept for a stream.
+      // There is no per-stream state to release.
     }
   }
 }

@@ -9,15 +9,17 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Judge of what is said to be a region. The placement driver keeps such descriptions and routes
- * everybody by them, so one that cannot be true is refused, whoever sends it.
+ * Validates region metadata. The placement driver stores it and routes all clients by it, so
+ * invalid metadata is rejected regardless of the sender.
  */
 final class RegionShape {
 
   private RegionShape() {}
 
   /**
-   * @throws RpcException if no region can look like this
+   * Validates a region's id, range and peers.
+   *
+   * @throws RpcException if the metadata is invalid
    */
   static void require(Region region) {
     if (region.getId() <= 0) {

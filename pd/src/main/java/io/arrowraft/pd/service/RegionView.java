@@ -8,9 +8,9 @@ import io.arrowraft.pd.region.RegionTree;
 import io.arrowraft.proto.metapb.Region;
 import java.util.Optional;
 
-/** Form in which a client is told the bounds of regions. */
+/** The format in which region boundaries are returned to a client. */
 enum RegionView {
-  /** The bounds as they are, which may be any bytes. */
+  /** Boundaries exactly as stored, which may be arbitrary bytes. */
   STORED {
     @Override
     ByteString bound(ByteString stored) {
@@ -19,8 +19,9 @@ enum RegionView {
   },
 
   /**
-   * For transactional clients, which decode bounds and fail at what is no encoding. A bound that
-   * raw data has made is told as the first encoding from there on: it divides their keys alike.
+   * For transactional clients, which decode boundaries and fail on an invalid encoding. A boundary
+   * created by raw data is rounded up to the next valid encoded key, which partitions encoded keys
+   * identically.
    */
   ENCODED {
     @Override
@@ -42,7 +43,7 @@ enum RegionView {
         : region.meta().toBuilder().setStartKey(start).setEndKey(end).build();
   }
 
-  /** The region that a client finds before the one that holds {@code key}. */
+  /** Returns the nearest region visible in this view before the one that contains {@code key}. */
   Optional<RegionInfo> previous(RegionTree regions, ByteString key) {
     Optional<RegionInfo> found = regions.findPrevious(key);
     while (found.isPresent() && !shows(found.get())) {
@@ -51,7 +52,10 @@ enum RegionView {
     return found;
   }
 
-  /** Whether the region has room for a key; two bounds with raw keys alone between them are one. */
+  /**
+   * Returns whether the region is non-empty in this view. Two boundaries with only raw keys between
+   * them map to the same encoded key.
+   */
   boolean shows(RegionInfo region) {
     return region.endKey().isEmpty() || !bound(region.startKey()).equals(bound(region.endKey()));
   }

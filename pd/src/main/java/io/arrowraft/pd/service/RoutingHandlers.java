@@ -25,11 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Handlers of routing: which region holds a key, and who leads it. A missing region is an answer
- * without one.
+ * Handles the routing RPCs, which return regions and their leaders. If no region is found, the
+ * response is empty rather than an error.
  */
 final class RoutingHandlers {
-  /** Regions in one answer. */
+  /** Maximum number of regions per response. */
   private static final int REGIONS_MAX = 50_000;
 
   private final RegionTree regions;
@@ -142,7 +142,7 @@ final class RoutingHandlers {
       response
           .addRegions(told)
           .addRegionMetas(told.getRegion())
-          // The lists run in parallel: an unknown leader takes its place as an empty peer.
+          // The lists are parallel, so an unknown leader is represented by an empty peer.
           .addLeaders(region.leader().orElse(Peer.getDefaultInstance()));
     }
     return response.build();
@@ -174,7 +174,7 @@ final class RoutingHandlers {
             .build();
       }
       for (Region region : found) {
-        // Neighbouring ranges may share a region; it is answered once.
+        // Adjacent ranges may share a region; return it only once.
         if (region.getRegion().getId() != lastId) {
           response.addRegions(region);
           lastId = region.getRegion().getId();
@@ -184,7 +184,10 @@ final class RoutingHandlers {
     return response.setHeader(ok).build();
   }
 
-  /** Else a small request with thousands of ranges would name every region for each of them. */
+  /**
+   * Requires sorted, disjoint ranges. Otherwise a small request with thousands of ranges could
+   * return every region once per range.
+   */
   private static void requireApart(List<KeyRange> ranges) {
     for (int i = 1; i < ranges.size(); i++) {
       ByteString end = ranges.get(i - 1).getEndKey();

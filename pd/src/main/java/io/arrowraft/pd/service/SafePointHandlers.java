@@ -22,7 +22,7 @@ import io.arrowraft.runtime.security.RoleTable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Handlers of safe points: how far back versions are kept, and who holds them. */
+/** Handles the RPCs that read and update the GC safe point and service safe points. */
 final class SafePointHandlers {
   private final LeaderState leader;
   private final TimeSource time;
@@ -72,7 +72,10 @@ final class SafePointHandlers {
                     .build());
   }
 
-  /** A safe point of tomorrow would end every transaction until then, and never comes back. */
+  /**
+   * Builds the error for a safe point in the future. It would make all transactions fail until that
+   * time, and a safe point cannot be lowered.
+   */
   private static ResponseHeader ahead(ResponseHeader ok, long safePoint, long now) {
     return Headers.error(
         ok.getClusterId(),
@@ -91,7 +94,7 @@ final class SafePointHandlers {
     if (!request.getServiceId().equals(ServiceHold.GC_WORKER)) {
       return hold(request, ok, call);
     }
-    // The garbage collector's claim is where it wants to go; all others only hold it back.
+    // The gc_worker safe point advances the GC target, whereas all others only hold it back.
     call.authorize(
         "UpdateServiceGCSafePoint for the service gc_worker",
         RoleTable.instance().ofRpc(PDGrpc.getUpdateGCSafePointMethod().getFullMethodName()));

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Spreading regions on request, and what became of it. */
+/** Handles the RPCs that scatter regions and query the status of their operators. */
 final class ScatterHandlers {
   private final LeaderState leader;
 
@@ -40,7 +40,7 @@ final class ScatterHandlers {
             CompletableFuture.completedFuture(operator(request.getRegionId(), ok)));
   }
 
-  @SuppressWarnings("deprecation") // Older clients name one region in the old field.
+  @SuppressWarnings("deprecation") // Older clients specify a single region in the deprecated field.
   private ScatterRegionResponse scatter(ScatterRegionRequest request, ResponseHeader ok) {
     // Placing a region is expensive, and repeated ids would block the loop for seconds.
     Set<Long> ids = new LinkedHashSet<>(request.getRegionsIdList());

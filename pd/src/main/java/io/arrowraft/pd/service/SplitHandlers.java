@@ -34,15 +34,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Splits: ids for those that stores want, news of those that are done, and orders for those that
- * users want.
+ * Handles the split RPCs: allocates ids for splits initiated by stores, records completed splits,
+ * and starts operators for splits requested by clients.
  */
 final class SplitHandlers {
 
   private static final Duration POLL = Duration.ofMillis(50);
   private static final Duration SPLIT_WAIT_MAX = Duration.ofSeconds(10);
 
-  /** Left of a caller's time for the answer to travel. */
+  /** Part of the caller's deadline reserved for delivering the response. */
   private static final Duration ANSWER_MARGIN = Duration.ofMillis(100);
 
   /** A split that is not reported within this time is assumed to have failed. */
@@ -51,7 +51,7 @@ final class SplitHandlers {
   /** A split that has received ids. */
   private record Grant(Region region, int splits, Deadline expiry) {}
 
-  /** By region id. */
+  /** Outstanding grants by region id. */
   private final Map<Long, Grant> granted = new TreeMap<>();
 
   private final LeaderState leader;
@@ -180,7 +180,7 @@ final class SplitHandlers {
             .filter(id -> leader.regions().find(id).isPresent())
             .findFirst()
             .orElse(0L);
-    // The parent first: it has to shrink before its children can take their ranges.
+    // Apply the parent first, because it must shrink before its children can take their ranges.
     List<Region> ordered = new ArrayList<>();
     regions.stream().filter(region -> region.getId() == parent).forEach(ordered::add);
     regions.stream().filter(region -> region.getId() != parent).forEach(ordered::add);

@@ -11,7 +11,10 @@ import io.arrowraft.proto.pdpb.ResponseHeader;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Handlers of statistics: how much data a key range holds, and where. */
+/**
+ * Handles the statistics RPC, which returns the size of a key range and its distribution across
+ * stores.
+ */
 final class StatisticsHandlers {
   private final RegionTree regions;
 

@@ -30,9 +30,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The stores. */
+/** Handles the RPCs for store registration, lookup and heartbeats. */
 final class StoreHandlers {
-  /** A store that was heard of so lately keeps its address; two heartbeats by default. */
+  /**
+   * Another store cannot take over the address of one that sent a heartbeat within this time. By
+   * default, this is two heartbeat intervals.
+   */
   private static final Duration ALIVE_WITHIN = Duration.ofSeconds(20);
 
   private final LeaderState leader;
@@ -125,7 +128,10 @@ final class StoreHandlers {
             });
   }
 
-  /** Others are sent to the address as long as the store exists. */
+  /**
+   * Validates the store's id and address, because clients are directed to that address for as long
+   * as the store exists.
+   */
   static void requireReachable(Store store) {
     if (store.getId() <= 0 || store.getAddress().isEmpty()) {
       throw new RpcException(RpcStatus.INVALID_ARGUMENT, "a store needs an id and an address");
@@ -140,7 +146,7 @@ final class StoreHandlers {
     }
   }
 
-  /** With strictly-match-label a store says exactly where it stands, and nothing else. */
+  /** With strictly-match-label, requires the store's labels to be exactly the location labels. */
   private void requireLabels(Store store) {
     ScheduleConfig config = leader.scheduling().settings().config();
     if (!config.get(ClusterSettings.STRICTLY_MATCH_LABEL)) {
@@ -159,7 +165,10 @@ final class StoreHandlers {
     }
   }
 
-  /** Stores of an address that are not there at the moment: another one may listen there now. */
+  /**
+   * Returns the stores registered at an address that have sent no recent heartbeat. Another store
+   * may take over their address.
+   */
   private List<Long> silentAt(String address) {
     return leader.state().stores().stream()
         .filter(store -> store.getAddress().equals(address))
@@ -191,7 +200,8 @@ final class StoreHandlers {
   }
 
   /**
-   * A process that began before the one that registered last runs on a copy of the store's data.
+   * Returns an error if the heartbeat comes from a different process than the one that registered
+   * last. Such a process is running on a copy of the store's data.
    */
   private static Optional<ResponseHeader> replaced(
       Store store, StoreHeartbeatRequest request, ResponseHeader ok) {

@@ -13,17 +13,20 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ways of a store out of the cluster, and back as long as there is one. */
+/**
+ * Store lifecycle operations: draining a store, cancelling the drain, and creating and removing
+ * tombstones.
+ */
 public final class StoreLife {
   private static final Logger LOG = LoggerFactory.getLogger(StoreLife.class);
 
   private StoreLife() {}
 
   /**
-   * Begins to empty a store; once nothing is left on it, it becomes a tombstone.
+   * Starts draining a store. It becomes a tombstone once it has no peers left.
    *
-   * @param destroyed its data is lost and it never comes back
-   * @throws IllegalArgumentException if the store cannot be spared, in words for whoever asked
+   * @param destroyed whether the store's data is lost and it will never return
+   * @throws IllegalArgumentException if the store cannot be drained, with a message for the user
    */
   public static CompletableFuture<PdResult> drain(LeaderState leader, long id, boolean destroyed) {
     StoreStatus store = known(leader, id);
@@ -42,13 +45,13 @@ public final class StoreLife {
     return change(leader, PdCommand.ChangeStore.state(id, StoreState.Offline, destroyed));
   }
 
-  /** Takes a store back that was to be emptied. */
+  /** Cancels the drain of a store and returns it to the Up state. */
   public static CompletableFuture<PdResult> keep(LeaderState leader, long id) {
     known(leader, id);
     return change(leader, PdCommand.ChangeStore.state(id, StoreState.Up, false));
   }
 
-  /** Drops the records of stores that have left. */
+  /** Deletes the records of tombstone stores and returns their number. */
   public static CompletableFuture<Integer> forgetTombstones(LeaderState leader) {
     List<CompletableFuture<PdResult>> dropped = new ArrayList<>();
     for (StoreStatus store : leader.stores().all()) {
@@ -62,7 +65,7 @@ public final class StoreLife {
         .thenApply(done -> dropped.size() / 2);
   }
 
-  /** Declares a store a tombstone that has been emptied. */
+  /** Marks a drained store as a tombstone. */
   static void bury(LeaderState leader, long id) {
     LOG.atInfo().addKeyValue("store", id).log("store has been emptied and leaves the cluster");
     leader
@@ -79,7 +82,7 @@ public final class StoreLife {
             });
   }
 
-  /** Refuses to empty a store without which regions could not have their replicas. */
+  /** Rejects the drain if too few stores would remain for the required number of replicas. */
   private static void requireEnough(LeaderState leader, long id) {
     boolean columnar =
         leader.stores().all().stream().anyMatch(store -> store.id() == id && store.isColumnar());
@@ -112,7 +115,8 @@ public final class StoreLife {
   /**
    * Proposes a change.
    *
-   * @return fails with an IllegalArgumentException if the state says no
+   * @return a future that fails with an IllegalArgumentException if the state machine rejects the
+   *     change
    */
   public static CompletableFuture<PdResult> change(LeaderState leader, PdCommand command) {
     return leader

@@ -18,9 +18,9 @@ import io.arrowraft.runtime.rpc.RpcStream;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 
-/** Timestamps. */
+/** Handles the timestamp RPCs. */
 final class TimestampHandlers {
-  /** Requests of one stream that may wait at once. */
+  /** Maximum number of in-flight requests per stream. */
   private static final int REQUESTS_IN_FLIGHT_MAX = 16;
 
   private final LeaderState leader;
@@ -58,8 +58,8 @@ final class TimestampHandlers {
   }
 
   /**
-   * One stream. It has one request at the service at a time: this keeps its responses and
-   * timestamps in order, and serves throttled streams round-robin.
+   * Handles one stream. Only one request at a time is passed to the timestamp service, which keeps
+   * responses and timestamps in order and serves throttled streams round-robin.
    */
   private final class Requests implements RpcReceiver<TsoRequest> {
     private final RpcStream<TsoResponse> responses;
@@ -128,7 +128,7 @@ final class TimestampHandlers {
         return;
       }
       if (!asked) {
-        // Some clients of either kind open a stream; only transactional ones ask.
+        // Raw clients may also open a stream, but only transactional clients send requests.
         asked = true;
         clients.onTimestamp(call);
       }

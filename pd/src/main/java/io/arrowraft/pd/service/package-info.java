@@ -1,20 +1,19 @@
 /**
- * The {@code pdpb.PD} service: the protocol's requests carried out on the leading member's state.
+ * Implements the {@code pdpb.PD} gRPC service on the leader's state.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>A member that does not lead answers GetMembers and refuses everything else with
- *       UNAVAILABLE.
- *   <li>A request for another cluster is refused with FAILED_PRECONDITION and changes nothing.
- *   <li>What a request changes is in the replicated log before it is answered, reports of regions
- *       excepted: those are repeated by their leaders.
- *   <li>A timestamp stream answers each request exactly once and in order, and completes when the
- *       caller has.
- *   <li>Every stream holds a bounded number of unanswered messages.
+ *   <li>A follower serves GetMembers and rejects all other requests with UNAVAILABLE.
+ *   <li>A request for another cluster is rejected with FAILED_PRECONDITION and has no effect.
+ *   <li>Changes are committed to the replicated log before the response is sent. Region reports are
+ *       the exception, because region leaders resend them.
+ *   <li>A timestamp stream responds to each request exactly once and in order, and completes after
+ *       the client has closed its side.
+ *   <li>Every stream limits its number of outstanding messages.
  * </ol>
  *
- * <p>Threading: handlers are entered on any thread and hop to the placement driver's loop, which
- * owns all state.
+ * <p>Threading: handlers are invoked on any thread and switch to the placement driver's event loop,
+ * which owns all state.
  */
 package io.arrowraft.pd.service;

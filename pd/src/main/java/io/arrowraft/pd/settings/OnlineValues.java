@@ -53,7 +53,7 @@ final class OnlineValues {
 
   /**
    * Adds the stored values to a member's own settings. This never fails, because a member cannot
-   * refuse the replicated state: it skips only the values that it cannot use.
+   * reject the replicated state; unusable values are skipped.
    */
   static Configuration addTo(Configuration own, SettingsState stored) {
     Configuration values = own;

@@ -72,12 +72,12 @@ public record PdConfig(GroupConfig group, SecurityOptions security, Configuratio
     return settings.get(PdSettings.PORT);
   }
 
-  /** Callers that may wait for timestamps, and for ids, at the same time. */
+  /** Returns the maximum number of callers that may wait for timestamps, and separately for ids. */
   public int waitersMax() {
     return settings.get(PdSettings.WAITERS);
   }
 
-  /** The persisted limit is renewed when half of the window is used up. */
+  /** Returns the timestamp window. The persisted limit is renewed when half of it is used up. */
   public TimestampWindow timestamps() {
     Duration ahead = settings.get(PdSettings.TSO_SAVE_INTERVAL);
     return new TimestampWindow(

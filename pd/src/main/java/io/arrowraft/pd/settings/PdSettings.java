@@ -17,8 +17,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The catalog of the placement driver's settings, and the settings that concern one member. These
- * take effect at the start. Settings for the whole cluster are declared in {@link ClusterSettings}.
+ * The catalog of all placement driver settings. Per-member settings are declared here and take
+ * effect at startup. Cluster-wide settings are declared in {@link ClusterSettings}.
  */
 public final class PdSettings {
   private static final RaftGroupConfig RAFT = RaftGroupConfig.defaults();
@@ -162,7 +162,7 @@ public final class PdSettings {
     return new JvmSizes(settings.get(HEAP), settings.get(DIRECT));
   }
 
-  /** Records the JVM memory that a member really has. */
+  /** Returns the settings updated with the JVM's actual memory limits. */
   public static Configuration inJvm(Configuration settings, JvmSizes actual) {
     return actual.override(settings, HEAP, DIRECT);
   }

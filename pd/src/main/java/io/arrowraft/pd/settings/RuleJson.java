@@ -15,16 +15,16 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Placement rules as JSON, in the form that PD gave them. Keys are hexadecimal. */
+/** Converts placement rules to and from PD's JSON format. Keys are hexadecimal. */
 public final class RuleJson {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private RuleJson() {}
 
   /**
-   * Reads JSON.
+   * Parses a JSON string.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if it is not valid JSON
    */
   public static JsonNode parse(String text) {
     try {
@@ -58,9 +58,9 @@ public final class RuleJson {
   }
 
   /**
-   * Reads a rule.
+   * Parses a rule.
    *
-   * @throws IllegalArgumentException if it is none, in words for whoever wrote it
+   * @throws IllegalArgumentException if the rule is invalid, with a message for the user
    */
   public static Rule rule(JsonNode node) {
     List<LabelConstraint> constraints = new ArrayList<>();
@@ -93,7 +93,7 @@ public final class RuleJson {
         .put("override", group.override());
   }
 
-  /** Reads how a group stands to others. */
+  /** Parses a rule group. */
   public static RuleGroup group(JsonNode node) {
     return new RuleGroup(
         node.path("id").asText(), node.path("index").asInt(), node.path("override").asBoolean());

@@ -27,7 +27,7 @@ public record ScheduleConfig(Configuration values) {
     return get(ClusterSettings.STORE_DISCONNECT_TIME);
   }
 
-  /** How many operators of a kind may run at once. */
+  /** Returns the maximum number of concurrent operators of a kind. */
   public int limit(Operator.Kind kind) {
     return switch (kind) {
       case REPLICA -> get(ClusterSettings.REPLICA_SCHEDULE_LIMIT);

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The settings in force, and the commands that change them. */
+/** Provides the effective settings and builds the commands that change them. */
 public final class Settings {
   private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
 
@@ -33,10 +33,10 @@ public final class Settings {
   private static final String WEIGHT = "store-weight/";
   private static final String LIMIT = "store-limit/";
 
-  /** Stored for a rule that would apply by itself and is not wanted. */
+  /** Stored value that marks the implicit default rule as deleted. */
   private static final String ABSENT = "null";
 
-  /** How much of the leaders and of the data a store should have, against others. */
+  /** A store's target share of leaders and of data, relative to other stores. */
   public record Weight(double leader, double region) {
     public static final Weight USUAL = new Weight(1, 1);
 
@@ -59,6 +59,8 @@ public final class Settings {
   private int apiVersion;
 
   /**
+   * Creates the settings view.
+   *
    * @param own this member's settings, which online changes override
    */
   public Settings(PdState state, Configuration own) {
@@ -89,7 +91,7 @@ public final class Settings {
     return own == null ? new StoreLimit(usual, usual) : own;
   }
 
-  /** Stored settings of schedulers, by their names. */
+  /** Returns the stored scheduler settings by scheduler name. */
   public Map<String, JsonNode> schedulers() {
     Map<String, JsonNode> schedulers = new TreeMap<>();
     state
@@ -101,13 +103,13 @@ public final class Settings {
     return schedulers;
   }
 
-  /** Grows when anything that is set changes. */
+  /** Returns a counter that increases whenever a stored setting changes. */
   public long revision() {
     return state.settings().revision();
   }
 
   /**
-   * Sets and resets online settings.
+   * Returns a command that sets and resets online settings.
    *
    * @throws IllegalArgumentException if a value is invalid or contradicts another setting
    */
@@ -116,10 +118,10 @@ public final class Settings {
   }
 
   /**
-   * Sets rules and forgets others.
+   * Returns a command that sets and removes placement rules.
    *
-   * @param removed as {@code group/id}
-   * @throws IllegalArgumentException if the rules would contradict each other
+   * @param removed names of the rules to remove, as {@code group/id}
+   * @throws IllegalArgumentException if the resulting rules would contradict each other
    */
   public PdCommand.ChangeSettings changeRules(List<Rule> put, List<String> removed) {
     TreeMap<String, Rule> changed = new TreeMap<>();
@@ -143,7 +145,7 @@ public final class Settings {
     return new PdCommand.ChangeSettings(values, gone);
   }
 
-  /** Says how a group stands to others, or forgets what was said. */
+  /** Returns a command that sets or removes the configuration of a rule group. */
   public PdCommand.ChangeSettings changeGroup(RuleGroup group, boolean remove) {
     TreeMap<String, RuleGroup> changed = new TreeMap<>();
     rules().groups().forEach(each -> changed.put(each.id(), each));
@@ -155,12 +157,12 @@ public final class Settings {
             GROUP + group.id(), RuleJson.of(checked.group(group.id())).toString());
   }
 
-  /** Stores a scheduler's settings. */
+  /** Returns a command that stores a scheduler's settings. */
   public PdCommand.ChangeSettings changeScheduler(String name, JsonNode value) {
     return PdCommand.ChangeSettings.put(SCHEDULER + name, value.toString());
   }
 
-  /** Sets a store's weights. */
+  /** Returns a command that sets a store's weights. */
   public PdCommand.ChangeSettings changeWeight(long store, Weight weight) {
     return PdCommand.ChangeSettings.put(
         WEIGHT + Long.toUnsignedString(store),
@@ -171,7 +173,7 @@ public final class Settings {
             .toString());
   }
 
-  /** Sets stores' limits. */
+  /** Returns a command that sets store limits. */
   public PdCommand.ChangeSettings changeLimits(Map<Long, StoreLimit> limitsByStore) {
     Map<String, String> put = new TreeMap<>();
     limitsByStore.forEach(
@@ -186,18 +188,18 @@ public final class Settings {
     return new PdCommand.ChangeSettings(put, List.of());
   }
 
-  /** Forgets what was set for a store whose record is dropped. */
+  /** Returns a command that removes the weights and limits of a deleted store. */
   public PdCommand.ChangeSettings forgetStore(long store) {
     String id = Long.toUnsignedString(store);
     return new PdCommand.ChangeSettings(Map.of(), List.of(WEIGHT + id, LIMIT + id));
   }
 
-  /** Whether a record of the replicated settings holds a placement rule or a rule group. */
+  /** Returns whether a record of the replicated settings holds a placement rule or a rule group. */
   public static boolean isRuleOrGroup(String record) {
     return record.startsWith(RULE) || record.startsWith(GROUP);
   }
 
-  /** Whether a record of the replicated settings holds the settings of a scheduler. */
+  /** Returns whether a record of the replicated settings holds the settings of a scheduler. */
   public static boolean isScheduler(String record) {
     return record.startsWith(SCHEDULER);
   }

@@ -1,21 +1,22 @@
 /**
- * What operators can set while the cluster runs: limits of scheduling, replication, placement
- * rules, schedulers, weights and limits of stores.
+ * Settings that administrators can change online: scheduling limits, replication, placement rules,
+ * schedulers, and store weights and limits.
  *
- * <p>Values live in the replicated state under names with a prefix ({@code config/}, {@code rule/},
- * {@code rule-group/}, {@code scheduler/}, {@code store-weight/}, {@code store-limit/}), each as
- * JSON; {@link io.arrowraft.pd.settings.Settings} makes typed values of them.
+ * <p>Values are stored as JSON in the replicated state, under prefixed names ({@code config/},
+ * {@code rule/}, {@code rule-group/}, {@code scheduler/}, {@code store-weight/}, {@code
+ * store-limit/}). {@link io.arrowraft.pd.settings.Settings} converts them to typed values.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>Only values that were set online are stored, so that new defaults reach old clusters.
- *   <li>A value is checked before it is proposed, alone and against the others; what is stored can
- *       be read.
- *   <li>A stored name that this version does not know is left alone.
+ *   <li>Only values that were set online are stored, so that new defaults take effect in existing
+ *       clusters.
+ *   <li>A value is validated before it is proposed, both individually and against the other values,
+ *       so every stored value can be parsed.
+ *   <li>Stored names that are unknown to this version are preserved.
  * </ol>
  *
- * <p>Threading: one thread at a time, that of the placement driver's event loop; {@link
- * io.arrowraft.pd.settings.ScheduleConfig} is a value.
+ * <p>Threading: confined to the placement driver's event loop. {@link
+ * io.arrowraft.pd.settings.ScheduleConfig} is immutable.
  */
 package io.arrowraft.pd.settings;

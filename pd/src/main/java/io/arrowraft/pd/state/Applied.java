@@ -3,8 +3,8 @@ package io.arrowraft.pd.state;
 import java.util.List;
 
 /**
- * Outcome of one command: the answer to its proposer, and the records to store with the applied
- * index.
+ * The outcome of applying a command: the result for its proposer, and the records to persist with
+ * the applied index.
  */
 public record Applied(PdResult result, List<StateWrite> writes) {
   public Applied {

@@ -5,20 +5,20 @@ import io.arrowraft.proto.pd.EtcdCommand;
 import java.util.Optional;
 
 /**
- * The conditions under which a command can be applied and its result stored, whatever the state.
+ * State-independent checks that a command can be applied and its result stored.
  *
- * <p>They are checked twice: before a command is proposed, and again when it is applied, because a
- * log written by an earlier release can hold a command that breaks them. Every member must reach
- * the same result, so a rule here may reject only what no release could ever have stored. Request
- * limits and quotas are stricter, and are checked before proposing only.
+ * <p>Commands are checked twice: before they are proposed, and again when they are applied, because
+ * a log written by an earlier release can contain an invalid command. Every member must reach the
+ * same result, so a rule here may reject only commands that no release could ever have stored.
+ * Request limits and quotas are stricter, and are checked only before proposing.
  */
 public final class CommandRules {
-  /** The engine's longest key, less the two bytes that precede a name in a record's key. */
+  /** The engine's maximum key length, minus the two-byte prefix of a record key. */
   static final int NAME_BYTES_MAX = (16 << 10) - 2;
 
   private CommandRules() {}
 
-  /** Why {@code command} can never be applied; empty if it can. */
+  /** Returns the reason why {@code command} can never be applied, or empty if it is valid. */
   public static Optional<String> defect(PdCommand command) {
     if (command instanceof PdCommand.HoldSafePoint c) {
       // A command that releases a safe point stores no name.

@@ -1,6 +1,6 @@
 package io.arrowraft.pd.state;
 
-/** A stored record or a command of the log cannot be read; the member must not go on from it. */
+/** Thrown when a stored record or a log entry cannot be decoded. The member must not continue. */
 public final class CorruptStateException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -6,14 +6,17 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Hands out ids from ranges that are reserved in the replicated state first. What is left of a
- * range when leadership is lost is never used.
+ * Allocates ids from ranges that are first reserved in the replicated state. The unused part of a
+ * range is discarded when leadership is lost.
  */
 public final class IdPool {
   private static final int RESERVE = 1000;
   private static final int REFILL_BELOW = 200;
 
-  /** What one caller may ask for: at that rate ids last longer than the hardware. */
+  /**
+   * Maximum number of ids per request, small enough that the id space is never exhausted in
+   * practice.
+   */
   private static final long COUNT_MAX = 1L << 24;
 
   private record Waiter(long count, CompletableFuture<Long> lastId) {}
@@ -26,25 +29,27 @@ public final class IdPool {
   private boolean reserving;
 
   /**
-   * @param waitersMax callers that may wait for a reservation at once
+   * Creates an empty pool.
+   *
+   * @param waitersMax maximum number of callers that may wait for a reservation
    */
   public IdPool(StateLog log, int waitersMax) {
     this.log = log;
     this.waitersMax = waitersMax;
   }
 
-  /** Forgets the range at hand: a leadership begins or ends. */
+  /** Discards the current range. Called when leadership is gained or lost. */
   public void reset() {
     next = 1;
     last = 0;
   }
 
-  /** Reserves ids, so that some will be at hand. */
+  /** Reserves ids in advance, so that they are available without waiting. */
   public void prepare() {
     refill(1);
   }
 
-  /** One id, if one is at hand. */
+  /** Returns an id if one is available without waiting. */
   public OptionalLong tryNext() {
     refill(1);
     return next <= last ? OptionalLong.of(next++) : OptionalLong.empty();
@@ -113,7 +118,7 @@ public final class IdPool {
     if (range.first() == last + 1 && next <= last) {
       last = range.last();
     } else {
-      // Ids of one request follow one another, so what is left of an older range is given up.
+      // The ids of a request must be consecutive, so discard the rest of the old range.
       next = range.first();
       last = range.last();
     }

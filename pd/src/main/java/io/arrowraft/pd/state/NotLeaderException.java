@@ -1,6 +1,9 @@
 package io.arrowraft.pd.state;
 
-/** This member cannot carry out a command now; whether a proposed one takes effect is open. */
+/**
+ * Thrown when this member cannot currently execute a command. A command that was already proposed
+ * may or may not take effect.
+ */
 public final class NotLeaderException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

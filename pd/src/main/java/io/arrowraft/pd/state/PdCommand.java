@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A change of the replicated state, as one entry of the log. */
+/** A change to the replicated state, stored as one log entry. */
 public sealed interface PdCommand {
 
-  /** Gives the cluster its id unless it has one. */
+  /** Sets the cluster id unless it is already set. */
   record InitialiseCluster(long clusterId) implements PdCommand {
     public InitialiseCluster {
       if (clusterId == 0) {
@@ -26,10 +26,10 @@ public sealed interface PdCommand {
     }
   }
 
-  /** Registers the first store and the first region, once. */
+  /** Registers the first store and the first region. Succeeds only once. */
   record BootstrapCluster(Store store, Region region) implements PdCommand {}
 
-  /** Takes {@code count} ids out of the pool. */
+  /** Reserves {@code count} consecutive ids. */
   record ReserveIds(long count) implements PdCommand {
     public ReserveIds {
       if (count <= 0) {
@@ -42,23 +42,23 @@ public sealed interface PdCommand {
   record ExtendTimestampWindow(long limit) implements PdCommand {}
 
   /**
-   * Registers a store, or replaces its description.
+   * Registers a store or updates its metadata.
    *
-   * @param silent stores that nobody had heard of when the command was made: the address of one of
-   *     them may be this store's by now
+   * @param silent stores without a recent heartbeat when the command was created; this store may
+   *     take over the address of one of them
    */
   record PutStore(Store store, List<Long> silent) implements PdCommand {
     public PutStore {
       silent = List.copyOf(silent);
     }
 
-    /** No store was silent. */
+    /** Creates a command that may not take over another store's address. */
     public PutStore(Store store) {
       this(store, List.of());
     }
   }
 
-  /** Records regions that changed their range or peers, and forgets the ones they replaced. */
+  /** Stores regions whose range or peers changed, and removes the regions that they replaced. */
   record PutRegions(List<Region> regions, List<Long> removed) implements PdCommand {
     public PutRegions {
       regions = List.copyOf(regions);
@@ -73,10 +73,12 @@ public sealed interface PdCommand {
   record AdvanceSafePoint(long safePoint) implements PdCommand {}
 
   /**
-   * Lets a service hold garbage collection below {@code safePoint}.
+   * Sets or removes a service safe point, which keeps garbage collection from passing {@code
+   * safePoint}.
    *
-   * @param expiresAt seconds since the epoch; 0 lets go, {@link Long#MAX_VALUE} never expires
-   * @param now seconds since the epoch at which the command was made
+   * @param expiresAt expiry in seconds since the epoch; 0 removes the safe point, and {@link
+   *     Long#MAX_VALUE} never expires
+   * @param now creation time of the command, in seconds since the epoch
    * @param owner the identity of the caller; empty without TLS
    * @param ownOnly whether to reject the command if another identity owns the safe point
    */
@@ -89,33 +91,35 @@ public sealed interface PdCommand {
     }
   }
 
-  /** All nodes of the cluster speak {@code version} at least, and always will. */
+  /**
+   * Records that all nodes support at least {@code version}. The cluster version never decreases.
+   */
   record RaiseClusterVersion(ProtocolVersion version) implements PdCommand {}
 
-  /** Sets named values and forgets others, all of it or nothing. */
+  /** Atomically sets and removes named values. */
   record ChangeSettings(Map<String, String> put, List<String> removed) implements PdCommand {
     public ChangeSettings {
       put = Collections.unmodifiableMap(new TreeMap<>(put));
       removed = List.copyOf(removed);
     }
 
-    /** Sets one value. */
+    /** Creates a command that sets one value. */
     public static ChangeSettings put(String name, String value) {
       return new ChangeSettings(Map.of(name, value), List.of());
     }
 
-    /** Forgets one value. */
+    /** Creates a command that removes one value. */
     public static ChangeSettings remove(String name) {
       return new ChangeSettings(Map.of(), List.of(name));
     }
   }
 
   /**
-   * Changes what operators decide about a store.
+   * Changes the administrator-controlled properties of a store.
    *
-   * @param state where it is in its life, if that is to change
-   * @param destroyed its data is lost, and it will never come back
-   * @param labels all of its labels from now on, if they are to change
+   * @param state the new lifecycle state, or empty to keep the current one
+   * @param destroyed whether the store's data is lost and it will never return
+   * @param labels the complete new set of labels, or empty to keep the current ones
    */
   record ChangeStore(
       long id, Optional<StoreState> state, boolean destroyed, Optional<List<StoreLabel>> labels)
@@ -133,10 +137,10 @@ public sealed interface PdCommand {
     }
   }
 
-  /** Drops the record of a tombstone. */
+  /** Deletes the record of a tombstone store. */
   record ForgetStore(long id) implements PdCommand {}
 
-  /** A member is reached at another address from now on. */
+  /** Updates a member's address. */
   record MoveMember(long id, String address) implements PdCommand {}
 
   /** Sets a member's priority. */

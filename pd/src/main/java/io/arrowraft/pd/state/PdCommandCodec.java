@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Commands as bytes of the replicated log. */
+/** Encodes and decodes commands for the replicated log. */
 public final class PdCommandCodec {
 
   private PdCommandCodec() {}
 
-  /** Bytes that {@link #decode} reads back. */
+  /** Encodes a command in the format that {@link #decode} reads. */
   public static ByteString encode(PdCommand command) {
     return Versioned.encode(toMessage(command));
   }
 
   /**
-   * Reads a command.
+   * Decodes a command.
    *
    * @throws CorruptStateException if the bytes are not a command of a known version
    */

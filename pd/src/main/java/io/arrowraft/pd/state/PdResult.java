@@ -6,38 +6,36 @@ import io.arrowraft.proto.etcdserverpb.TxnResponse;
 /** Result of a {@link PdCommand}. */
 public sealed interface PdResult {
 
-  /** The command took effect, or had taken effect before. */
+  /** The command took effect, or had already taken effect. */
   record Done() implements PdResult {}
 
-  /** The cluster's id, which may be an older one than the command's. */
+  /** The effective cluster id, which differs from the proposed one if an id was already set. */
   record ClusterId(long clusterId) implements PdResult {}
 
-  /** The cluster had been bootstrapped before; nothing changed. */
+  /** The cluster was already bootstrapped; nothing changed. */
   record AlreadyBootstrapped() implements PdResult {}
 
-  /**
-   * Ids from {@code first} to {@code last}, both included, belong to whoever proposed the command.
-   */
+  /** The ids from {@code first} to {@code last}, inclusive, are reserved for the proposer. */
   record IdRange(long first, long last) implements PdResult {}
 
-  /** The limit now in force, in milliseconds since the epoch. */
+  /** The effective timestamp limit, in milliseconds since the epoch. */
   record TimestampLimit(long limit) implements PdResult {}
 
-  /** The safe point now in force. */
+  /** The effective GC safe point. */
   record SafePoint(long safePoint) implements PdResult {}
 
-  /** The service that holds the lowest safe point. */
+  /** The lowest service safe point. */
   record LowestHold(ServiceHold hold) implements PdResult {}
 
   /** The service safe point was not changed because another identity owns it. */
   record NotOwner(ServiceHold hold) implements PdResult {}
 
-  /** etcd's keys or leases have changed; a transaction's answer, or one with a header alone. */
+  /** The etcd command was executed. Unless it was a transaction, the response has only a header. */
   record EtcdChanged(TxnResponse response) implements PdResult {}
 
-  /** Of etcd's keys and leases nothing has changed. */
+  /** The etcd command was rejected; nothing changed. */
   record EtcdRefused(Refusal refusal) implements PdResult {}
 
-  /** The command contradicts the state; nothing changed. */
+  /** The command is not valid in the current state; nothing changed. */
   record Rejected(String reason) implements PdResult {}
 }

@@ -32,7 +32,7 @@ public final class PdState {
   private final SettingsState settings = new SettingsState();
   private final EtcdState etcd = new EtcdState(this::safePoint);
 
-  /** Takes one stored record, at start; the order does not matter. */
+  /** Loads one stored record at startup. Records may be loaded in any order. */
   public void load(ByteString key, ByteString value) {
     StateRecords.load(
         key,
@@ -75,7 +75,7 @@ public final class PdState {
         });
   }
 
-  /** Every record of the state: loading them, in any order, makes the same state. */
+  /** Returns all records of the state. Loading them in any order reproduces it. */
   public List<StateWrite> records() {
     List<StateWrite> records = new ArrayList<>();
     records.add(StateRecords.put(meta));
@@ -88,7 +88,7 @@ public final class PdState {
     return records;
   }
 
-  /** Becomes what {@code other} is, which is not used afterwards. */
+  /** Replaces this state with the contents of {@code other}, which must not be used afterwards. */
   public void become(PdState other) {
     meta = other.meta;
     replace(stores, other.stores);
@@ -104,7 +104,10 @@ public final class PdState {
     target.putAll(source);
   }
 
-  /** Applies one command of the log. A command that cannot be applied is rejected, never thrown. */
+  /**
+   * Applies one command from the log. An invalid command yields a rejection instead of an
+   * exception.
+   */
   public Applied apply(PdCommand command) {
     Optional<String> defect = CommandRules.defect(command);
     if (defect.isPresent()) {
@@ -148,31 +151,34 @@ public final class PdState {
   }
 
   /**
-   * A member has come, or has other properties. Not a command: it goes with a membership change.
+   * Adds or updates a member record. This is applied with a membership change, not as a command.
    */
   public StateWrite putMember(MemberRecord member) {
     members.put(member.getId(), member);
     return StateRecords.put(member);
   }
 
-  /** The cluster has its id before the first entry of the log. Not a command either. */
+  /**
+   * Sets the cluster id during bootstrap, before the first log entry, rather than through a
+   * command.
+   */
   public StateWrite belongTo(long clusterId) {
     meta = meta.toBuilder().setClusterId(clusterId).build();
     return StateRecords.put(meta);
   }
 
-  /** A member has gone. */
+  /** Removes a member record. */
   public StateWrite removeMember(long id) {
     members.remove(id);
     return StateRecords.deleteMember(id);
   }
 
-  /** The cluster's id; 0 before the first start has given it one. */
+  /** Returns the cluster id, or 0 if it has not been assigned yet. */
   public long clusterId() {
     return meta.getClusterId();
   }
 
-  /** What all members and stores speak at least. */
+  /** Returns the minimum protocol version that all members and stores support. */
   public ProtocolVersion clusterVersion() {
     return ProtocolVersion.parse(meta.getClusterVersion());
   }
@@ -181,7 +187,10 @@ public final class PdState {
     return meta.getBootstrapped();
   }
 
-  /** Milliseconds since the epoch; every timestamp ever given out lies below. */
+  /**
+   * Returns an exclusive upper bound on the physical part of all allocated timestamps, in
+   * milliseconds since the epoch.
+   */
   public long timestampLimit() {
     return meta.getTimestampLimit();
   }
@@ -190,27 +199,32 @@ public final class PdState {
     return meta.getSafePoint();
   }
 
-  /** Who holds garbage collection back, by name; some may have expired since the last change. */
+  /**
+   * Returns the service safe points, ordered by name. Some may have expired since the last update.
+   */
   public Collection<ServiceHold> holds() {
     return Collections.unmodifiableCollection(holds.values());
   }
 
-  /** The claim that garbage collection must stay below; empty before the first one. */
+  /**
+   * Returns the lowest service safe point, which limits garbage collection, or empty if there is
+   * none yet.
+   */
   public Optional<ServiceHold> lowestHold() {
     return holds.isEmpty() ? Optional.empty() : Optional.of(lowest());
   }
 
-  /** What operators have set. */
+  /** Returns the settings that were changed online. */
   public SettingsState settings() {
     return settings;
   }
 
-  /** etcd's keys and leases. */
+  /** Returns the etcd keys and leases. */
   public EtcdState etcd() {
     return etcd;
   }
 
-  /** The configuration of the cluster; empty before bootstrap. */
+  /** Returns the cluster configuration, or empty if none has been stored. */
   public Optional<Cluster> cluster() {
     return meta.hasCluster() ? Optional.of(meta.getCluster()) : Optional.empty();
   }
@@ -219,7 +233,7 @@ public final class PdState {
     return Optional.ofNullable(members.get(id));
   }
 
-  /** All members, by id. */
+  /** Returns all members, ordered by id. */
   public Collection<MemberRecord> members() {
     return Collections.unmodifiableCollection(members.values());
   }
@@ -228,20 +242,22 @@ public final class PdState {
     return Optional.ofNullable(stores.get(id));
   }
 
-  /** All stores ever registered, by id, tombstones included. */
+  /** Returns all registered stores, including tombstones, ordered by id. */
   public Collection<Store> stores() {
     return Collections.unmodifiableCollection(stores.values());
   }
 
   /**
-   * Which of TiKV's API versions the cluster speaks: that of its stores, which never changes. 1
-   * before there is one.
+   * Returns the cluster's TiKV API version, which is that of its stores and never changes. Returns
+   * 1 if there are no stores yet.
    */
   public int apiVersion() {
     return stores.isEmpty() ? 1 : Math.max(1, stores.firstEntry().getValue().getApiVersion());
   }
 
-  /** All recorded regions, by id; ranges may overlap where a record has not caught up. */
+  /**
+   * Returns all persisted regions, ordered by id. Ranges may overlap if a record is out of date.
+   */
   public Collection<Region> regions() {
     return Collections.unmodifiableCollection(regions.values());
   }
@@ -297,7 +313,7 @@ public final class PdState {
               "store %d has storage.api-version = %d, but this cluster was started with %d"
                   .formatted(store.getId(), Math.max(1, store.getApiVersion()), apiVersion())));
     }
-    // Who says nothing is no store of ours, and nothing is known of it.
+    // A store that reports no version is not an Arrowraft store, so it cannot be checked.
     if (!store.getVersion().isEmpty()
         && !ProtocolVersion.parse(store.getVersion()).isAtLeast(clusterVersion())) {
       return unchanged(

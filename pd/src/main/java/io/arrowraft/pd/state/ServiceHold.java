@@ -3,14 +3,16 @@ package io.arrowraft.pd.state;
 import com.google.protobuf.ByteString;
 
 /**
- * A service's claim that garbage collection stays below a safe point.
+ * A service safe point, which keeps garbage collection from passing a timestamp.
  *
- * @param expiresAt seconds since the epoch; {@link Long#MAX_VALUE}: never
- * @param owner the identity that last changed it; empty if that is not known
+ * @param expiresAt expiry in seconds since the epoch; {@link Long#MAX_VALUE} for never
+ * @param owner the identity that last changed it; empty if unknown
  */
 public record ServiceHold(ByteString service, long safePoint, long expiresAt, String owner) {
 
-  /** The garbage collector's own claim, which always exists and never expires. */
+  /**
+   * Service id of the garbage collector's own safe point, which always exists and never expires.
+   */
   public static final ByteString GC_WORKER = ByteString.copyFromUtf8("gc_worker");
 
   boolean isOwnedByAnother(String identity) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Named values that operators have set: part of the replicated state. */
+/** The part of the replicated state that holds named values set by administrators. */
 public final class SettingsState {
   private final TreeMap<String, String> values = new TreeMap<>();
   private long revision;
@@ -44,12 +44,12 @@ public final class SettingsState {
     return new Applied(new PdResult.Done(), writes);
   }
 
-  /** All of them by name. */
+  /** Returns all values, ordered by name. */
   public Map<String, String> all() {
     return Collections.unmodifiableMap(values);
   }
 
-  /** Those whose names begin with {@code prefix}. */
+  /** Returns the values whose names start with {@code prefix}. */
   public SortedMap<String, String> under(String prefix) {
     return Collections.unmodifiableSortedMap(
         values.subMap(prefix, true, prefix + Character.MAX_VALUE, true));
@@ -60,8 +60,8 @@ public final class SettingsState {
   }
 
   /**
-   * Grows with every change, so that what is made of the values can be kept until then. Means
-   * nothing outside of this process.
+   * Returns a counter that increases with every change, for invalidating derived values. It is
+   * meaningful only within this process.
    */
   public long revision() {
     return revision;

@@ -2,21 +2,22 @@ package io.arrowraft.pd.state;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Port to whatever replicates the commands. */
+/** The log that replicates commands to the state. */
 public interface StateLog {
 
   /**
-   * Whether this member leads and its lease runs at this moment, so that it may act on its state
-   * without asking the others.
+   * Returns whether this member is the leader with a valid lease, and may therefore act on its
+   * local state without contacting other members.
    */
   boolean leads();
 
   /**
    * Replicates a command and applies it.
    *
-   * @return what it came to, completed on the placement driver's loop after the state has changed;
-   *     fails with {@link NotLeaderException} if it was not or may not have been replicated, and
-   *     with {@link IllegalArgumentException} if it is invalid and was not proposed
+   * @return a future of the result, completed on the placement driver's event loop after the
+   *     command is applied; fails with {@link NotLeaderException} if the command was not, or may
+   *     not have been, replicated, and with {@link IllegalArgumentException} if it is invalid and
+   *     was not proposed
    */
   CompletableFuture<PdResult> propose(PdCommand command);
 }

@@ -4,11 +4,14 @@ import com.google.protobuf.ByteString;
 import io.arrowraft.proto.pd.StateSnapshot;
 import java.util.List;
 
-/** Records on their way to a member that is too far behind for the log. */
+/**
+ * Encodes the chunks of a snapshot, sent to a member that is too far behind to catch up from the
+ * log.
+ */
 public final class StatePieces {
   private StatePieces() {}
 
-  /** Bytes that {@link #decode} reads back. */
+  /** Encodes records as a chunk in the format that {@link #decode} reads. */
   public static ByteString encode(List<StateWrite> records) {
     StateSnapshot.Builder piece = StateSnapshot.newBuilder();
     for (StateWrite record : records) {
@@ -18,9 +21,9 @@ public final class StatePieces {
   }
 
   /**
-   * Reads a piece.
+   * Decodes a chunk.
    *
-   * @throws CorruptStateException if the bytes are no piece of a known version
+   * @throws CorruptStateException if the bytes are not a chunk of a known version
    */
   public static List<StateWrite> decode(ByteString bytes) {
     return Versioned.decode(bytes, StateSnapshot.parser(), "a piece of a snapshot")

@@ -12,11 +12,12 @@ import io.arrowraft.proto.pd.Setting;
 import java.nio.ByteBuffer;
 
 /**
- * Keys and values of the stored records.
+ * Encodes the keys and values of the stored records.
  *
- * <p>Layout: {@code p m} the meta record; {@code p s <id>} a store, {@code p r <id>} a region,
- * {@code p h <service>} a service's hold, {@code p c <name>} a setting, {@code p n <id>} a member,
- * {@code p e ...} what {@link StoredRecord} describes; ids are 8 bytes, big endian.
+ * <p>Key layout: {@code p m} is the meta record, {@code p s <id>} a store, {@code p r <id>} a
+ * region, {@code p h <service>} a service safe point, {@code p c <name>} a setting, {@code p n
+ * <id>} a member, and {@code p e ...} an etcd record (see {@link StoredRecord}). Ids are 8 bytes,
+ * big-endian.
  */
 final class StateRecords {
   private static final byte SPACE = 'p';
@@ -92,7 +93,7 @@ final class StateRecords {
         record.value() == null ? null : Versioned.encode(record.value()));
   }
 
-  /** Hands one stored record to the state that is being loaded. */
+  /** Decodes one stored record and passes it to the state being loaded. */
   static void load(ByteString key, ByteString value, Loading state) {
     if (key.size() < 2 || key.byteAt(0) != SPACE) {
       throw new CorruptStateException(
@@ -120,7 +121,7 @@ final class StateRecords {
     }
   }
 
-  /** Receives the records of a load, in any order. */
+  /** Receives decoded records, in any order. */
   interface Loading {
     void meta(Meta meta);
 

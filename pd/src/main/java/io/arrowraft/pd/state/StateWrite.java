@@ -3,8 +3,8 @@ package io.arrowraft.pd.state;
 import com.google.protobuf.ByteString;
 
 /**
- * One change of the stored records.
+ * A put or deletion of one stored record.
  *
- * @param value version byte and message; null deletes the record
+ * @param value a version byte followed by the message, or null to delete the record
  */
 public record StateWrite(ByteString key, ByteString value) {}

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Rules of a store's record. */
+/** Validates and applies changes to store records. */
 final class StoreChanges {
   private StoreChanges() {}
 
@@ -59,8 +59,8 @@ final class StoreChanges {
   }
 
   /**
-   * What a known store says of itself. Whether it is being removed is not its to say, and labels
-   * that it does not name stay as operators have set them.
+   * Merges the metadata of a re-registering store into its existing record. The store cannot change
+   * its own lifecycle state, and labels that it omits keep their current values.
    */
   static Store selfDescribed(Store known, Store said) {
     Map<String, StoreLabel> labels = new TreeMap<>();

@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 
-/** The frame of everything that is persisted: one version byte, then the message. */
+/** Encodes persisted values as one version byte followed by the message. */
 final class Versioned {
   private static final byte VERSION = 1;
   private static final ByteString PREFIX = ByteString.copyFrom(new byte[] {VERSION});

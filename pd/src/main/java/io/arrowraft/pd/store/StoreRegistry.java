@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Stores with their liveness. */
+/** Tracks the heartbeats and liveness of stores. */
 public final class StoreRegistry {
   private record Heard(StoreStats stats, long atNanos) {}
 
@@ -17,7 +17,7 @@ public final class StoreRegistry {
   private final TimeSource time;
   private final TreeMap<Long, Heard> heard = new TreeMap<>();
 
-  /** When each store registered that did so under this leadership. */
+  /** Registration time of each store that registered during the current leadership. */
   private final TreeMap<Long, Long> startedNanos = new TreeMap<>();
 
   private long leadingSince;
@@ -28,19 +28,22 @@ public final class StoreRegistry {
     this.leadingSince = time.nanos();
   }
 
-  /** Forgets what an earlier leadership heard. */
+  /** Discards the heartbeats received during an earlier leadership. */
   public void reset() {
     heard.clear();
     startedNanos.clear();
     leadingSince = time.nanos();
   }
 
-  /** Takes a heartbeat. */
+  /** Records a store heartbeat. */
   public void heartbeat(StoreStats stats) {
     heard.put(stats.getStoreId(), new Heard(stats, time.nanos()));
   }
 
-  /** Takes note that a store has registered: it runs, though it has not said how it is. */
+  /**
+   * Records that a store has registered. It counts as alive, although it has not reported new
+   * statistics yet.
+   */
   public void registered(long id) {
     startedNanos.put(id, time.nanos());
     Heard last = heard.get(id);
@@ -48,18 +51,21 @@ public final class StoreRegistry {
         id, new Heard(last == null ? StoreStats.getDefaultInstance() : last.stats(), time.nanos()));
   }
 
-  /** Whether this leadership itself has heard of a store lately. */
+  /**
+   * Returns whether a store has contacted this leader within {@code bound}, during the current
+   * leadership.
+   */
   public boolean isHeardWithin(long id, Duration bound) {
     Heard last = heard.get(id);
     return last != null && time.nanos() - last.atNanos() <= bound.toNanos();
   }
 
-  /** The store with an id. */
+  /** Returns the status of the store with the given id. */
   public Optional<StoreStatus> status(long id) {
     return state.store(id).map(this::status);
   }
 
-  /** All stores by id, tombstones included. */
+  /** Returns all stores, including tombstones, ordered by id. */
   public List<StoreStatus> all() {
     return state.stores().stream().map(this::status).toList();
   }

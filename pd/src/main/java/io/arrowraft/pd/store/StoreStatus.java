@@ -9,12 +9,12 @@ import io.arrowraft.proto.pdpb.StoreStats;
 import java.time.Duration;
 
 /**
- * A store at one moment.
+ * A point-in-time status of a store.
  *
- * @param stats its last heartbeat; empty before the first
- * @param silence time since it was last heard of
- * @param running time since it last started; {@link #LONG_AGO} if that was before the placement
- *     driver's present leader began to lead
+ * @param stats statistics from its last heartbeat; empty before the first
+ * @param silence time since its last heartbeat or registration
+ * @param running time since it last started; {@link #LONG_AGO} if that was before the current
+ *     placement driver leader was elected
  */
 public record StoreStatus(Store meta, StoreStats stats, Duration silence, Duration running)
     implements Located {
@@ -25,19 +25,19 @@ public record StoreStatus(Store meta, StoreStats stats, Duration silence, Durati
     return meta.getId();
   }
 
-  /** Whether the store belongs to the cluster and is not being emptied. */
+  /** Returns whether the store is part of the cluster and is not being drained. */
   public boolean isUp() {
     return meta.getState() == StoreState.Up
         && meta.getNodeState() != NodeState.Removing
         && meta.getNodeState() != NodeState.Removed;
   }
 
-  /** Whether the store has not been given up for good. */
+  /** Returns whether the store is not a tombstone. */
   public boolean isPresent() {
     return meta.getState() != StoreState.Tombstone;
   }
 
-  /** Whether the store has been heard of lately. */
+  /** Returns whether the store was last seen within {@code bound}. */
   public boolean heardWithin(Duration bound) {
     return silence.compareTo(bound) <= 0;
   }

@@ -1,14 +1,14 @@
 /**
- * The stores of the cluster as they are right now: what the replicated state says of them, and what
- * they said of themselves in their last heartbeat.
+ * The current status of the cluster's stores, combining their replicated records with their latest
+ * heartbeats.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>A store that was never heard of since this member leads counts as heard of when the
- *       leadership began, so that a new leader does not take all stores for dead.
+ *   <li>A store that has sent no heartbeat to the current leader is treated as last seen when the
+ *       leadership began, so that a new leader does not consider all stores down.
  * </ol>
  *
- * <p>Threading: one thread at a time, that of the placement driver's event loop.
+ * <p>Threading: confined to the placement driver's event loop.
  */
 package io.arrowraft.pd.store;

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 
-/** Metrics of the timestamp oracle: what it has given out, and how long callers waited for it. */
+/** Metrics of the timestamp oracle: allocation counts and wait times. */
 public final class TimestampMeters {
   private final Counter requests;
   private final Counter timestamps;

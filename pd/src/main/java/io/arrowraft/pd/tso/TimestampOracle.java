@@ -4,13 +4,13 @@ import io.arrowraft.keys.Timestamps;
 import java.util.OptionalLong;
 
 /**
- * The arithmetic of the oracle, without clock, storage or waiting.
+ * The timestamp allocation logic, without clock access, storage or queueing.
  *
- * <p>The caller saves the limit that {@link #tick} asks for, reports it by {@link #saved}, and asks
- * again later when {@link #allocate} has nothing to give.
+ * <p>The caller persists the limit returned by {@link #tick}, confirms it with {@link #saved}, and
+ * retries later if {@link #allocate} returns empty.
  */
 public final class TimestampOracle {
-  /** How many times slower than the ticks time goes on while the clock is behind it. */
+  /** Factor by which the physical part slows down while the clock is behind it. */
   private static final int SLOWNESS = 2;
 
   /** Requests up to this count may use the capacity that larger requests must leave. */
@@ -18,7 +18,7 @@ public final class TimestampOracle {
 
   private final TimestampWindow window;
   private boolean serving;
-  // The next timestamp is (physical, logical); everything below it may have been given out.
+  // The next timestamp is (physical, logical). All lower ones may already be allocated.
   private long physical;
   private int logical;
 
@@ -36,12 +36,11 @@ public final class TimestampOracle {
   }
 
   /**
-   * Begins a leadership.
+   * Starts serving as leader.
    *
-   * @param foundLimit the durable limit of whoever led before, in milliseconds; 0 at the first
-   *     start
-   * @param now the clock, in milliseconds since the epoch
-   * @return the limit to save before the first timestamp can be given
+   * @param foundLimit the previous leader's durable limit, in milliseconds; 0 at the first start
+   * @param now the current time, in milliseconds since the epoch
+   * @return the limit that must be persisted before the first timestamp can be allocated
    */
   public long lead(long foundLimit, long now) {
     serving = true;
@@ -53,33 +52,33 @@ public final class TimestampOracle {
     return requestedLimit;
   }
 
-  /** Ends the leadership at once; the next one begins with {@link #lead}. */
+  /** Stops serving immediately, until the next call to {@link #lead}. */
   public void resign() {
     serving = false;
   }
 
-  /** Whether timestamps may be given at all. */
+  /** Returns whether the oracle is serving as leader. */
   public boolean serving() {
     return serving;
   }
 
-  /** Takes note that {@code limit} is durable. */
+  /** Records that {@code limit} is durable. */
   public void saved(long limit) {
     durableLimit = Math.max(durableLimit, limit);
   }
 
-  /** Takes note that the save asked for has failed, so that the next tick asks again. */
+  /** Records that the requested limit could not be persisted, so that the next tick retries. */
   public void saveFailed() {
     requestedLimit = durableLimit;
   }
 
   /**
-   * Follows the clock. Where the clock is behind what has been given out, be it that it was set
-   * back or that leaders changed often, time goes on at half its pace until the clock has caught
-   * up: if it stood still, no lock of a client that died would expire.
+   * Advances the physical part to the clock. The clock can be behind the allocated timestamps after
+   * it was set back or after frequent leader changes. The physical part then advances at half speed
+   * until the clock catches up; if it stalled, the locks of crashed clients would not expire.
    *
-   * @param now milliseconds since the epoch
-   * @return a limit to save, if it is time and none is being saved
+   * @param now the current time, in milliseconds since the epoch
+   * @return a new limit to persist, if one is due and no save is in progress
    */
   public OptionalLong tick(long now) {
     if (!serving) {
@@ -108,12 +107,12 @@ public final class TimestampOracle {
   }
 
   /**
-   * Gives out {@code count} timestamps that follow one another in their logical part.
+   * Allocates {@code count} timestamps with consecutive logical parts.
    *
-   * @return the last of them, or empty if they have to wait for the window or for the next tick
+   * @return the last timestamp, or empty if the caller must wait for a new limit or the next tick
    * @throws IllegalArgumentException if {@code count} is not between 1 and {@link
    *     Timestamps#LOGICAL_COUNT}
-   * @throws IllegalStateException if this member does not lead
+   * @throws IllegalStateException if this member is not the leader
    */
   public OptionalLong allocate(int count) {
     if (count < 1 || count > Timestamps.LOGICAL_COUNT) {

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** The oracle with its clock, its durable limit and its waiting callers. */
+/**
+ * Runs the timestamp oracle: drives it from the clock, persists its limit, and queues waiting
+ * callers.
+ */
 public final class TimestampService {
   private record Waiter(int count, CompletableFuture<Long> last, long sinceNanos) {}
 
@@ -32,7 +35,9 @@ public final class TimestampService {
   private long leadership;
 
   /**
-   * @param waitersMax callers that may wait for the window at once
+   * Creates the service.
+   *
+   * @param waitersMax maximum number of waiting callers per queue
    */
   public TimestampService(
       TimestampWindow window,
@@ -51,7 +56,7 @@ public final class TimestampService {
   }
 
   /**
-   * Begins a leadership.
+   * Starts serving as leader.
    *
    * @param foundLimit the limit in the replicated state
    */
@@ -63,10 +68,10 @@ public final class TimestampService {
   }
 
   /**
-   * Lets time go on from {@code physicalMillis}, if it is not later already. The clock catches up
-   * with it while time goes at half its pace.
+   * Advances the physical part to at least {@code physicalMillis}. It then moves at half speed
+   * until the clock catches up.
    *
-   * @return done when no earlier timestamp is given out any more
+   * @return a future that completes once no earlier timestamp can be allocated
    */
   public CompletableFuture<Void> skipTo(long physicalMillis) {
     loop.requireInLoop();
@@ -82,7 +87,7 @@ public final class TimestampService {
             });
   }
 
-  /** Ends the leadership: callers that wait are told so. */
+  /** Stops serving and fails all waiting callers. */
   public void resign() {
     loop.requireInLoop();
     leadership++;
@@ -98,17 +103,17 @@ public final class TimestampService {
     }
   }
 
-  /** Whether a leadership has begun and not ended. */
+  /** Returns whether the service is active as leader, regardless of the lease. */
   public boolean serving() {
     return oracle.serving();
   }
 
   /**
-   * Timestamps whose logical parts follow one another.
+   * Allocates timestamps with consecutive logical parts. If the lease has expired but this member
+   * is still the leader, the request waits until the lease is renewed or leadership is lost.
    *
-   * @return the last of {@code count}. While the lease has run out but leadership has not ended,
-   *     callers wait for either to change; fails with {@link NotLeaderException} when this member
-   *     does not lead
+   * @return a future of the last of {@code count} timestamps; fails with {@link NotLeaderException}
+   *     if this member is not the leader
    */
   public CompletableFuture<Long> next(int count) {
     loop.requireInLoop();
@@ -148,7 +153,8 @@ public final class TimestampService {
     long asked = leadership;
     log.propose(new PdCommand.ExtendTimestampWindow(limit))
         .whenComplete(
-            // As a task of its own: what fails in a callback of a future would go unnoticed.
+            // Run as a separate task, because an exception in a future's callback would be
+            // swallowed.
             (result, failure) -> loop.execute(() -> saved(asked, result)));
   }
 

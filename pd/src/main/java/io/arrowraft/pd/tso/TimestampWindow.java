@@ -3,11 +3,11 @@ package io.arrowraft.pd.tso;
 import java.time.Duration;
 
 /**
- * Settings of the oracle.
+ * Timing settings of the timestamp oracle.
  *
  * @param ahead how far ahead of the clock the durable limit is set
- * @param refill the limit is renewed when it is closer than this
- * @param tick how often the physical part follows the clock
+ * @param refill the limit is renewed when it is no more than this far ahead
+ * @param tick interval at which the physical part is advanced to the clock
  */
 public record TimestampWindow(Duration ahead, Duration refill, Duration tick) {
   public TimestampWindow {
@@ -30,7 +30,10 @@ public record TimestampWindow(Duration ahead, Duration refill, Duration tick) {
     }
   }
 
-  /** Four seconds ahead, renewed at two, ticks of 50 ms. */
+  /**
+   * Returns the defaults: a limit four seconds ahead, renewed when two seconds remain, and ticks of
+   * 50 ms.
+   */
   public static TimestampWindow defaults() {
     return new TimestampWindow(Duration.ofSeconds(4), Duration.ofSeconds(2), Duration.ofMillis(50));
   }

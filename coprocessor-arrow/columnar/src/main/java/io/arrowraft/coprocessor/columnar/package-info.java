@@ -1,2 +1,5 @@
-/** Column chunks that a store derives from its rows. The rows stay the truth. */
+/**
+ * Column chunks, which a store derives from its rows to speed up scans. The row store remains the
+ * source of truth.
+ */
 package io.arrowraft.coprocessor.columnar;

@@ -22,16 +22,16 @@ import java.util.Optional;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
- * Runs one plan over one source and yields Arrow IPC record batches, one for each call of {@link
- * #next}. What is held between calls is bounded; a caller that stops calling stops the work.
+ * Runs one plan over one row source and returns one Arrow IPC record batch per call of {@link
+ * #next}. The state kept between calls is bounded, and no work is done between calls.
  *
- * <p>Where memory is short, a partial aggregation or a top-n hands on what it has, says so with
- * {@link Outcome.HandedOn}, and goes on with nothing: 3 rows of "a" and 2 of "b", then 4 of "a",
- * come as the groups (a, 3), (b, 2), (a, 4).
+ * <p>When memory is low, a partial aggregation or top-N emits its buffered state, reports {@link
+ * Outcome.HandedOn}, and continues with empty state. For example, 3 rows of "a" and 2 of "b",
+ * followed by 4 more of "a", can be returned as the groups (a, 3), (b, 2) and (a, 4).
  *
  * <p>{@link #next} throws {@link EvaluationException}, {@link MemoryLimitExceeded}, {@link
- * io.arrowraft.table.CorruptRowException} and whatever the source and the {@link MemoryAccount}
- * throw; the executor is then good for {@link #close} alone.
+ * io.arrowraft.table.CorruptRowException}, and any exception from the source or the {@link
+ * MemoryAccount}. After an exception, only {@link #close} may be called.
  */
 public final class CoprocessorExecutor implements AutoCloseable {
   private final RowSource source;
@@ -78,10 +78,14 @@ public final class CoprocessorExecutor implements AutoCloseable {
   }
 
   /**
-   * @param request validated, as {@link io.arrowraft.coprocessor.plan.PlanCodec#decode} returns it
-   * @param parent of the allocator that results are built in; a child of it is closed with the
-   *     executor
-   * @param memory asked for all that the execution takes, but for what the source lends
+   * Compiles a plan and creates its executor.
+   *
+   * @param request a validated request, as returned by {@link
+   *     io.arrowraft.coprocessor.plan.PlanCodec#decode}
+   * @param parent the parent allocator; results are built in a child allocator that is closed with
+   *     the executor
+   * @param memory the account charged for all memory of the execution, except buffers borrowed from
+   *     the source
    * @throws ExecutionCancelled if the source reports a cancellation while the plan is compiled
    */
   public static CoprocessorExecutor open(
@@ -105,24 +109,24 @@ public final class CoprocessorExecutor implements AutoCloseable {
     }
   }
 
-  /** As above, with {@link ExecutionLimits#DEFAULT} and memory of its own. */
+  /** Creates an executor with {@link ExecutionLimits#DEFAULT} and an unshared memory account. */
   public static CoprocessorExecutor open(
       PlanRequest request, RowSource source, BufferAllocator parent) {
     return open(request, source, parent, ExecutionLimits.DEFAULT, MemoryAccount.UNSHARED);
   }
 
   /**
-   * The next batch; its bytes are good until the next call. Empty at the end, of which {@link
-   * #outcome} tells the kind, and wherever the execution has {@link Outcome.HandedOn handed on}
-   * what it had.
+   * Returns the next batch, whose bytes are valid until the next call. Returns empty when the
+   * execution has ended, or after it has emitted a {@link Outcome.HandedOn partial result}. Use
+   * {@link #outcome} to distinguish these cases.
    */
   public Optional<EncodedBatch> next() {
     return next(Long.MAX_VALUE);
   }
 
   /**
-   * As {@link #next()} with a yield point: also empty, and still {@link Outcome.Running}, once the
-   * source has been asked for rows {@code fillsMax} times.
+   * Like {@link #next()}, but yields after {@code fillsMax} reads from the source. In that case it
+   * returns empty and the outcome remains {@link Outcome.Running}.
    */
   public Optional<EncodedBatch> next(long fillsMax) {
     try {
@@ -186,7 +190,10 @@ public final class CoprocessorExecutor implements AutoCloseable {
     return batch;
   }
 
-  /** Whether the steps can take a batch; they are asked again only when they have taken one. */
+  /**
+   * Returns whether the operators have memory for another batch. A positive result is cached until
+   * they consume a batch.
+   */
   private boolean makeRoom() {
     if (handedOnMidFill && !scan.hasPendingRows()) {
       return false;
@@ -195,7 +202,7 @@ public final class CoprocessorExecutor implements AutoCloseable {
     return hasRoom;
   }
 
-  /** Moves on by at most one batch of rows. */
+  /** Processes at most one batch of input rows. */
   private void fill() {
     if (scan.hasPendingRows()) {
       hasRoom = !scan.pushBlock();
@@ -232,12 +239,12 @@ public final class CoprocessorExecutor implements AutoCloseable {
     hasRoom = !scan.push(raw);
   }
 
-  /** Lets one step hand on rows that it held back; false when none has any left. */
+  /** Lets one operator emit buffered rows. Returns false once all operators are drained. */
   private boolean drain() {
     while (draining < operators.size()) {
       PhysicalOperator above = operators.get(draining).next;
       if (above != null && !above.makeRoom()) {
-        budget.requireHandingOn(); // and such an execution has no second step that gathers
+        budget.requireHandingOn(); // such a plan has no second buffering step
       }
       if (operators.get(draining).drain()) {
         return true;
@@ -254,7 +261,7 @@ public final class CoprocessorExecutor implements AutoCloseable {
     return outcome;
   }
 
-  /** What has been done so far. */
+  /** Returns the execution statistics so far. */
   public ExecutionSummary summary() {
     return new ExecutionSummary(rowsScanned, rowsReturned, batches, bytesReturned);
   }

@@ -1,16 +1,16 @@
 package io.arrowraft.coprocessor.engine;
 
 /**
- * Limits that a store sets for one execution; a request may ask for less, never for more.
+ * The limits that a store sets for one execution. A request can lower them but not raise them.
  *
- * @param memoryBytesMax for groups and kept rows; an execution that needs more hands on what it
- *     has, or is refused if it cannot
- * @param batchBytesMax a result batch is sent when it has this many bytes, though it has fewer rows
- *     than asked for
- * @param totalBytesMax for all memory of the execution; one that needs more fails
+ * @param memoryBytesMax memory limit for groups and top-N rows; an execution that needs more emits
+ *     a partial result, or fails if its plan does not allow that
+ * @param batchBytesMax size at which a result batch is sent even if it has fewer rows than
+ *     requested
+ * @param totalBytesMax limit on all memory of the execution; an execution that needs more fails
  */
 public record ExecutionLimits(long memoryBytesMax, int batchBytesMax, long totalBytesMax) {
-  /** Enough to return a row of the largest size that a store accepts. */
+  /** Enough to return the largest row that a store accepts. */
   private static final long TOTAL_BYTES_MIN = 64L << 20;
 
   private static final int TOTAL_PER_GATHERED = 4;
@@ -29,7 +29,7 @@ public record ExecutionLimits(long memoryBytesMax, int batchBytesMax, long total
     }
   }
 
-  /** Limits with a total of four times {@code memoryBytesMax}, and at least 64 MiB. */
+  /** Creates limits whose total is four times {@code memoryBytesMax}, and at least 64 MiB. */
   public ExecutionLimits(long memoryBytesMax, int batchBytesMax) {
     this(
         memoryBytesMax,
@@ -39,7 +39,10 @@ public record ExecutionLimits(long memoryBytesMax, int batchBytesMax, long total
             TOTAL_PER_GATHERED * Math.min(memoryBytesMax, Long.MAX_VALUE / TOTAL_PER_GATHERED)));
   }
 
-  /** These limits with a total of at most the size of a memory pool, or 64 MiB if that is more. */
+  /**
+   * Returns these limits with the total capped at the memory pool size or 64 MiB, whichever is
+   * larger.
+   */
   public ExecutionLimits within(long poolBytes) {
     return new ExecutionLimits(
         memoryBytesMax,

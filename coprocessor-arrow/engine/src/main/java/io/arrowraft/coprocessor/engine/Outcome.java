@@ -2,23 +2,28 @@ package io.arrowraft.coprocessor.engine;
 
 import io.arrowraft.keys.Bytes;
 
-/** State of an execution. All but {@link Running} and {@link HandedOn} are final. */
+/**
+ * The state of an execution. All states except {@link Running} and {@link HandedOn} are terminal.
+ */
 public sealed interface Outcome {
   /** There may be more batches. */
   record Running() implements Outcome {}
 
   /**
-   * Memory was short: the batches that were returned hold all that follows from the rows which the
-   * source has yielded so far. The next call goes on with the rows behind them.
+   * The execution emitted a partial result because memory was low. The batches returned so far
+   * cover all rows read from the source, and the next call continues with the following rows.
    */
   record HandedOn() implements Outcome {}
 
-  /** All rows of the source are in the batches that were returned. */
+  /** The returned batches cover all rows of the source. */
   record Finished() implements Outcome {}
 
-  /** All rows before the key are in the batches; a further request goes on from there. */
+  /**
+   * The returned batches cover all rows before the key. Another request must continue from that
+   * key.
+   */
   record Paused(Bytes continuationKey) implements Outcome {}
 
-  /** Nobody wants the answer any more. */
+  /** The execution was cancelled. */
   record Cancelled() implements Outcome {}
 }

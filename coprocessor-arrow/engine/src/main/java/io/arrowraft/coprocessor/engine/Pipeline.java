@@ -29,16 +29,19 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The operators of a plan, wired.
+ * The connected physical operators of a plan.
  *
- * @param operators above the scan, in the order in which rows pass them; the last one is the output
+ * @param operators the operators after the scan, in execution order; the last one is the output
+ *     operator
  */
 record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOperator output) {
 
   /**
-   * Whether a plan can hand on what it has gathered at any time, and go on with nothing. One step
-   * gathers, and what it yields is merged with the results of other regions anyway. A limit or a
-   * condition above it would look at parts of groups, and a limit below it would begin anew.
+   * Returns whether a plan can emit its buffered state at any time and continue with empty state.
+   * This is safe for a single buffering step (aggregation or top-N), because its output is merged
+   * with the results of other regions anyway. It is unsafe if a limit or condition follows that
+   * step, since it would see partial groups, or if a limit precedes it, since the limit would
+   * restart.
    */
   static boolean canHandOn(Plan plan) {
     int gathering = 0;
@@ -101,7 +104,7 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
     return new Pipeline(scan, List.copyOf(operators), output);
   }
 
-  /** The operator of the first of the remaining steps. */
+  /** Creates the operator for the first of the remaining steps. */
   private static PhysicalOperator operator(
       List<PlanStep> remaining,
       List<DataType> input,
@@ -126,7 +129,7 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
     return new LimitOperator(((PlanStep.Limit) step).count(), next);
   }
 
-  /** Which columns of the scan the steps above its selections read. */
+  /** Returns, for each scan column, whether the steps after the scan's selections read it. */
   private static boolean[] neededBy(TableScan scan, List<PlanStep> steps, HeapAllocator memory) {
     boolean[] needed = memory.resize(new boolean[0], scan.columns().size());
     for (PlanStep step : steps) {

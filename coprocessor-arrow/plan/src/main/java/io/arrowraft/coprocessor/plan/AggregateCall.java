@@ -7,9 +7,10 @@ import java.util.Optional;
 /**
  * One aggregate of a {@link PlanStep.PartialAggregation}.
  *
- * @param argument empty for COUNT(*) alone
- * @param type of each partial result: BIGINT for counts and integer sums; for a decimal sum the
- *     scale of the argument and at least its precision; for MIN and MAX the argument's type
+ * @param argument the aggregated expression; empty only for COUNT(*)
+ * @param type the type of each partial result: BIGINT for counts and integer sums; for a decimal
+ *     sum, a decimal with the argument's scale and at least its precision; for MIN and MAX, the
+ *     argument's type
  */
 public record AggregateCall(
     AggregateFunction function, Optional<Expression> argument, DataType type) {
@@ -27,7 +28,10 @@ public record AggregateCall(
     return new AggregateCall(AggregateFunction.COUNT, Optional.of(argument), DataType.BIGINT);
   }
 
-  /** A sum whose partial type is the argument's own, widened to BIGINT or DOUBLE where shorter. */
+  /**
+   * Creates a SUM whose partial type is the argument's type, with integers widened to BIGINT and
+   * FLOAT widened to DOUBLE.
+   */
   public static AggregateCall sum(Expression argument) {
     DataType type = argument.type();
     if (type.isInteger()) {

@@ -1,30 +1,39 @@
 package io.arrowraft.coprocessor.plan;
 
-/** Aggregates that can be computed in parts. An average is asked for as a SUM and a COUNT. */
+/**
+ * Aggregate functions whose partial results can be merged. An average is requested as a SUM and a
+ * COUNT.
+ */
 public enum AggregateFunction {
-  /** Rows, NULL or not; takes no argument; BIGINT. */
+  /** Counts all rows. Takes no argument and returns BIGINT. */
   COUNT_ALL(1, "COUNT(*)"),
-  /** Rows whose argument is not NULL; BIGINT. */
+  /** Counts the rows whose argument is not NULL. Returns BIGINT. */
   COUNT(2, "COUNT"),
   /**
-   * The sum of what is not NULL, NULL if nothing is. A group whose sum does not fit the declared
-   * type comes as as many rows as are needed for each part to fit.
+   * The sum of the non-NULL values, or NULL if there are none. If a group's sum overflows the
+   * declared type, the group is returned as several rows whose partial sums each fit.
    */
   SUM(3, "SUM"),
-  /** NaN is largest; -0.0 equals 0.0. */
+  /** The minimum value. NaN is greater than every other value, and -0.0 equals 0.0. */
   MIN(4, "MIN"),
   MAX(5, "MAX"),
-  /** Of the integers that are not NULL, NULL if none is; so are the next two. */
+  /**
+   * The bitwise AND of the non-NULL integers, or NULL if there are none. BIT_OR and BIT_XOR treat
+   * NULL the same way.
+   */
   BIT_AND(6, "BIT_AND"),
   BIT_OR(7, "BIT_OR"),
   BIT_XOR(8, "BIT_XOR"),
-  /** The first value that is not NULL, in the order in which the store meets the rows. */
+  /** The first non-NULL value, in the order in which the store reads the rows. */
   FIRST(9, "FIRST"),
-  /** Count, mean and sum of squared deviations of DOUBLE, as BINARY: three doubles, big-endian. */
+  /**
+   * The count, mean and sum of squared deviations of DOUBLE values, returned as a BINARY value of
+   * three big-endian doubles.
+   */
   MOMENTS(10, "MOMENTS"),
   /**
-   * HyperLogLog sketch of {@link ScalarFunction#HLL_REGISTER}s, as BINARY: the greatest rank at
-   * each index, a byte each; zeros at the end may be left out.
+   * A HyperLogLog sketch of {@link ScalarFunction#HLL_REGISTER} values, returned as BINARY. Each
+   * byte is the maximum rank at that register index. Trailing zeros may be omitted.
    */
   HLL_SKETCH(11, "HLL_SKETCH");
 

@@ -4,14 +4,14 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Kind of error that leaves an expression without a value for a row, under ANSI rules: Spark's
- * error conditions, which a reader raises as Spark does. The numbers cross the wire in {@code
- * coprocessor.Response.plan_error} and are never reused.
+ * Errors that evaluating an expression for a row can raise in ANSI mode. They correspond to Spark's
+ * error conditions, so that a reader can raise the same error as Spark. The numbers are sent in
+ * {@code coprocessor.Response.plan_error} and are never reused.
  */
 public enum EvaluationError {
-  /** INTEGER and BIGINT, and the negation of any integer. */
+  /** Overflow of INTEGER or BIGINT arithmetic, or of the negation of any integer type. */
   ARITHMETIC_OVERFLOW(1, "an integer result is out of its type's range"),
-  /** {@code + - *} of TINYINT and SMALLINT. */
+  /** Overflow of {@code + - *} on TINYINT or SMALLINT. */
   BINARY_ARITHMETIC_OVERFLOW(2, "a TINYINT or SMALLINT result is out of its type's range"),
   DIVIDE_BY_ZERO(3, "division by zero"),
   REMAINDER_BY_ZERO(4, "remainder by zero"),
@@ -26,22 +26,25 @@ public enum EvaluationError {
     this.text = text;
   }
 
-  /** That of {@code x / 0} or {@code x % 0}. */
+  /** Returns the error for {@code x / 0} or {@code x % 0}. */
   public static EvaluationError ofZeroDivisor(ScalarFunction function) {
     return function == ScalarFunction.REMAINDER ? REMAINDER_BY_ZERO : DIVIDE_BY_ZERO;
   }
 
-  /** On the wire; not 0, which stands for none. */
+  /** Returns the wire number. It is never 0, which means no error. */
   public int number() {
     return number;
   }
 
-  /** For people. */
+  /** Returns a human-readable description. */
   public String text() {
     return text;
   }
 
-  /** Empty for 0 and for the numbers of newer versions. */
+  /**
+   * Returns the error with this wire number, or empty for 0 and for numbers added by newer
+   * versions.
+   */
   public static Optional<EvaluationError> of(int number) {
     return Arrays.stream(values()).filter(error -> error.number == number).findFirst();
   }

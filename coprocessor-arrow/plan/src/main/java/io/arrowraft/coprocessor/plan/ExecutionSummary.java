@@ -1,12 +1,12 @@
 package io.arrowraft.coprocessor.plan;
 
 /**
- * Summary of what one execution did, for the counters that users see.
+ * Statistics of one plan execution, used for user-visible metrics.
  *
- * @param rowsScanned rows that the source yielded
- * @param rowsReturned rows of all result batches
- * @param batches result batches
- * @param bytesReturned encoded size of all result batches
+ * @param rowsScanned number of rows read from the source
+ * @param rowsReturned total number of rows in the result batches
+ * @param batches number of result batches
+ * @param bytesReturned total encoded size of the result batches
  */
 public record ExecutionSummary(
     long rowsScanned, long rowsReturned, long batches, long bytesReturned) {}

@@ -11,7 +11,7 @@ import java.util.Optional;
 public sealed interface Expression {
   DataType type();
 
-  /** Column {@code index} of the node's input, counted from 0. */
+  /** A reference to the input column at the zero-based {@code index}. */
   record ColumnReference(int index, DataType type) implements Expression {
     public ColumnReference {
       Objects.requireNonNull(type, "type");
@@ -84,7 +84,10 @@ public sealed interface Expression {
       return of(DataType.STRING, value);
     }
 
-    /** A decimal literal of exactly this type; the value must need no more than its scale. */
+    /**
+     * Creates a decimal literal with this precision and scale. The value must be representable
+     * without rounding.
+     */
     public static Literal of(BigDecimal value, int precision, int scale) {
       return of(DataType.decimal(precision, scale), value.setScale(scale));
     }
@@ -93,7 +96,10 @@ public sealed interface Expression {
       return value.isEmpty();
     }
 
-    /** The length of a string in UTF-8 or of a binary value; 0 for NULL and for other types. */
+    /**
+     * Returns the size in bytes of a string (in UTF-8) or binary value, or 0 for NULL and other
+     * types.
+     */
     public int stringBytes() {
       Object held = value.orElse(null);
       if (held instanceof String text) {
@@ -105,7 +111,7 @@ public sealed interface Expression {
     }
   }
 
-  /** An operator over arguments, with the type that the planner gave the result. */
+  /** A call of a function or operator, with the result type assigned by the planner. */
   record Call(ScalarFunction function, List<Expression> arguments, DataType type)
       implements Expression {
     public Call {
@@ -123,7 +129,7 @@ public sealed interface Expression {
     return new Call(function, List.of(arguments), type);
   }
 
-  /** A call whose result is BOOLEAN. */
+  /** Creates a call that returns BOOLEAN. */
   static Call predicate(ScalarFunction function, Expression... arguments) {
     return new Call(function, List.of(arguments), DataType.BOOLEAN);
   }

@@ -13,9 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Expressions, literals and types to and from their messages. */
+/** Converts expressions, literals and types to and from their protobuf messages. */
 final class ExpressionCodec {
-  /** Enough for 38 digits. Arithmetic on a longer number would take superlinear time. */
+  /**
+   * Maximum size of an unscaled decimal, enough for 38 digits. The size is limited because
+   * arithmetic takes superlinear time in the length of a number.
+   */
   private static final int DECIMAL_BYTES_MAX = 16;
 
   private ExpressionCodec() {}

@@ -5,11 +5,14 @@ import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Checks expressions: indexes, argument counts and types, depth, and their total number. */
+/**
+ * Validates expressions: column indexes, argument counts and types, nesting depth, and the total
+ * number of expressions.
+ */
 final class ExpressionValidator {
   static final int DEPTH_MAX = 100;
 
-  /** Expressions of a whole plan. */
+  /** Maximum number of expressions in one plan. */
   static final int EXPRESSIONS_MAX = 20_000;
 
   private static final int TYPES_SHOWN = 4;

@@ -9,15 +9,18 @@ import io.arrowraft.coprocessor.plan.proto.EncodedPlan;
 import java.io.IOException;
 
 /**
- * Counts the fields of an encoded plan without building it. A field of two bytes can become an
- * object of fifty, so the length of the encoding alone does not limit the memory that parsing
- * takes.
+ * Counts the fields of an encoded plan without building the plan. A 2-byte field can decode to a
+ * 50-byte object, so limiting the encoded size is not enough to limit the memory used by parsing.
  */
 final class FieldCounter {
-  /** Enough for the largest number of expressions together with the widest scan. */
+  /**
+   * Allows for the maximum number of expressions plus a scan with the maximum number of columns.
+   */
   static final int FIELDS_MAX = 250_000;
 
-  /** Each level of an expression nests two messages, and a few enclose the outermost one. */
+  /**
+   * Each expression level nests two messages, and a few more messages enclose the root expression.
+   */
   static final int MESSAGE_DEPTH_MAX = 2 * ExpressionValidator.DEPTH_MAX + 16;
 
   private final CodedInputStream input;

@@ -3,13 +3,13 @@ package io.arrowraft.coprocessor.plan;
 import java.nio.ByteBuffer;
 
 /**
- * The hash of key sets and samples. Part of the format of plans: clients and stores of all versions
- * must agree on it.
+ * Hash functions for key sets and sampling. They are part of the plan format, so clients and stores
+ * of all versions must compute the same values.
  */
 public final class KeyHash {
   private KeyHash() {}
 
-  /** One step of SplitMix64 (Steele, Lea and Flood, OOPSLA 2014). */
+  /** Hashes a long with one step of SplitMix64 (Steele, Lea and Flood, OOPSLA 2014). */
   public static long of(long value) {
     long bits = value + 0x9E3779B97F4A7C15L;
     bits = (bits ^ (bits >>> 30)) * 0xBF58476D1CE4E5B9L;
@@ -17,7 +17,7 @@ public final class KeyHash {
     return bits ^ (bits >>> 31);
   }
 
-  /** FNV-1a of 64 bits. */
+  /** Hashes a byte range with 64-bit FNV-1a. */
   public static long of(ByteBuffer bytes, int start, int length) {
     long hash = 0xCBF29CE484222325L;
     for (int i = start; i < start + length; i++) {

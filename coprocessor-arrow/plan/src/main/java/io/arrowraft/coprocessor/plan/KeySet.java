@@ -8,23 +8,28 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * The keys of one side of a join, by which a store filters the other. It holds every key that it
- * was made of, and perhaps others: the join still compares.
+ * A runtime join filter: the keys of one side of a join, which a store uses to filter the other
+ * side. It has no false negatives but may have false positives, so the join must still compare
+ * keys.
  *
- * <p>A key is a long: an integer, days, microseconds, an unscaled decimal, or the {@link KeyHash}
- * of a text. Keys that lie close together are a bitmap, which is exact: 70, 71 and 74 are {@code
- * min=70, max=74, 10011}. Others are a Bloom filter with four bits in one word (Lang et al., VLDB
- * 2019). Either way a test reads one word, in the very bytes that came with the plan:
+ * <p>A key is a long: an integer, a number of days or microseconds, an unscaled decimal, or the
+ * {@link KeyHash} of a string. Dense keys are stored as an exact bitmap; for example, 70, 71 and 74
+ * become {@code min=70, max=74, 10011}. Sparse keys are stored as a Bloom filter that sets four
+ * bits within one word (Lang et al., VLDB 2019). In both forms, a lookup reads one word directly
+ * from the bytes received with the plan:
  *
  * <pre>form | min | max | word ...     (64 bits each, little endian)</pre>
  */
 public final class KeySet {
-  /** So many keys leave eight bits to each, and one stranger in thirty passes. */
+  /**
+   * Maximum number of keys. At this size the Bloom filter has 8 bits per key and a false positive
+   * rate of about 1 in 30.
+   */
   public static final int KEYS_MAX = 1 << 20;
 
   private static final int WORDS_MAX = 1 << 17;
 
-  /** A bitmap of 32 KiB is taken however few keys it has. */
+  /** A bitmap of up to 32 KiB is used regardless of how sparse the keys are. */
   private static final int SMALL_BITMAP_WORDS = 1 << 12;
 
   private static final int BLOOM_KEYS_PER_WORD = 4;
@@ -49,7 +54,7 @@ public final class KeySet {
     this.words = (bytes.length - HEADER_BYTES) / Long.BYTES;
   }
 
-  /** Whether values of a type can be keys. */
+  /** Returns whether values of this type can be used as keys. */
   public static boolean takes(DataType type) {
     return switch (type.kind()) {
       case TINYINT, SMALLINT, INTEGER, BIGINT, DATE, TIMESTAMP, TIMESTAMP_NTZ, STRING, BINARY ->
@@ -59,7 +64,7 @@ public final class KeySet {
     };
   }
 
-  /** The set of some keys, in at most 1 MiB. */
+  /** Builds a set of the given keys that takes at most 1 MiB. */
   public static KeySet of(long... keys) {
     long min = Long.MAX_VALUE;
     long max = Long.MIN_VALUE;
@@ -82,13 +87,13 @@ public final class KeySet {
     return set;
   }
 
-  /** The set of a validated call of {@link ScalarFunction#IN_KEY_SET}; copies nothing. */
+  /** Wraps the set of a validated {@link ScalarFunction#IN_KEY_SET} call without copying it. */
   public static KeySet of(Expression.Call call) {
     Expression.Literal set = (Expression.Literal) call.arguments().get(1);
     return new KeySet(((Bytes) set.value().orElseThrow()).unsafeArray());
   }
 
-  /** The signature of {@link ScalarFunction#IN_KEY_SET}. */
+  /** Checks the signature of an {@link ScalarFunction#IN_KEY_SET} call. */
   static boolean fits(List<Expression> arguments, DataType result) {
     return arguments.size() == 2
         && result.equals(DataType.BOOLEAN)
@@ -103,7 +108,7 @@ public final class KeySet {
     return form == BITMAP ? words == bitmapWords(min, max) : form == BLOOM && words > 0;
   }
 
-  /** The condition that a value is in this set. */
+  /** Returns a predicate that tests whether {@code value} is in this set. */
   public Expression.Call test(Expression value) {
     return Expression.predicate(
         ScalarFunction.IN_KEY_SET,
@@ -123,7 +128,9 @@ public final class KeySet {
     return (word(bloomIndex(hash)) & bits) == bits;
   }
 
-  /** Whether it might contain a key from {@code low} to {@code high}, both included. */
+  /**
+   * Returns whether the set might contain a key between {@code low} and {@code high}, inclusive.
+   */
   public boolean intersects(long low, long high) {
     long from = Math.max(low, min);
     long to = Math.min(high, max);

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What a store does with the rows of one table: {@code SELECT b FROM t WHERE a > 5} is a scan of
- * {@code a} and {@code b}, a selection, then a projection.
+ * A query plan that a store runs over one table. For example, {@code SELECT b FROM t WHERE a > 5}
+ * is a scan of {@code a} and {@code b}, followed by a selection and a projection.
  *
- * @param steps in the order in which rows pass them; each reads what the one before yields
+ * @param steps the steps in execution order; each consumes the output of the previous one
  */
 public record Plan(TableScan scan, List<PlanStep> steps) {
   public Plan {
@@ -17,19 +17,19 @@ public record Plan(TableScan scan, List<PlanStep> steps) {
     steps = List.copyOf(steps);
   }
 
-  /** A plan that yields the rows as they are. */
+  /** Creates a plan that consists only of a scan. */
   public static Plan of(TableScan scan) {
     return new Plan(scan, List.of());
   }
 
-  /** This plan with one step more at its end. */
+  /** Returns a copy of this plan with {@code step} appended. */
   public Plan then(PlanStep step) {
     List<PlanStep> longer = new ArrayList<>(steps);
     longer.add(step);
     return new Plan(scan, longer);
   }
 
-  /** The types of the columns that the plan yields, in order. */
+  /** Returns the types of the output columns, in order. */
   public List<DataType> columns() {
     List<DataType> columns = scan.types();
     for (PlanStep step : steps) {
@@ -38,7 +38,7 @@ public record Plan(TableScan scan, List<PlanStep> steps) {
     return columns;
   }
 
-  /** The name that the Arrow schema gives column {@code index} of a result. */
+  /** Returns the name of result column {@code index} in the Arrow schema. */
   public static String columnName(int index) {
     return "c" + index;
   }

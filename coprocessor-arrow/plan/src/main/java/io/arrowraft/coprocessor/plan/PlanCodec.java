@@ -13,18 +13,23 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
-/** Between plan requests and the bytes that travel in a coprocessor request. */
+/** Encodes and decodes the plan request carried by a coprocessor request. */
 public final class PlanCodec {
-  /** The newest format that this code reads, and the one it writes. */
+  /** The format version that this code writes, and the newest that it can read. */
   public static final int VERSION = 1;
 
-  /** Longest encoded plan. */
+  /** Maximum size of an encoded plan. */
   public static final int PLAN_BYTES_MAX = 4 << 20;
 
-  /** The message and the plan node that one field becomes, with their lists. */
+  /**
+   * Estimated heap size of one decoded field: its protobuf message, its plan node and their lists.
+   */
   private static final long FIELD_HEAP_BYTES = 96;
 
-  /** Copies of a constant: in the request, the parser, the message and the literal. */
+  /**
+   * Number of copies of a constant during decoding: in the request, the parser, the message and the
+   * literal.
+   */
   private static final long CONSTANT_COPIES = 4;
 
   private PlanCodec() {}
@@ -130,7 +135,7 @@ public final class PlanCodec {
     return target.build();
   }
 
-  /** Decodes and validates; every fault of the bytes is a {@link PlanException}. */
+  /** Decodes and validates a request. Any invalid input raises a {@link PlanException}. */
   public static PlanRequest decode(byte[] bytes) {
     return decode(bytes, heapBytes -> {});
   }

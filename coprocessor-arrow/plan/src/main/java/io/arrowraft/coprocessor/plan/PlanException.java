@@ -2,21 +2,24 @@ package io.arrowraft.coprocessor.plan;
 
 import java.util.Objects;
 
-/** A plan that no executor may run. The same plan fails again, so it is never worth a retry. */
+/**
+ * Thrown when a plan is invalid or unsupported. Not retryable, because the same plan would fail
+ * again.
+ */
 public final class PlanException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 
-  /** Stable reasons, for callers that decide by them. */
+  /** Stable error codes for programmatic handling. */
   public enum Code {
-    /** The bytes are no plan. */
+    /** The bytes are not a well-formed plan. */
     MALFORMED,
-    /** A newer format than this code reads. */
+    /** The format version is newer than this code can read. */
     UNSUPPORTED_VERSION,
-    /** A node, operator, aggregate or type that this code does not know. */
+    /** The plan contains an unknown node, operator, aggregate or type. */
     UNSUPPORTED_OPERATION,
-    /** Types, indexes or arguments that do not fit together. */
+    /** Types, indexes or arguments are inconsistent. */
     INVALID,
-    /** Deeper or larger than the bounds that a validated plan keeps. */
+    /** The plan exceeds a depth or size limit. */
     TOO_LARGE
   }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The text of a plan, for EXPLAIN and logs: one step a line, the last step first. */
+/** Formats a plan for EXPLAIN and logs, with one step per line and the last step first. */
 public final class PlanPrinter {
   private static final int LITERALS_SHOWN = 8;
   private static final int BYTES_SHOWN = 32;
@@ -95,7 +95,9 @@ public final class PlanPrinter {
   }
 
   /**
-   * @param names of the input's columns
+   * Formats an aggregate.
+   *
+   * @param names the names of the input columns
    */
   public static String print(AggregateCall aggregate, List<String> names) {
     return aggregate
@@ -110,13 +112,15 @@ public final class PlanPrinter {
         + (key.nullsFirst() ? " NULLS FIRST" : " NULLS LAST");
   }
 
-  /** An expression whose columns have no names of their own. */
+  /** Formats an expression, naming its columns by index. */
   public static String print(Expression expression) {
     return print(expression, List.of());
   }
 
   /**
-   * @param names of the input's columns; a column without one is shown by its index
+   * Formats an expression.
+   *
+   * @param names the names of the input columns; a column without a name is shown by its index
    */
   public static String print(Expression expression, List<String> names) {
     if (expression instanceof Expression.ColumnReference column) {

@@ -4,18 +4,19 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Objects;
 
 /**
- * A plan with the circumstances it runs in.
+ * A plan together with its execution options.
  *
- * @param batchRowsMax most rows of one result batch
- * @param memoryLimitBytes most groups or rows that the execution may gather, in bytes, before it
- *     sends them; a plan that needs all of them at once is refused with a typed error
- * @param sessionTimeZone zone id that the planner resolved zone-dependent expressions with
- * @param ansi whether overflow and division by zero are errors (else NULL or wrap-around)
- * @param floatingSumAllowed whether SUM of FLOAT and DOUBLE may run, whose last bits depend on the
- *     order of rows
- * @param rowsOnly whether column chunks are neither read nor built for it
- * @param onlyIfCheap whether it is refused once a region has read more than {@link #CHEAP_ROWS_MAX}
- *     rows that no column chunk holds
+ * @param batchRowsMax maximum number of rows in a result batch
+ * @param memoryLimitBytes maximum size of the groups or rows that the execution may buffer before
+ *     sending them; a plan that must hold more than this at one time is rejected with a typed error
+ * @param sessionTimeZone the zone id with which the planner resolved zone-dependent expressions
+ * @param ansi whether overflow and division by zero raise errors instead of returning NULL or
+ *     wrapping around
+ * @param floatingSumAllowed whether to allow SUM of FLOAT and DOUBLE, whose low-order bits depend
+ *     on the row order
+ * @param rowsOnly whether to neither read nor build column chunks for this request
+ * @param onlyIfCheap whether to reject the request once a region has read more than {@link
+ *     #CHEAP_ROWS_MAX} rows that are not covered by column chunks
  */
 @RecordBuilder
 public record PlanRequest(
@@ -29,14 +30,17 @@ public record PlanRequest(
     boolean onlyIfCheap)
     implements PlanRequestBuilder.With {
 
-  /** The request type number of plans in a coprocessor request. */
+  /** The coprocessor request type that identifies a plan. */
   public static final int REQUEST_TYPE = 7001;
 
   public static final int BATCH_ROWS_DEFAULT = 4096;
   public static final int BATCH_ROWS_LIMIT = 65_536;
   public static final long MEMORY_LIMIT_BYTES_DEFAULT = 128L << 20;
 
-  /** A few milliseconds of the row path. */
+  /**
+   * Row limit for {@code onlyIfCheap}. Reading this many rows without column chunks takes a few
+   * milliseconds.
+   */
   public static final int CHEAP_ROWS_MAX = 8_192;
 
   public PlanRequest {
@@ -53,7 +57,10 @@ public record PlanRequest(
     }
   }
 
-  /** A request with default batch size and memory, UTC, ANSI on, no floating-point sums. */
+  /**
+   * Creates a request with the default batch size and memory limit, UTC, ANSI mode on and
+   * floating-point sums disallowed.
+   */
   public static PlanRequest of(Plan plan) {
     return new PlanRequest(
         plan, BATCH_ROWS_DEFAULT, MEMORY_LIMIT_BYTES_DEFAULT, "UTC", true, false, false, false);

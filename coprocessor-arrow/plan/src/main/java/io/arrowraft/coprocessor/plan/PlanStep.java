@@ -4,25 +4,25 @@ import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Step of a {@link Plan} above its scan. */
+/** A step of a {@link Plan} that follows the scan. */
 public sealed interface PlanStep {
   /**
-   * The types of the columns that the step yields.
+   * Returns the types of the step's output columns.
    *
-   * @param input those that it reads
+   * @param input the types of the input columns
    */
   default List<DataType> columns(List<DataType> input) {
     return input;
   }
 
-  /** The rows for which every condition is true (neither false nor NULL). */
+  /** Keeps the rows for which every condition is true (neither false nor NULL). */
   record Selection(List<Expression> conditions) implements PlanStep {
     public Selection {
       conditions = List.copyOf(conditions);
     }
   }
 
-  /** For each row the values of the expressions. */
+  /** Evaluates the expressions for each row and outputs their values. */
   record Projection(List<Expression> expressions) implements PlanStep {
     public Projection {
       expressions = List.copyOf(expressions);
@@ -35,10 +35,10 @@ public sealed interface PlanStep {
   }
 
   /**
-   * Groups rows and yields, for each group, the group keys followed by the aggregates. A group may
-   * come more than once, with parts that add up: see {@link AggregateFunction#SUM}, and where the
-   * store is short of memory. Without group keys there is always at least one row, even over no
-   * input.
+   * Groups rows and outputs, for each group, the group keys followed by the aggregates. A group may
+   * be output more than once, with partial results that must be merged, if a {@link
+   * AggregateFunction#SUM} overflows or the store is low on memory. Without group keys, at least
+   * one row is always output, even for empty input.
    */
   record PartialAggregation(List<Expression> groupBy, List<AggregateCall> aggregates)
       implements PlanStep {
@@ -56,8 +56,8 @@ public sealed interface PlanStep {
   }
 
   /**
-   * The first {@code count} rows in the order of the keys; ties in any order. Where the store is
-   * short of memory more rows come, the first ones among them.
+   * Outputs the first {@code count} rows in sort key order, breaking ties arbitrarily. If the store
+   * is low on memory, it outputs a superset of these rows.
    */
   record TopN(List<SortKey> keys, int count) implements PlanStep {
     public TopN {
@@ -65,6 +65,6 @@ public sealed interface PlanStep {
     }
   }
 
-  /** The first {@code count} rows that come. */
+  /** Outputs the first {@code count} rows of the input. */
   record Limit(long count) implements PlanStep {}
 }

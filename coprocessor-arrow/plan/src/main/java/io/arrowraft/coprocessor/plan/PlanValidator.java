@@ -7,17 +7,18 @@ import io.arrowraft.table.DataType.Kind;
 import java.util.List;
 
 /**
- * Checks a plan as a whole: shape, indexes, types and size. What passes can be executed without
- * looking again; what does not is a {@link PlanException} that names the place.
+ * Validates the structure, indexes, types and size of a plan. A valid plan can be executed without
+ * further checks. An invalid plan raises a {@link PlanException} that identifies the offending
+ * part.
  */
 public final class PlanValidator {
-  /** Steps of a plan, the scan among them. */
+  /** Maximum number of steps in a plan, including the scan. */
   public static final int STEPS_MAX = 32;
 
-  /** Columns that a step may yield. */
+  /** Maximum number of output columns of a step. */
   public static final int COLUMNS_MAX = 4096;
 
-  /** Rows that a top-n may keep. */
+  /** Maximum row count of a top-N step. */
   public static final int TOP_N_ROWS_MAX = 65_536;
 
   private final boolean floatingSumAllowed;
@@ -27,7 +28,7 @@ public final class PlanValidator {
     this.floatingSumAllowed = floatingSumAllowed;
   }
 
-  /** Returns {@code request} if it is sound. */
+  /** Validates {@code request} and returns it. */
   public static PlanRequest validate(PlanRequest request) {
     Plan plan = request.plan();
     if (plan.steps().size() >= STEPS_MAX) {

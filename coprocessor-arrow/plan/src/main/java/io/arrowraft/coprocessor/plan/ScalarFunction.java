@@ -37,16 +37,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Functions and operators of {@link Expression.Call}, each with Spark's meaning.
+ * The functions and operators of {@link Expression.Call}, all with Spark semantics.
  *
- * <p>Comparisons: numbers compare by value (decimals of different scale too), NaN equals NaN and is
- * above all else, -0.0 equals 0.0; strings and binary compare by unsigned bytes. Arithmetic on
- * integers and decimals that leaves the result type, and division by zero, is an error under ANSI
- * and otherwise wraps (integers), or is NULL (decimals, division by zero).
+ * <p>Numbers compare by value, including decimals of different scales. NaN equals NaN and is
+ * greater than every other value, and -0.0 equals 0.0. Strings and binary values compare as
+ * unsigned bytes. In ANSI mode, integer or decimal overflow and division by zero are errors.
+ * Otherwise, integer overflow wraps around, and decimal overflow and division by zero return NULL.
  *
- * <p>The operators have evaluators of their own in the engine, for whole columns. What is asked for
- * less often is a {@link RowFunction}: one class and one line here, and the validator, the printer,
- * the engine and Spark's push-down know it.
+ * <p>The engine has dedicated vectorized evaluators for the operators. Less common functions are
+ * implemented as a {@link RowFunction}. Adding one takes a class and a constant in this enum, from
+ * which the validator, the printer, the engine and Spark pushdown all pick it up.
  */
 public enum ScalarFunction {
   EQUAL(1, "=", Notation.INFIX, Signatures::comparison),
@@ -58,48 +58,49 @@ public enum ScalarFunction {
   /** Like {@link #EQUAL}, but NULL equals NULL and the result is never NULL. */
   NULL_SAFE_EQUAL(7, "<=>", Notation.INFIX, Signatures::comparison),
 
-  /** Two or more arguments, three-valued. */
+  /** Three-valued AND of two or more arguments. */
   AND(10, "AND", Notation.INFIX, Signatures::logic),
-  /** Two or more arguments, three-valued. */
+  /** Three-valued OR of two or more arguments. */
   OR(11, "OR", Notation.INFIX, Signatures::logic),
   NOT(12, "NOT ", Notation.PREFIX, Signatures::negatedLogic),
   IS_NULL(13, "IS NULL", Notation.SUFFIX, Signatures::nullTest),
   IS_NOT_NULL(14, "IS NOT NULL", Notation.SUFFIX, Signatures::nullTest),
   /**
-   * The first argument is one of the others, which are literals of its type. NULL if it is NULL, or
-   * if it matches none of them and one of them is NULL.
+   * Tests whether the first argument equals one of the remaining arguments, which are literals of
+   * the same type. Returns NULL if the first argument is NULL, or if there is no match and one of
+   * the literals is NULL.
    */
   IN(15, "IN", Notation.IN, Signatures::inList),
-  /** A value and a {@link KeySet} as a BINARY literal: whether the set might contain the value. */
+  /** Tests whether a value might be in a {@link KeySet}, which is passed as a BINARY literal. */
   IN_KEY_SET(200, "IN", Notation.KEY_SET, KeySet::fits),
   /**
-   * A DOUBLE from 0 to below 1 that looks random and follows from the arguments alone. Of a seed
-   * and a row's key it draws a sample that no retry, split or replica changes.
+   * Returns a pseudo-random DOUBLE in [0, 1) that depends only on the arguments. Called with a seed
+   * and the row key, it selects a sample that is stable across retries, region splits and replicas.
    */
   SAMPLE(201, "SAMPLE", Notation.CALL, Signatures::sample),
 
   ADD(20, "+", Notation.INFIX, Signatures::arithmetic),
   SUBTRACT(21, "-", Notation.INFIX, Signatures::arithmetic),
   MULTIPLY(22, "*", Notation.INFIX, Signatures::arithmetic),
-  /** On DECIMAL, FLOAT and DOUBLE only. */
+  /** Defined only for DECIMAL, FLOAT and DOUBLE. */
   DIVIDE(23, "/", Notation.INFIX, Signatures::division),
-  /** The sign is that of the dividend. */
+  /** The result has the sign of the dividend. */
   REMAINDER(24, "%", Notation.INFIX, Signatures::arithmetic),
   NEGATE(25, "-", Notation.PREFIX, Signatures::negation),
   /**
-   * One argument, to the type of the call: between integers and decimals, from those to FLOAT and
-   * DOUBLE, FLOAT to DOUBLE, and any type to itself.
+   * Converts the argument to the type of the call. Supported casts are between integer and decimal
+   * types, from these types to FLOAT and DOUBLE, from FLOAT to DOUBLE, and from any type to itself.
    */
   CAST(26, "CAST", Notation.CAST, Signatures::cast),
 
-  /** On STRING, by bytes; the second argument is the raw text, no pattern. */
+  /** Bytewise prefix test on STRING. The second argument is a plain string, not a pattern. */
   STARTS_WITH(30, "STARTS_WITH", Notation.CALL, Signatures::stringMatch),
   ENDS_WITH(31, "ENDS_WITH", Notation.CALL, Signatures::stringMatch),
   CONTAINS(32, "CONTAINS", Notation.CALL, Signatures::stringMatch),
 
-  /** Condition, value, condition, value, ..., and a last value for "else" where there is one. */
+  /** Takes pairs of a condition and a value, followed by an optional ELSE value. */
   CASE_WHEN(40, "CASE", Notation.CASE, Signatures::branches),
-  /** Condition, value if true, value otherwise. */
+  /** Takes a condition, the value if it is true, and the value otherwise. */
   IF(41, "IF", Notation.CALL, Signatures::conditional),
 
   COALESCE(50, new Coalesce()),
@@ -123,9 +124,9 @@ public enum ScalarFunction {
   MONTH(74, new DateField("MONTH", LocalDate::getMonthValue)),
   DAY(75, new DateField("DAY", LocalDate::getDayOfMonth)),
   DAY_OF_YEAR(76, new DateField("DAY_OF_YEAR", LocalDate::getDayOfYear)),
-  /** From Monday, 1, to Sunday, 7. */
+  /** The day of the week, from 1 (Monday) to 7 (Sunday). */
   DAY_OF_WEEK(77, new DateField("DAY_OF_WEEK", date -> date.getDayOfWeek().getValue())),
-  /** That of ISO 8601. */
+  /** The ISO 8601 week number. */
   WEEK(78, new DateField("WEEK", date -> date.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR))),
   /** The year to which {@link #WEEK} belongs. */
   YEAR_OF_WEEK(79, new DateField("YEAR_OF_WEEK", date -> date.get(IsoFields.WEEK_BASED_YEAR))),
@@ -169,7 +170,7 @@ public enum ScalarFunction {
   ASIN(130, Doubles.unary("ASIN", StrictMath::asin)),
   ACOS(131, Doubles.unary("ACOS", StrictMath::acos)),
   ATAN(132, Doubles.unary("ATAN", StrictMath::atan)),
-  /** Takes -0.0 for 0.0. */
+  /** Treats -0.0 as 0.0. */
   ATAN2(133, Doubles.binary("ATAN2", (y, x) -> StrictMath.atan2(y + 0.0, x + 0.0))),
   ATANH(134, Doubles.unary("ATANH", x -> 0.5 * (StrictMath.log1p(x) - StrictMath.log1p(-x)))),
   DEGREES(135, Doubles.unary("DEGREES", Math::toDegrees)),
@@ -182,13 +183,13 @@ public enum ScalarFunction {
   CRC32(153, Digests.crc32()),
   HLL_REGISTER(154, new HllRegister());
 
-  /** Which arguments a function takes, and what it then may yield. */
+  /** Checks whether a function accepts the given arguments and result type. */
   @FunctionalInterface
   interface Signature {
     boolean fits(List<Expression> arguments, DataType result);
   }
 
-  /** Where SQL writes the symbol. */
+  /** How a call is written in SQL. */
   enum Notation {
     INFIX,
     PREFIX,
@@ -228,12 +229,12 @@ public enum ScalarFunction {
     this.rowFunction = Optional.of(function);
   }
 
-  /** The number that encoded plans carry. Never changed, never reused. */
+  /** Returns the number of this function in encoded plans. Numbers are never changed or reused. */
   public int code() {
     return code;
   }
 
-  /** The function as SQL writes it. */
+  /** Returns the SQL name or operator symbol. */
   String symbol() {
     return symbol;
   }
@@ -242,12 +243,17 @@ public enum ScalarFunction {
     return notation;
   }
 
-  /** How it is computed, unless the engine has an evaluator for whole columns. */
+  /**
+   * Returns the row-at-a-time implementation, or empty if the engine has a vectorized evaluator.
+   */
   public Optional<RowFunction> rowFunction() {
     return rowFunction;
   }
 
-  /** The row function for arguments whose types it takes; empty if their constants are unfit. */
+  /**
+   * Prepares the row function for arguments that have already been type-checked. Returns empty if
+   * their constants are invalid.
+   */
   public Optional<RowFunction> prepare(List<Expression> arguments) {
     List<Optional<Object>> constants =
         arguments.stream()
@@ -258,7 +264,7 @@ public enum ScalarFunction {
     return rowFunction.flatMap(function -> function.prepare(constants));
   }
 
-  /** Whether a plan may call it so. */
+  /** Returns whether a call with these arguments and this result type is valid. */
   public boolean takes(List<Expression> arguments, DataType result) {
     return signature.fits(arguments, result);
   }
@@ -277,7 +283,10 @@ public enum ScalarFunction {
                     PlanException.Code.UNSUPPORTED_OPERATION, "unknown function number " + code));
   }
 
-  /** The row function to which Spark's connector expressions give this name; empty if none. */
+  /**
+   * Looks up a row function by its name in Spark's connector expressions. Returns empty if there is
+   * none.
+   */
   public static Optional<ScalarFunction> ofName(String name) {
     return Arrays.stream(values())
         .filter(each -> each.rowFunction.isPresent() && each.symbol.equals(name))

@@ -14,12 +14,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * One column that a scan yields.
+ * An output column of a scan.
  *
- * @param source whether the value is in the row's value or in its key
- * @param type of its values
- * @param defaultValue of rows that were written before the column existed; empty means NULL
- * @param unsigned whether the values are integers that are stored without a sign
+ * @param source whether the column is stored in the row's value or in its key
+ * @param type the column's data type
+ * @param defaultValue the value for rows written before the column was added; empty means NULL
+ * @param unsigned whether the values are stored as unsigned integers
  */
 public record ScanColumn(
     long columnId,
@@ -40,7 +40,7 @@ public record ScanColumn(
     }
   }
 
-  /** A column whose integers, if it has such, are stored with a sign. */
+  /** Creates a column that is not stored as an unsigned integer. */
   public ScanColumn(
       long columnId,
       DataType type,
@@ -49,7 +49,7 @@ public record ScanColumn(
     this(columnId, type, source, defaultValue, false);
   }
 
-  /** The scan column for a column of a table. */
+  /** Creates the scan column for a table column. */
   public static ScanColumn of(TableSchema schema, Column column) {
     return new ScanColumn(
         column.id(),
@@ -59,7 +59,7 @@ public record ScanColumn(
         column.isUnsigned());
   }
 
-  /** The literal for a value in the form that {@link ColumnValue#canonical} accepts. */
+  /** Converts a value in a form that {@link ColumnValue#canonical} accepts to a literal. */
   public static Expression.Literal literalOf(String name, DataType type, Object value) {
     Object canonical = ColumnValue.canonical(name, type, value);
     return Expression.Literal.of(type, physical(type, canonical));

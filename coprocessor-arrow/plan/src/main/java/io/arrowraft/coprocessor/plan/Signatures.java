@@ -90,7 +90,10 @@ final class Signatures {
     return arguments.size() == 3 && branches(arguments, result);
   }
 
-  /** Conditions at even positions, values at odd ones, a lone last argument being "else". */
+  /**
+   * Checks for conditions at even positions and values at odd positions. An unpaired last argument
+   * is the ELSE value.
+   */
   static boolean branches(List<Expression> arguments, DataType result) {
     int count = arguments.size();
     for (int i = 0; i < count; i++) {

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The rows of a table, or the entries of one of its indexes, in key order.
+ * A scan of a table's rows, or of the entries of one of its indexes, in key order.
  *
- * @param columns what the scan yields, in this order; may be empty (to count rows)
- * @param descending from the last key to the first
- * @param indexId the index whose entries are read; empty for rows
+ * @param columns the output columns, in order; may be empty when only counting rows
+ * @param descending whether to scan in descending key order
+ * @param indexId the index to scan; empty to scan the table's rows
  */
 public record TableScan(
     long tableId, List<ScanColumn> columns, boolean descending, OptionalLong indexId) {
@@ -18,22 +18,25 @@ public record TableScan(
     columns = List.copyOf(columns);
   }
 
-  /** A scan of rows. */
+  /** Creates a scan of the table's rows. */
   public TableScan(long tableId, List<ScanColumn> columns, boolean descending) {
     this(tableId, columns, descending, OptionalLong.empty());
   }
 
-  /** An ascending scan of index entries. */
+  /** Creates an ascending index scan. */
   public static TableScan ofIndex(long tableId, long indexId, List<ScanColumn> columns) {
     return new TableScan(tableId, columns, false, OptionalLong.of(indexId));
   }
 
-  /** The types of its columns. */
+  /** Returns the types of the output columns. */
   public List<DataType> types() {
     return columns.stream().map(ScanColumn::type).toList();
   }
 
-  /** Whether a column is decoded from the keys, which a source may leave empty otherwise. */
+  /**
+   * Returns whether any column is decoded from the key. If not, the row source may leave the keys
+   * empty.
+   */
   public boolean readsKeys() {
     return !columns.stream().allMatch(column -> column.source() instanceof ColumnSource.Value);
   }

@@ -12,7 +12,10 @@ import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.FieldType;
 import org.apache.arrow.vector.types.pojo.Schema;
 
-/** The Arrow schema of a plan's result. It follows from the plan, so batches travel without one. */
+/**
+ * Derives the Arrow schema of a plan's result. Because the plan determines the schema, batches are
+ * sent without one.
+ */
 final class ArrowSchemas {
   private ArrowSchemas() {}
 

@@ -15,11 +15,11 @@ import org.apache.arrow.vector.ipc.message.MessageSerializer;
 import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
- * Lays vectors over the bytes of an Arrow IPC record batch message, without a copy: each vector's
- * buffers are slices of the one buffer that the message came in. Belongs to one thread.
+ * Decodes an Arrow IPC record batch message into vectors without copying: the vectors' buffers are
+ * slices of the message buffer. Confined to one thread.
  */
 final class BatchDecoder implements AutoCloseable {
-  /** Stands before the metadata length since version 0.15 of the format. */
+  /** The marker that precedes the metadata length since Arrow 0.15. */
   private static final int CONTINUATION = -1;
 
   private final VectorSchemaRoot root;
@@ -31,10 +31,9 @@ final class BatchDecoder implements AutoCloseable {
   }
 
   /**
-   * The batch that {@code message} holds. Takes the buffer over; the vectors of the batch before
-   * are freed.
+   * Decodes a message, taking ownership of its buffer. Frees the vectors of the previous batch.
    *
-   * @throws ReadFailedException if the bytes are no record batch of this schema
+   * @throws ReadFailedException if the bytes are not a record batch with this schema
    */
   ReadBatch decode(ArrowBuf message) {
     clear();
@@ -62,7 +61,10 @@ final class BatchDecoder implements AutoCloseable {
     return new ReadBatch(List.copyOf(root.getFieldVectors()), root.getRowCount());
   }
 
-  /** Rows of a record batch message, 0 if it is none: only {@link #decode} judges messages. */
+  /**
+   * Returns the row count of a record batch message, or 0 for any other message. Validation is left
+   * to {@link #decode}.
+   */
   static long rows(ArrowBuf message) {
     long size = message.capacity();
     int prefix = size >= 8 && message.getInt(0) == CONTINUATION ? 8 : 4;
@@ -85,7 +87,8 @@ final class BatchDecoder implements AutoCloseable {
               + " columns where the plan has "
               + root.getFieldVectors().size());
     }
-    // The call gives back one reference of the body, which is shared with the message.
+    // Deserialization releases one reference to the body, which shares its reference count with the
+    // message.
     body.getReferenceManager().retain();
     try (ArrowRecordBatch batch = deserialize(recordBatch, body)) {
       loader.load(batch);

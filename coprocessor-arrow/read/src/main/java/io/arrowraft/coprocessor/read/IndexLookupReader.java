@@ -13,13 +13,15 @@ import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VarBinaryVector;
 
 /**
- * Index look-up: takes handles from a scan of an index, some thousands at a time, sorts them, and
- * has a plan run over just their rows, in whichever regions those lie. Rows come in no order, and
- * aggregates and limits are those of each such round and region. Both reads must be at one
- * timestamp.
+ * Reads rows through an index. Each round takes up to several thousand handles from an index scan,
+ * sorts them, and runs a plan over only those rows. Rows are returned in no particular order, and
+ * aggregates and limits apply per round and per region. The index scan and the row reads must use
+ * the same timestamp.
  */
 public final class IndexLookupReader implements TableReader {
-  /** Rounds grow from here, so that whoever wants few rows waits for few. */
+  /**
+   * Rounds start at this size and then grow, so that a query that needs few rows has low latency.
+   */
   private static final int FIRST_ROUND_KEYS = 512;
 
   private static final int ROUND_KEYS_MAX = 16_384;
@@ -29,21 +31,21 @@ public final class IndexLookupReader implements TableReader {
   private final TableReader handles;
   private final Function<List<KeyRange>, TableReader> rowsIn;
 
-  /** Of the handles; empty once there are no more. */
+  /** The current batch of handles, or empty once the index scan is exhausted. */
   private Optional<ReadBatch> batch = Optional.of(new ReadBatch(List.of(), 0));
 
   private int taken;
   private int roundKeys = FIRST_ROUND_KEYS;
 
-  /** Of the latest round; null before the first. */
+  /** The row reader of the current round, or null before the first round. */
   private TableReader rows;
 
   private ReadStatistics earlierRounds = ReadStatistics.NONE;
 
   /**
-   * @param handles yields one column: BIGINT for integer handles, BINARY for composite ones; closed
-   *     with this reader
-   * @param rowsIn starts the plan over ranges of the table's rows
+   * @param handles a reader with one column: BIGINT for integer handles or BINARY for composite
+   *     handles; closed with this reader
+   * @param rowsIn opens a reader that runs the plan over the given row key ranges
    */
   public IndexLookupReader(
       long tableId, TableReader handles, Function<List<KeyRange>, TableReader> rowsIn) {
@@ -66,7 +68,8 @@ public final class IndexLookupReader implements TableReader {
     if (ranges.isEmpty() && rows != null) {
       return false;
     }
-    // The plan runs at least once, if over a key that is no row's: a count of nothing is 0.
+    // Run the plan at least once, if necessary over a key that matches no row, so that COUNT
+    // returns 0.
     TableReader round =
         rowsIn.apply(
             ranges.isEmpty() ? List.of(KeyRange.point(TableKeys.rowPrefix(tableId))) : ranges);
@@ -79,7 +82,10 @@ public final class IndexLookupReader implements TableReader {
     return true;
   }
 
-  /** Ascending; handles that follow one another share a range. */
+  /**
+   * Returns the row key ranges of the next round in ascending order, with consecutive handles
+   * merged into one range.
+   */
   private List<KeyRange> nextRanges() {
     List<KeyRange> keys = new ArrayList<>();
     int bytes = 0;
@@ -117,12 +123,12 @@ public final class IndexLookupReader implements TableReader {
             .toBytes());
   }
 
-  /** What was done for rows alone. */
+  /** Returns the statistics of the row reads, excluding the index scan. */
   public ReadStatistics rowStatistics() {
     return rows == null ? earlierRounds : earlierRounds.plus(rows.statistics());
   }
 
-  /** Index entries and handles count as rows here. */
+  /** Returns the combined statistics, in which index entries and handles count as rows. */
   @Override
   public ReadStatistics statistics() {
     return handles.statistics().plus(rowStatistics());

@@ -4,12 +4,11 @@ import java.util.List;
 import org.apache.arrow.vector.FieldVector;
 
 /**
- * Rows of one result batch, column by column. Valid until the next call of {@link
- * TableReader#next()} or {@link TableReader#close()}: the reader owns the buffers, and may hand out
- * the same vectors again with other contents.
+ * One result batch in columnar form. It is valid until the next call of {@link TableReader#next()}
+ * or {@link TableReader#close()}, because the reader owns the buffers and may reuse the vectors.
  *
- * @param vectors one for each column of the plan's result
- * @param rowCount rows of each vector; may be positive where there is no column
+ * @param vectors one vector per result column
+ * @param rowCount the number of rows; may be positive even if there are no columns
  */
 public record ReadBatch(List<FieldVector> vectors, int rowCount) {
   public ReadBatch {

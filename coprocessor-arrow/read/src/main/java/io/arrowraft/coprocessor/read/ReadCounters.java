@@ -5,7 +5,9 @@ import io.arrowraft.proto.coprocessor.PlanDetails;
 import io.arrowraft.proto.kvrpcpb.ExecDetailsV2;
 import java.time.Duration;
 
-/** Counters behind the {@link ReadStatistics} of one reader. Belongs to the reader's thread. */
+/**
+ * Mutable counters for the {@link ReadStatistics} of one reader. Confined to the reader's thread.
+ */
 final class ReadCounters {
   private long rowsScanned;
   private long bytesScanned;

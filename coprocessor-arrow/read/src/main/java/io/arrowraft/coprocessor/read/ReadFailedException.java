@@ -3,19 +3,22 @@ package io.arrowraft.coprocessor.read;
 import io.arrowraft.coprocessor.plan.EvaluationError;
 import java.util.Optional;
 
-/** A read that cannot go on, with a code that callers may decide by. */
+/** Thrown when a read fails and cannot continue. The code identifies the cause. */
 public final class ReadFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Stable reasons. */
+  /** Stable error codes. */
   public enum Code {
-    /** A store sent what is no result of the plan. */
+    /** A store sent a response that is not a valid result of the plan. */
     MALFORMED_RESPONSE,
-    /** The store refused or failed the plan; the same plan fails again. */
+    /** The store rejected the plan or failed to execute it. Retrying the same plan fails again. */
     PLAN_FAILED,
-    /** A region broke off after more than the reader may hold back; a new read may succeed. */
+    /**
+     * A region's stream failed after sending more data than the reader can buffer for a retry. A
+     * new read may succeed.
+     */
     RESULT_TOO_LARGE,
-    /** The stores did not answer in time, whatever was tried. */
+    /** The stores did not respond in time, despite retries. */
     TIMED_OUT,
     /** The reader was closed, or its thread was interrupted. */
     CANCELLED
@@ -41,9 +44,9 @@ public final class ReadFailedException extends RuntimeException {
   }
 
   /**
-   * A plan that its store failed.
+   * Creates the exception for a plan that failed on a store.
    *
-   * @param planError as the store sent it; 0 from stores that say no more than the message
+   * @param planError the error number from the store, or 0 if the store sent only a message
    */
   public static ReadFailedException planFailed(String message, int planError) {
     return new ReadFailedException(message, EvaluationError.of(planError).orElse(null));
@@ -58,7 +61,7 @@ public final class ReadFailedException extends RuntimeException {
     return code;
   }
 
-  /** What was wrong with a row's value, if that was it. */
+  /** Returns the evaluation error, if the plan failed while evaluating an expression for a row. */
   public Optional<EvaluationError> evaluationError() {
     return Optional.ofNullable(evaluationError);
   }

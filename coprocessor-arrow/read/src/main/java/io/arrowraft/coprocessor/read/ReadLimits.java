@@ -4,17 +4,18 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
 /**
- * Bounds of one reader.
+ * Concurrency, memory and time limits of one reader.
  *
- * @param prefetchBatches batches that each open stream may have under way
- * @param streamsFirst regions that are read at once from the start, and one more with each that is
- *     finished: who wants a few rows starts little work
- * @param streamsMax most regions that are read at once; their results are handed out in key order
- * @param heldBytesMax most that is held back until a region says what it covers; more is handed
- *     out, and the read fails if that region then breaks off
- * @param batchTimeout most that {@link TableReader#next()} waits for a store to say something
- * @param retryTimeout most that attempts may take until one of them gets on
- * @param streamTimeout most that one region may take
+ * @param prefetchBatches maximum number of in-flight batches per open stream
+ * @param streamsFirst initial number of regions read concurrently; it grows by one for each
+ *     completed region, so a read that needs few rows starts little work
+ * @param streamsMax maximum number of regions read concurrently; results are still returned in key
+ *     order
+ * @param heldBytesMax maximum bytes buffered until a region confirms which keys they cover; beyond
+ *     this, batches are returned unconfirmed, and the read fails if that region's stream then fails
+ * @param batchTimeout maximum time that {@link TableReader#next()} waits for a message from a store
+ * @param retryTimeout maximum time spent on retries without making progress
+ * @param streamTimeout maximum time for reading one region
  */
 @RecordBuilder
 public record ReadLimits(
@@ -43,13 +44,16 @@ public record ReadLimits(
     }
   }
 
-  /** 4 batches, 2 to 4 regions, 256 MiB, a minute for waits and retries, an hour for a region. */
+  /**
+   * Returns the defaults: 4 prefetched batches, 2 to 4 concurrent regions, a 256 MiB buffer,
+   * 1-minute batch and retry timeouts, and a 1-hour stream timeout.
+   */
   public static ReadLimits defaults() {
     return new ReadLimits(
         4, 2, 4, 256L << 20, Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofHours(1));
   }
 
-  /** The same bound for the wait for a batch and for all waits between attempts. */
+  /** Returns a copy with both the batch timeout and the retry timeout set to {@code timeout}. */
   public ReadLimits withTimeout(Duration timeout) {
     return withBatchTimeout(timeout).withRetryTimeout(timeout);
   }

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Request for a read: a plan over key ranges, as of one timestamp.
+ * A request to run a plan over key ranges at one timestamp.
  *
- * @param ranges plain keys, ascending and apart
+ * @param ranges ranges of plain keys, sorted and non-overlapping
  */
 public record ReadRequest(
     PlanRequest plan,
@@ -26,7 +26,10 @@ public record ReadRequest(
     Objects.requireNonNull(routing, "routing");
   }
 
-  /** Of columnar learners where there are any, else of leaders. */
+  /**
+   * Creates a request that reads from columnar learners where they exist, and from leaders
+   * otherwise.
+   */
   public ReadRequest(
       PlanRequest plan, List<KeyRange> ranges, Timestamp timestamp, ReadLimits limits) {
     this(plan, ranges, timestamp, limits, ReplicaRouting.AUTO);

@@ -3,22 +3,22 @@ package io.arrowraft.coprocessor.read;
 import java.time.Duration;
 
 /**
- * Statistics of a reader: what it has done so far. Work that was repeated after a failed attempt
- * counts as often as it was done.
+ * Cumulative statistics of a reader. Work that is repeated after a failed attempt is counted each
+ * time.
  *
- * @param rowsScanned rows that stores read, by their own count
- * @param bytesScanned stored values of those rows, without their keys
- * @param rowsReturned rows of all batches that came
- * @param batches batches that came
- * @param bytesReturned encoded size of all batches
- * @param regions regions that were read to their end
- * @param retries attempts that had to be repeated: moved regions, locks, unreachable stores
+ * @param rowsScanned number of rows scanned, as reported by the stores
+ * @param bytesScanned size of the stored values of the scanned rows, excluding keys
+ * @param rowsReturned number of rows in the batches received
+ * @param batches number of batches received
+ * @param bytesReturned encoded size of the batches received
+ * @param regions number of regions read to completion
+ * @param retries number of retries, caused by moved regions, locks or unreachable stores
  * @param waited time that {@link TableReader#next()} spent waiting for stores
- * @param rowsFromChunks those of the rows scanned that came from column chunks
- * @param replicaRegions those of the regions that a learner or a follower answered
- * @param freshness the longest that a replica took, from a request's arrival, until it could show
- *     all that was committed before
- * @param storeTime time for which workers of the stores executed the plan
+ * @param rowsFromChunks number of scanned rows that were read from column chunks
+ * @param replicaRegions number of regions that were served by a learner or follower
+ * @param freshness the longest time that a replica needed, after a request arrived, to catch up
+ *     with all earlier commits
+ * @param storeTime time that store workers spent executing the plan
  */
 public record ReadStatistics(
     long rowsScanned,
@@ -35,7 +35,7 @@ public record ReadStatistics(
     Duration storeTime) {
   public static final ReadStatistics NONE = new ReadStatistics(0, 0, 0, 0, 0, 0, 0, Duration.ZERO);
 
-  /** Of leaders that read rows and tell no times. */
+  /** Creates statistics with no chunk reads, replica reads or store timings. */
   public ReadStatistics(
       long rowsScanned,
       long bytesScanned,

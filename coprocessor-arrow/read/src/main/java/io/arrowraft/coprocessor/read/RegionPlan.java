@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Division of a read among tasks. Each part holds whole regions that follow one another in key
- * order, so that a part's rows are in key order too.
+ * Partitions a read into tasks. Each part consists of whole, consecutive regions, so its rows are
+ * in key order.
  */
 public record RegionPlan(List<Part> parts) {
   public RegionPlan {
@@ -18,8 +18,8 @@ public record RegionPlan(List<Part> parts) {
   /**
    * The regions of one task.
    *
-   * @param ranges ascending and apart
-   * @param preferredHosts hosts (without port) of the leaders, in key order of their regions
+   * @param ranges sorted, non-overlapping key ranges
+   * @param preferredHosts the leaders' hosts, without ports, in region key order
    */
   public record Part(
       List<KeyRange> ranges,
@@ -34,11 +34,11 @@ public record RegionPlan(List<Part> parts) {
   }
 
   /**
-   * Groups neighbouring regions until a part reaches the target.
+   * Groups adjacent regions into parts of up to the target size.
    *
-   * @param shares in key order
-   * @param targetBytes size of a part from which on it takes no further region; regions of unknown
-   *     size stay alone
+   * @param shares the regions, in key order
+   * @param targetBytes a region is added to a part only if the part stays within this size; a
+   *     region of unknown size forms a separate part
    */
   public static RegionPlan of(List<RegionShare> shares, long targetBytes) {
     List<Part> parts = new ArrayList<>();

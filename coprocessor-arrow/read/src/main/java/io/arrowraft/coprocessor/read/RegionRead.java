@@ -9,9 +9,9 @@ import java.util.List;
 import org.apache.arrow.memory.ArrowBuf;
 
 /**
- * State of the read of one region: what has come of it and what is still to come. Batches wait here
- * until the store has said which keys they cover; then they count, and those keys are never asked
- * for again. Belongs to the reader's thread.
+ * Tracks the progress of reading one region. Batches are buffered here until the store confirms
+ * which keys they cover. They are then delivered, and those keys are never requested again.
+ * Confined to the reader's thread.
  */
 final class RegionRead implements AutoCloseable {
   private final RegionRanges target;
@@ -31,7 +31,7 @@ final class RegionRead implements AutoCloseable {
     return target;
   }
 
-  /** What the batches that count do not cover. */
+  /** Returns the ranges not yet covered by confirmed batches. */
   List<KeyRange> left() {
     return left;
   }
@@ -44,7 +44,10 @@ final class RegionRead implements AutoCloseable {
     return stream;
   }
 
-  /** The locks that its stream was to pass: the reader may know of more by now. */
+  /**
+   * Returns the locks that the stream was allowed to bypass when it was opened. The reader's set
+   * may have grown since.
+   */
   PassableLocks passed() {
     return passed;
   }
@@ -54,7 +57,7 @@ final class RegionRead implements AutoCloseable {
     passed = passing;
   }
 
-  /** Takes the buffer over; returns how much is held back now. */
+  /** Buffers a batch, taking ownership of it, and returns the total buffered bytes. */
   long hold(ArrowBuf batch) {
     held.add(batch);
     heldBytes += batch.capacity();
@@ -62,9 +65,9 @@ final class RegionRead implements AutoCloseable {
   }
 
   /**
-   * What is held counts from now on, and covers the keys below {@code end}.
+   * Delivers the buffered batches and marks the keys below {@code end} as covered.
    *
-   * @param end empty for all keys
+   * @param end the exclusive end key; empty for all keys
    */
   void covered(Bytes end, ArrayDeque<ArrowBuf> deliverable) {
     handOut(deliverable);
@@ -77,7 +80,10 @@ final class RegionRead implements AutoCloseable {
     left = left.stream().flatMap(range -> range.intersection(beyond).stream()).toList();
   }
 
-  /** Lets go of what is held. Until the store says what it covers, nothing can be read again. */
+  /**
+   * Delivers the buffered batches. The region cannot be retried until the store confirms which keys
+   * they cover.
+   */
   void handOut(ArrayDeque<ArrowBuf> deliverable) {
     deliverable.addAll(held);
     held.clear();
@@ -85,18 +91,18 @@ final class RegionRead implements AutoCloseable {
     aheadOfCoverage = true;
   }
 
-  /** Whether some of what is {@link #left} has been handed out. */
+  /** Returns whether rows from the {@link #left} ranges have already been delivered. */
   boolean isAheadOfCoverage() {
     return aheadOfCoverage;
   }
 
-  /** Closes this one; what it has not covered can be read again from the start. */
+  /** Closes this read and returns a new one for the ranges that are not yet covered. */
   RegionRead again() {
     close();
     return new RegionRead(target.withRanges(left));
   }
 
-  /** Frees what does not count, and cancels the stream. Idempotent. */
+  /** Cancels the stream and frees the unconfirmed batches. Idempotent. */
   @Override
   public void close() {
     if (stream != null) {

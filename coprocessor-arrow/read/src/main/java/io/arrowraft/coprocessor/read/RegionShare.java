@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Part of the ranges to read that one region holds.
+ * The portion of a read's key ranges that falls in one region.
  *
- * @param ranges ascending and apart
- * @param host where the replica to read is, as {@code host:port}; empty if unknown
+ * @param ranges sorted, non-overlapping key ranges
+ * @param host the {@code host:port} of the replica to read from; empty if unknown
  * @param estimatedBytes size of the region, or 0 if unknown
- * @param estimatedKeys keys of the region, or 0 if unknown
+ * @param estimatedKeys number of keys in the region, or 0 if unknown
  */
 public record RegionShare(
     long regionId, List<KeyRange> ranges, String host, long estimatedBytes, long estimatedKeys) {

@@ -11,15 +11,15 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * One attempt at one region. The transport's threads deliver into a queue that never holds more
- * than was asked for, and the end; the reader's thread takes from it. The lock is all that they
- * share.
+ * The response stream of one attempt to read a region. Transport threads add events to a queue, and
+ * the reader's thread takes them. The queue holds at most the requested number of frames plus a
+ * terminal event. All shared state is guarded by this object's lock.
  */
 final class RegionStream implements RpcReceiver<BatchFrame>, AutoCloseable {
 
-  /** What a stream delivers. */
+  /** An event delivered by the stream. */
   sealed interface Event {
-    /** Whoever takes it owns its buffer. */
+    /** A received frame. The consumer of the event owns the frame's buffer. */
     record Arrived(BatchFrame frame) implements Event {}
 
     record Completed() implements Event {}
@@ -70,8 +70,8 @@ final class RegionStream implements RpcReceiver<BatchFrame>, AutoCloseable {
   }
 
   /**
-   * The next event; empty if none came within the bound. A frame that is taken makes room for one
-   * more.
+   * Returns the next event, or empty if none arrives within the timeout. Taking a frame requests
+   * one more from the stream.
    */
   Optional<Event> take(Duration bound, Waiting waiting) throws InterruptedException {
     Event event;
@@ -87,12 +87,15 @@ final class RegionStream implements RpcReceiver<BatchFrame>, AutoCloseable {
     return Optional.ofNullable(event);
   }
 
-  /** Whether the store still works for this attempt, or holds something for it. */
+  /**
+   * Returns whether the stream has not yet ended, so that the store may still hold resources for
+   * it.
+   */
   synchronized boolean isUnderWay() {
     return events.isEmpty() || events.peekLast() instanceof Event.Arrived;
   }
 
-  /** Cancels what runs and frees what has come. Idempotent. */
+  /** Cancels the stream and frees the queued frames. Idempotent. */
   @Override
   public void close() {
     RpcStream<Request> running;

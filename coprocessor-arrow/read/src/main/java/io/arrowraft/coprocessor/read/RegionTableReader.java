@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the regions of its ranges in key order, a few at a time. What a region's stream sent counts
- * once the store has said what it covers; whatever ends a stream early, the rest is asked for again
- * from there, of whichever region holds it by then.
+ * Reads the regions of a set of ranges in key order, several at a time. A region's batches are
+ * delivered once the store confirms which keys they cover. If a stream ends early, the remaining
+ * keys are requested from the regions that now contain them.
  */
 final class RegionTableReader implements TableReader {
   private static final Logger LOG = LoggerFactory.getLogger(RegionTableReader.class);
@@ -47,13 +47,13 @@ final class RegionTableReader implements TableReader {
   private final BatchDecoder decoder;
   private final CoprocessorSession session;
 
-  /** First the region whose result is handed out next; the first few are open. */
+  /** The remaining regions in delivery order. The first few have open streams. */
   private final ArrayDeque<RegionRead> regions = new ArrayDeque<>();
 
   private final ArrayDeque<ArrowBuf> deliverable = new ArrayDeque<>();
   private CoprocessorRequest request;
 
-  /** How many regions are read at once at the moment. */
+  /** The current number of regions read concurrently. */
   private int streams;
 
   private final ReadCounters counters = new ReadCounters();
@@ -147,7 +147,10 @@ final class RegionTableReader implements TableReader {
     }
   }
 
-  /** The end of the read, unless the leader can stand in for a replica that says nothing. */
+  /**
+   * Handles a batch timeout. Falls back to the leader if a replica timed out and the routing allows
+   * it, and otherwise fails the read.
+   */
   private RegionStream.Event silence(RegionRanges target) {
     String text =
         "no batch came within "
@@ -160,7 +163,8 @@ final class RegionTableReader implements TableReader {
     if (!target.replicaRead() || request.routing().replica() == ReplicaRouting.Replica.LEARNER) {
       throw new ReadFailedException(Code.TIMED_OUT, text);
     }
-    // The leaders get the whole time, once: no other replica is tried after this.
+    // Restart the retry timeout for the leaders. This happens only once, because no other replica
+    // is tried afterwards.
     request = request.withRouting(ReplicaRouting.LEADER);
     session.progressed();
     return new RegionStream.Event.Broken(new RpcException(RpcStatus.DEADLINE_EXCEEDED, text));
@@ -235,8 +239,8 @@ final class RegionTableReader implements TableReader {
   }
 
   /**
-   * Finds replicas anew for the regions to come, so that each need not find out that a store is
-   * gone.
+   * Reroutes the remaining regions that target a lost store, so that each does not have to detect
+   * the failure separately.
    */
   private void routeAround(String lostStore) {
     List<RegionRead> routed = new ArrayList<>();
@@ -254,8 +258,8 @@ final class RegionTableReader implements TableReader {
   }
 
   /**
-   * Lets go of the regions that are read ahead. Their plans wait for this one with memory that
-   * stores lack, and if all readers did so none would get on.
+   * Cancels the prefetching streams when a store is busy. Their executions hold store memory while
+   * they wait for the current region, so readers could otherwise block each other indefinitely.
    */
   private void readOneAtATime() {
     streams = 1;

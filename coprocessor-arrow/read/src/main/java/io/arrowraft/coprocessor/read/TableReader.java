@@ -3,20 +3,20 @@ package io.arrowraft.coprocessor.read;
 import java.util.Optional;
 
 /**
- * Pulls the result of a plan, batch after batch, in key order of the ranges it was opened with (but
- * for {@link IndexLookupReader}). Belongs to one thread.
+ * Reads the result of a plan batch by batch. Batches follow the key order of the requested ranges,
+ * except for {@link IndexLookupReader}. Confined to one thread.
  */
 public interface TableReader extends AutoCloseable {
 
   /**
-   * The next batch, or empty at the end. Waits for stores; after a failure the reader is only good
-   * for {@link #close()}.
+   * Returns the next batch, or empty at the end of the result. Blocks while waiting for stores.
+   * After a failure, only {@link #close()} may be called.
    */
   Optional<ReadBatch> next();
 
   ReadStatistics statistics();
 
-  /** Cancels what runs and frees every buffer. Idempotent. */
+  /** Cancels running streams and frees all buffers. Idempotent. */
   @Override
   void close();
 }

@@ -9,8 +9,8 @@ import io.arrowraft.runtime.rpc.RpcMethod;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
- * Opens readers of one cluster. One for each client: the transport remembers the method that is
- * called here. Safe for use by any thread.
+ * A thread-safe factory of table readers for one cluster. Create one per client, because the
+ * transport caches the RPC method that this class defines.
  */
 public final class TableReaders {
   private final CoprocessorCalls calls;
@@ -20,13 +20,14 @@ public final class TableReaders {
   private final RpcMethod<Request, BatchFrame> method;
 
   /**
-   * @param allocator of every buffer of every reader; must outlive them and the client
+   * @param allocator the allocator for all readers' buffers; must outlive the readers and the
+   *     client
    */
   public TableReaders(CoprocessorCalls calls, TimeSource time, BufferAllocator allocator) {
     this(calls, time, Waiting.ASLEEP, allocator);
   }
 
-  /** The same for readers that do not sleep while they wait. */
+  /** Creates a factory whose readers use a custom wait strategy. */
   public TableReaders(
       CoprocessorCalls calls, TimeSource time, Waiting waiting, BufferAllocator allocator) {
     this.calls = calls;
@@ -42,7 +43,7 @@ public final class TableReaders {
             new BatchFrameCodec(allocator));
   }
 
-  /** Starts to read; waits until the first regions are found. */
+  /** Starts a read. Blocks until the first regions are located. */
   public TableReader open(ReadRequest request) {
     return new RegionTableReader(calls, method, request, time, waiting, allocator);
   }

@@ -8,10 +8,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Wait strategy of the thread that pulls: asleep, or, in a simulation, by letting the others go on.
+ * The wait strategy of a reader's thread. It either blocks or, in a simulation, runs other tasks
+ * while it waits.
  */
 public interface Waiting {
-  /** On threads. */
+  /** Blocks the calling thread. */
   Waiting ASLEEP =
       new Waiting() {
         @Override
@@ -27,7 +28,8 @@ public interface Waiting {
             throws InterruptedException {
           long left = bound.toNanos();
           while (!arrived.getAsBoolean() && left > 0) {
-            // The wait may end early for no reason; that shortens the bound only on paper.
+            // A spurious wakeup counts as a whole slice, which shortens the timeout only
+            // negligibly.
             long slice = Math.min(left, TimeUnit.MILLISECONDS.toNanos(100));
             TimeUnit.NANOSECONDS.timedWait(monitor, slice);
             left -= slice;
@@ -36,10 +38,10 @@ public interface Waiting {
       };
 
   /**
-   * Asleep, for callers that are cancelled without an interrupt. A wait for a store then fails
-   * within a tenth of a second.
+   * Returns a blocking strategy for callers that are cancelled without an interrupt. A wait for a
+   * store fails within 100 ms of the cancellation.
    *
-   * @param cancelled asked on the thread that pulls
+   * @param cancelled polled on the reader's thread
    */
   static Waiting asleepUnless(BooleanSupplier cancelled) {
     return new Waiting() {
@@ -64,17 +66,17 @@ public interface Waiting {
   }
 
   /**
-   * The stage's result, or its own failure.
+   * Waits for a stage and returns its result or throws its exception.
    *
-   * @param onTimeout what to throw if {@code bound} passes first
+   * @param onTimeout supplies the exception to throw if {@code bound} elapses first
    */
   <T> T await(
       CompletionStage<T> stage, Duration bound, Supplier<? extends RuntimeException> onTimeout);
 
   /**
-   * Waits until something has arrived, or the bound has passed.
+   * Waits until {@code arrived} is true or the timeout elapses.
    *
-   * @param monitor held by the caller; notified when the condition may have come true
+   * @param monitor held by the caller, and notified when the condition may have become true
    */
   void until(BooleanSupplier arrived, Object monitor, Duration bound) throws InterruptedException;
 }

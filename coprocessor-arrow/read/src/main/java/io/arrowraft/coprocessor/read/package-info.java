@@ -1,22 +1,23 @@
 /**
- * Reads a table by a plan that runs in the stores: ranges to regions, one stream for each region,
- * Arrow batches out.
+ * The client side of coprocessor reads. Splits key ranges by region, runs a plan on the stores with
+ * one stream per region, and returns Arrow batches.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>Every row of the ranges, as of the read timestamp, counts exactly once, however regions
- *       split, move or fail meanwhile. A batch is handed out only once the store has said which
- *       keys the batches up to it cover; what a failed attempt sent beyond that is dropped and read
- *       again. An aggregate covers its region only at its end, or where its store ran short of
- *       memory and sent the groups it had; a group comes in as many parts as there are such pieces.
+ *   <li>Every row in the ranges, as of the read timestamp, is processed exactly once, even if
+ *       regions split, move or fail during the read. A batch is returned only after the store has
+ *       confirmed which keys it and the preceding batches cover. Unconfirmed batches of a failed
+ *       attempt are discarded and read again. An aggregation confirms its keys only at the end of
+ *       the region, or when the store runs low on memory and sends its current groups, so a group
+ *       may be returned once per confirmation.
  *   <li>A retry reads at the same timestamp.
- *   <li>The reader owns every buffer; a batch is valid until the next one is asked for.
- *   <li>What is under way and what is held back are bounded. Beyond that bound batches are handed
- *       out before they are covered, and an attempt that then fails ends the read.
+ *   <li>The reader owns all buffers. A batch is valid until the next one is requested.
+ *   <li>In-flight and buffered data are bounded. When the buffer limit is exceeded, batches are
+ *       returned before they are confirmed, and a failure of that attempt then fails the read.
  * </ol>
  *
- * <p>Threading: a reader belongs to the one thread that pulls. Streams deliver on the client's
- * threads into a bounded queue, which is all that they share with it.
+ * <p>Threading: a reader is confined to the thread that reads from it. Streams deliver results on
+ * the client's threads through a bounded queue, which is the only shared state.
  */
 package io.arrowraft.coprocessor.read;

@@ -33,7 +33,8 @@ final class BackupOutput implements BackupListener, AutoCloseable {
 
   @Override
   public void note(String text) {
-    // On a terminal a bar has left the cursor at its end.
+    // On a terminal, the progress bar leaves the cursor at the end of its line, so start a new
+    // line.
     spec.commandLine().getErr().println((bar == null ? "" : System.lineSeparator()) + text);
   }
 
@@ -42,7 +43,7 @@ final class BackupOutput implements BackupListener, AutoCloseable {
     spec.commandLine().getOut().println(text);
   }
 
-  /** A line that says what a backup holds. */
+  /** Prints a one-line summary of a backup. */
   void result(String lead, BackupSummary backup) {
     result(
         String.format(

@@ -7,15 +7,15 @@ import io.arrowraft.runtime.Priority;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 
-/** The options by which backup and restore reach a cluster. */
+/** The cluster connection options of the backup and restore commands. */
 final class ClusterAccess {
   private static final Duration SLOW = Duration.ofSeconds(15);
 
   @Mixin private PlacementEndpoints pd;
 
   /**
-   * A client whose requests wait behind those of applications, so that some seconds are not worth a
-   * warning.
+   * Connects a low-priority client. Its requests queue behind application requests, so the
+   * threshold for slow-request warnings is raised.
    */
   ArrowraftClient connect() {
     Timeouts usual = Timeouts.defaults();

@@ -19,7 +19,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command that brings a backup into a cluster. */
+/** The command that restores a backup into a cluster. */
 @Command(
     name = "restore",
     mixinStandardHelpOptions = true,

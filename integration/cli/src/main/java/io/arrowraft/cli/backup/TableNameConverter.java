@@ -5,7 +5,7 @@ import io.arrowraft.table.TableName;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A converter of a word to the name of a table. */
+/** Parses a command line argument as a table name. */
 final class TableNameConverter implements ITypeConverter<TableName> {
   @Override
   public TableName convert(String word) {

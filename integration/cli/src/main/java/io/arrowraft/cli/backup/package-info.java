@@ -1,5 +1,5 @@
 /**
- * {@code arrowraft backup} and {@code restore}: words, progress and summaries. The work is that of
- * {@code io.arrowraft.backup}.
+ * The {@code arrowraft backup} and {@code restore} commands: argument parsing, progress and
+ * summaries. The implementation is in {@code io.arrowraft.backup}.
  */
 package io.arrowraft.cli.backup;

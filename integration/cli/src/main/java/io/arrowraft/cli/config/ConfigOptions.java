@@ -39,7 +39,7 @@ public final class ConfigOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
-  /** Whether the command should only validate its settings. */
+  /** Returns whether the command should only validate its settings. */
   public boolean isCheck() {
     return check;
   }

@@ -22,7 +22,7 @@ public record SettingFlag(List<String> names, String label, Setting<?> setting, 
     return new SettingFlag(List.of(name), label, setting, "");
   }
 
-  /** An option for a size, in MiB unless the argument has a unit. */
+  /** Creates an option for a size, which is in MiB unless the argument has a unit. */
   public static SettingFlag mebibytes(String name, Setting<Long> setting) {
     return new SettingFlag(List.of(name), "MIB", setting, "MiB");
   }

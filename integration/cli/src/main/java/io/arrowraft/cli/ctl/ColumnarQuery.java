@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The placement rules that give regions learners for analytics. */
+/** Shows or changes the placement rules that add columnar learners to regions. */
 @Command(
     name = "columnar",
     mixinStandardHelpOptions = true,
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     },
     subcommands = ColumnarQuery.SetLearners.class)
 final class ColumnarQuery implements Callable<Integer> {
-  /** What the ids of the rules for single tables begin with. */
+  /** The id prefix of per-table rules. */
   private static final String OF_TABLE = "table-";
 
   @Mixin private PdQuestions pd;
@@ -122,7 +122,10 @@ final class ColumnarQuery implements Callable<Integer> {
       return pd.change("POST", "/config/rule", RuleJson.of(rule).toString());
     }
 
-    /** By the table's name, so that the rule can be renewed or removed when its keys are gone. */
+    /**
+     * Returns the rule id. It is based on the table's name, so that the rule can still be updated
+     * or removed after the table's key range has changed.
+     */
     private String ruleId() {
       return table == null
           ? ColumnarRules.ALL

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Commands on placement rules. */
+/** Subcommands for placement rules. */
 final class ConfigActions {
   private ConfigActions() {}
 

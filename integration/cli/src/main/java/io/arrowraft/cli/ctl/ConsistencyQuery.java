@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Has the leader of a region compare its replicas. */
+/** Runs a consistency check in which a region's leader compares the region's replicas. */
 @Command(
     name = "check-consistency",
     mixinStandardHelpOptions = true,
@@ -32,7 +32,7 @@ final class ConsistencyQuery implements Callable<Integer> {
   private static final RpcMethod<CheckConsistencyRequest, CheckConsistencyResponse> CHECK =
       RpcMethods.of(StoreAdminGrpc.getCheckConsistencyMethod());
 
-  /** Longer than a leader waits for the hashes of its peers. */
+  /** The RPC timeout, which must exceed the time that the leader waits for its peers' hashes. */
   private static final Duration BOUND = Duration.ofSeconds(60);
 
   @Parameters(paramLabel = "ID", description = "The region.")

@@ -8,7 +8,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Asks a running cluster about itself. */
+/** The {@code ctl} command, which inspects and administers a running cluster. */
 @Command(
     name = "ctl",
     mixinStandardHelpOptions = true,
@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
       "Stores, regions, operators, schedulers and members are those of the placement driver."
     })
 public final class CtlCommand implements Runnable {
-  /** What can be asked; {@code Subcommands} builds what is. */
+  /** All subcommands. {@code Subcommands} instantiates only the one that is invoked. */
   public static final List<Class<?>> COMMANDS =
       List.of(
           StoreQuery.class,

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Dropped tables and indexes whose space is still taken. */
+/** Shows dropped tables and indexes whose space has not yet been reclaimed. */
 @Command(
     name = "dropped",
     mixinStandardHelpOptions = true,

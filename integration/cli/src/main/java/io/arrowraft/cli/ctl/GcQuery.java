@@ -11,8 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
- * Command that shows how far garbage collection is. Its life time is a setting: see {@code ctl
- * config}.
+ * Shows the progress of garbage collection. The GC life time is a setting; see {@code ctl config}.
  */
 @Command(
     name = "gc",

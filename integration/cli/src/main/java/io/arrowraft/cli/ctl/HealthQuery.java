@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Command that shows whether the placement driver serves. */
+/** Shows the health of the placement driver's members. */
 @Command(
     name = "health",
     mixinStandardHelpOptions = true,

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Command that shows where the traffic is. */
+/** Shows the traffic of each store, or the hot regions. */
 @Command(
     name = "hot",
     mixinStandardHelpOptions = true,
@@ -51,7 +51,10 @@ final class HotQuery implements Callable<Integer> {
     return table;
   }
 
-  /** Writes by the store of the leader, reads by the store that serves them. */
+  /**
+   * Lists the hot regions. Writes are attributed to the leader's store, and reads to the store that
+   * serves them.
+   */
   private Table regions(JsonNode hot) {
     Table table = new Table("REGION", "STORE", "DEGREE", "B/S", "KEYS/S", "REQUESTS/S");
     String by = what.equals("read") ? "as_peer" : "as_leader";

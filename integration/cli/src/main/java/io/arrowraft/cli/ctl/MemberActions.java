@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Commands on members of the placement driver. */
+/** Subcommands that manage the members of the placement driver. */
 final class MemberActions {
   private MemberActions() {}
 

@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** The members of the placement driver. */
+/** Shows the members of the placement driver. */
 @Command(
     name = "member",
     mixinStandardHelpOptions = true,

@@ -19,7 +19,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that shows what a store holds of a key: its lock and all its versions. */
+/** Shows the MVCC state of a key: its lock and all its versions. */
 @Command(
     name = "mvcc",
     mixinStandardHelpOptions = true,
@@ -124,7 +124,10 @@ final class MvccQuery implements Callable<Integer> {
     }
   }
 
-  /** In the shape of TiDB's HTTP interface: bytes of values in base 64, the key in hexadecimal. */
+  /**
+   * Converts the result to the JSON format of TiDB's HTTP API, with values in Base64 and the key in
+   * hexadecimal.
+   */
   private static JsonNode json(RegionHistory.Found found) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("key", HexFormat.of().withUpperCase().formatHex(found.key().toByteArray()));

@@ -11,7 +11,8 @@ import java.time.Instant;
 import java.util.HexFormat;
 
 /**
- * A key's history for people: the lock, then what was written, newest first, each with its value.
+ * Formats a key's MVCC history as a table: the lock, then the writes from newest to oldest, each
+ * with its value.
  */
 final class MvccTable {
   private static final int VALUE_BYTES_SHOWN = 48;
@@ -47,7 +48,10 @@ final class MvccTable {
     return Instant.ofEpochMilli(Timestamps.physicalMillis(timestamp)).toString();
   }
 
-  /** A short value lies in the record itself, a long one beside it under the same start. */
+  /**
+   * Returns a record's value. A short value is stored inline, and a long value is stored separately
+   * under the same start timestamp.
+   */
   private static String value(JsonNode record, JsonNode info) {
     if (record.has("short_value")) {
       return text(bytes(record.path("short_value")));

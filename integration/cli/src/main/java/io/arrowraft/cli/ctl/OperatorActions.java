@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands on the placement driver's operators. */
+/** Subcommands that manage the placement driver's operators. */
 final class OperatorActions {
   private static final List<String> ROLES = List.of("leader", "follower", "voter", "learner");
 
@@ -78,7 +78,10 @@ final class OperatorActions {
       return pd.change("POST", "/operators", wish().toString());
     }
 
-    /** The operator as the placement driver reads it, which checks the rest. */
+    /**
+     * Builds the JSON request for the operator. The placement driver performs the remaining
+     * validation.
+     */
     private ObjectNode wish() {
       ObjectNode wish = JsonNodeFactory.instance.objectNode().put("name", kind);
       switch (kind) {
@@ -100,7 +103,9 @@ final class OperatorActions {
       return wish;
     }
 
-    /** Stores, each of which may be followed by the role of the peer there. */
+    /**
+     * Parses a list of store ids, each optionally followed by the role of the peer on that store.
+     */
     private void transferRegion(ObjectNode wish) {
       ArrayNode stores = wish.putArray("to_store_ids");
       List<String> roles = new ArrayList<>();

@@ -9,7 +9,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The operators that run, or a region's last one. */
+/** Shows the running operators, or the current or last operator of one region. */
 @Command(
     name = "operator",
     mixinStandardHelpOptions = true,

@@ -19,7 +19,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Options of every question to the placement driver and of every wish, and how it is told. */
+/**
+ * Options shared by the {@code ctl} commands, with helpers that send requests to the placement
+ * driver and print the responses.
+ */
 final class PdQuestions {
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
@@ -33,10 +36,10 @@ final class PdQuestions {
   private CommandSpec spec;
 
   /**
-   * Asks and prints.
+   * Sends a GET request and prints the response.
    *
-   * @param path under {@code /pd/api/v1}
-   * @param absent what to say if there is no such thing
+   * @param path the path relative to {@code /pd/api/v1}
+   * @param absent the error message if the response is empty
    */
   int print(String path, String absent, Function<JsonNode, Table> table) {
     JsonNode answer = ask(path);
@@ -46,7 +49,7 @@ final class PdQuestions {
     return print(answer, table);
   }
 
-  /** Prints what was found, as asked for. */
+  /** Prints a response as a table, or as JSON if {@code --json} was given. */
   int print(JsonNode answer, Function<JsonNode, Table> table) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
@@ -63,10 +66,10 @@ final class PdQuestions {
   }
 
   /**
-   * Changes something and prints what was said. Sent once: who could not carry it out to its end
-   * cannot always say whether it happened. But it is not sent before somebody leads.
+   * Waits for a leader, sends a change request and prints the response. The request is not retried,
+   * because a failed request may still have been applied.
    *
-   * @param body JSON; null: none
+   * @param body the JSON body, or null for none
    */
   int change(String method, String path, String body) {
     JsonNode said = pd.change(method, path, body);
@@ -76,7 +79,7 @@ final class PdQuestions {
     return 0;
   }
 
-  /** A sentence as it is, and what has no sentence field by field. */
+  /** Formats a response for display: a string unchanged, and an object as a list of its fields. */
   private static String inWords(JsonNode said) {
     if (said.isTextual()) {
       return said.asText();
@@ -90,12 +93,12 @@ final class PdQuestions {
     return fields.toString();
   }
 
-  /** How a client reaches the cluster. */
+  /** Returns the options for connecting a client to the cluster. */
   ClientOptions client() {
     return pd.clientOptions();
   }
 
-  /** How stores are called. */
+  /** Returns the transport options for RPCs to stores. */
   GrpcTransportOptions transport() {
     return pd.tls().transport();
   }
@@ -104,7 +107,7 @@ final class PdQuestions {
     return pd.get(path);
   }
 
-  /** A name or key as a part of a path or of a query. */
+  /** URL-encodes a name or key for use in a path or query string. */
   static String encoded(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }

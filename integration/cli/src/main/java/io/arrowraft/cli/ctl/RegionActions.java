@@ -6,7 +6,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** More questions about regions. */
+/** Subcommands of {@code ctl region} that list unhealthy, top or adjacent regions. */
 final class RegionActions {
   private RegionActions() {}
 

@@ -25,14 +25,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Asks the leaders of regions what they hold; where a region has moved, once more for a while. */
+/**
+ * Queries region leaders for MVCC information. Retries for a limited time after a region error,
+ * such as when the region has moved.
+ */
 final class RegionHistory implements AutoCloseable {
   private static final RpcMethod<MvccGetByKeyRequest, MvccGetByKeyResponse> BY_KEY =
       RpcMethods.of(TikvGrpc.getMvccGetByKeyMethod());
   private static final RpcMethod<MvccGetByStartTsRequest, MvccGetByStartTsResponse> BY_START =
       RpcMethods.of(TikvGrpc.getMvccGetByStartTsMethod());
 
-  /** A region is read from end to end for a transaction. */
+  /** The RPC timeout. It is long because a lookup by transaction scans the whole region. */
   private static final Duration BOUND = Duration.ofSeconds(60);
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -47,10 +50,10 @@ final class RegionHistory implements AutoCloseable {
     this.stores = new GrpcRpcClient("ctl", pd.transport());
   }
 
-  /** A key and what its region holds of it. */
+  /** A key with its region and MVCC information. */
   record Found(long region, ByteString key, MvccInfo info) {}
 
-  /** What there is of a key. */
+  /** Returns the MVCC information of a key. */
   Found of(ByteString key, Supplier<JsonNode> region) {
     return patiently(
         region,
@@ -67,7 +70,7 @@ final class RegionHistory implements AutoCloseable {
         });
   }
 
-  /** A key that a transaction has locked or written, if the region has one. */
+  /** Returns a key in the region that the transaction has locked or written, if there is one. */
   Optional<Found> ofTransaction(long startTs, Supplier<JsonNode> region) {
     return patiently(
         region,

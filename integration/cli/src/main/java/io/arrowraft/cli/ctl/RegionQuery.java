@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Regions by id, by key, of a store, or all in key order. */
+/** Shows regions by id, key or store, or all regions in key order. */
 @Command(
     name = "region",
     mixinStandardHelpOptions = true,

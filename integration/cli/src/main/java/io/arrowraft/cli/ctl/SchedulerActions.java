@@ -8,11 +8,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Commands on the placement driver's schedulers. */
+/** Subcommands that manage the placement driver's schedulers. */
 final class SchedulerActions {
   private SchedulerActions() {}
 
-  /** Of a scheduler that has a name. */
+  /** Base class of commands that take a scheduler name. */
   private abstract static class OfOne implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the scheduler.")
     String name;
@@ -24,7 +24,7 @@ final class SchedulerActions {
     }
   }
 
-  /** Of a scheduler, and of stores that it is about. */
+  /** Base class of commands that take a scheduler name and optional store ids. */
   private abstract static class OfStores extends OfOne {
     @Parameters(
         arity = "0..*",

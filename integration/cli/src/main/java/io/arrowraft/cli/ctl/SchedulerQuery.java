@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** The schedulers. */
+/** Shows the placement driver's schedulers. */
 @Command(
     name = "scheduler",
     mixinStandardHelpOptions = true,

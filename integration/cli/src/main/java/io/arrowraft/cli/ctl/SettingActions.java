@@ -47,7 +47,7 @@ final class SettingActions {
     }
   }
 
-  /** The arguments that both commands have. */
+  /** Base class with the arguments shared by {@code set} and {@code reset}. */
   abstract static class Change implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "SETTING", description = "Such as gc.gc-life-time.")
     private String setting;
@@ -81,7 +81,10 @@ final class SettingActions {
       return pd.change("POST", "/config", body(setting, value));
     }
 
-    /** Stores are independent: one that fails does not prevent the change on the others. */
+    /**
+     * Sends the change to each selected store. A failure on one store does not prevent the change
+     * on the others.
+     */
     private int sendToStores(String key, JsonNode value) {
       ObjectNode results = JsonNodeFactory.instance.objectNode();
       List<String> failures = new ArrayList<>();

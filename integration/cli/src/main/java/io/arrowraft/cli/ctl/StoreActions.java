@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands on stores. */
+/** Subcommands that manage stores. */
 final class StoreActions {
   private StoreActions() {}
 

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** The stores, or one of them. */
+/** Shows all stores, or a single store. */
 @Command(
     name = "store",
     mixinStandardHelpOptions = true,

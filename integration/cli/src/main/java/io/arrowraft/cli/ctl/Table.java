@@ -5,7 +5,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows under headings, each column as wide as its widest cell. */
+/** A plain-text table with headings. Each column is as wide as its widest cell. */
 final class Table {
   private static final String EMPTY = "-";
 

@@ -12,7 +12,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that shows what a timestamp says; asks nobody. */
+/** Decodes a timestamp into its physical and logical parts. Does not contact the cluster. */
 @Command(
     name = "tso",
     mixinStandardHelpOptions = true,

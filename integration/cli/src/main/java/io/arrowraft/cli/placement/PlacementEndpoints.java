@@ -59,7 +59,7 @@ public final class PlacementEndpoints {
     return ClientOptions.of(String.join(",", addresses)).withSecurity(tls.security());
   }
 
-  /** Whether the user gave {@code --pd}. */
+  /** Returns whether {@code --pd} was given explicitly. */
   public boolean isExplicit() {
     return spec.commandLine().getParseResult().hasMatchedOption("--pd");
   }

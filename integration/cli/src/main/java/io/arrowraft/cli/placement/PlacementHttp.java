@@ -11,23 +11,23 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** HTTP client of the placement driver: one question, or one wish, and its answer. */
+/** Sends single HTTP requests to the placement driver. */
 public final class PlacementHttp {
   private static final Duration CONNECT_BOUND = Duration.ofSeconds(3);
   private static final Duration ANSWER_BOUND = Duration.ofSeconds(30);
   private static final String PATH = "/pd/api/v1";
 
   /**
-   * What was said.
+   * An HTTP response.
    *
-   * @param body empty: nothing
+   * @param body the response body; empty if there is none
    */
   public record Answer(int status, String body) {
     public boolean isOk() {
       return status == HttpURLConnection.HTTP_OK;
     }
 
-    /** For people: the body, or where there is none the status. */
+    /** Returns a human-readable message: the body, or the status code if the body is empty. */
     public String words() {
       String text = body.strip();
       return text.isEmpty() ? "status " + status : text;
@@ -36,15 +36,16 @@ public final class PlacementHttp {
 
   private PlacementHttp() {}
 
-  /** Asks. */
+  /** Sends a GET request. */
   public static Answer get(ClientTlsOptions tls, String address, String path) throws IOException {
     return send(open(tls, address, path), "GET", null);
   }
 
   /**
-   * Has something changed. Sent once, also where the connection breaks before an answer.
+   * Sends a change request. It is not retried, even if the connection breaks before the response
+   * arrives.
    *
-   * @param body JSON; null: none
+   * @param body the JSON body, or null for none
    */
   public static Answer change(
       ClientTlsOptions tls, String address, String method, String path, String body)
@@ -68,7 +69,7 @@ public final class PlacementHttp {
     }
     byte[] bytes = body == null ? new byte[0] : body.getBytes(StandardCharsets.UTF_8);
     connection.setDoOutput(true);
-    // What streams is not sent again by the JDK.
+    // Streaming mode prevents the JDK from silently resending the request.
     connection.setFixedLengthStreamingMode(bytes.length);
     try (OutputStream out = connect(connection).getOutputStream()) {
       out.write(bytes);

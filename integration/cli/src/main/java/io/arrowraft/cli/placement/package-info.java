@@ -1,5 +1,5 @@
 /**
- * HTTP to the placement driver, for commands that ask once and end: a connection for each question,
- * and nothing loaded that it does without.
+ * A lightweight HTTP client of the placement driver for short-lived commands. It opens a connection
+ * per request and loads only the classes that it needs.
  */
 package io.arrowraft.cli.placement;

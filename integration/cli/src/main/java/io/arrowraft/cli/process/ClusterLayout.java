@@ -7,15 +7,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Layout of a local cluster: where its processes live.
+ * The data directories and ports of a local cluster's processes.
  *
- * @param data root of the data directories
- * @param stores how many stores
- * @param placementDrivers how many members the placement driver has; 0: as many as the data says
- * @param ports where they listen
+ * @param data the root of the data directories
+ * @param stores the number of stores
+ * @param placementDrivers the number of placement driver members, or 0 to use the number recorded
+ *     in the data directory
+ * @param ports the ports to listen on
  */
 public record ClusterLayout(Path data, int stores, int placementDrivers, LocalPorts ports) {
-  /** Where a cluster's data are if nobody says so: in the folder where it is started. */
+  /** The default data directory, relative to the working directory. */
   public static final String USUAL_DATA = "arrowraft-data";
 
   private static final String HOST = "127.0.0.1";
@@ -67,7 +68,7 @@ public record ClusterLayout(Path data, int stores, int placementDrivers, LocalPo
     return HOST + ":" + (ports.status() + store - 1);
   }
 
-  /** What the group knows a member by. */
+  /** Returns a member's name in the placement driver group. */
   public String pdName(int member) {
     return "pd-" + member;
   }
@@ -77,8 +78,9 @@ public record ClusterLayout(Path data, int stores, int placementDrivers, LocalPo
   }
 
   /**
-   * What people call a store: by the id that the placement driver has given it, as {@code store
-   * list} and {@code store drain} do. Directories are made before there is one.
+   * Returns a store's display name. It uses the id assigned by the placement driver, as {@code
+   * store list} and {@code store drain} do. Directories are created before an id is assigned, so
+   * until then the store is named by its directory.
    */
   public String storeName(int store) {
     return DataDirectory.ownerOf(storeData(store))

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Starts the processes of a local cluster side by side, keeps each running by itself, and stops
- * them as one.
+ * Starts the processes of a local cluster concurrently, supervises each one independently, and
+ * stops them together.
  */
 public final class ClusterSupervisor implements AutoCloseable {
   private static final Duration STOP_BOUND = Duration.ofSeconds(15);
@@ -35,7 +35,7 @@ public final class ClusterSupervisor implements AutoCloseable {
     ClusterConfig of(int stores, int placementDrivers);
   }
 
-  /** The first placement driver's name here; those of the others begin with it. */
+  /** The process name of the first placement driver, and the name prefix of the others. */
   private static final String PD = "pd";
 
   private static final String COLUMNAR = ColumnarLabel.KEY + "=" + ColumnarLabel.VALUE;
@@ -57,9 +57,9 @@ public final class ClusterSupervisor implements AutoCloseable {
   private boolean stopping;
 
   /**
-   * @param labels of the stores, which take turns with them; empty: none
-   * @param security that each process is given
-   * @param out where news for the user go
+   * @param labels label sets, assigned to the stores round-robin; may be empty
+   * @param security the TLS configuration passed to each process
+   * @param out receives status messages for the user
    */
   public ClusterSupervisor(
       ClusterLayout layout,
@@ -77,11 +77,11 @@ public final class ClusterSupervisor implements AutoCloseable {
   }
 
   /**
-   * Returns once the cluster serves. A store that takes longer than the others, or has to be tried
-   * several times, does not hold them up.
+   * Starts the cluster and returns once it is serving. A store that starts slowly or needs several
+   * attempts does not delay the other stores.
    *
-   * @param columnar stores for analytics that there should be at least, besides the others
-   * @throws IllegalStateException with the words of a process that refused to start
+   * @param columnar the minimum number of columnar stores, in addition to the regular stores
+   * @throws IllegalStateException with the process's error message, if a process fails to start
    */
   public void start(int columnar) throws IOException, InterruptedException {
     pds = PdMembership.open(layout);
@@ -121,7 +121,7 @@ public final class ClusterSupervisor implements AutoCloseable {
     openControl();
   }
 
-  /** Says that the cluster is ready, and where. */
+  /** Prints that the cluster is ready, with its addresses. */
   public void announce() {
     say("ready: pd %s", pdAddresses());
     say(
@@ -130,7 +130,10 @@ public final class ClusterSupervisor implements AutoCloseable {
     security.instructions().forEach(this::say);
   }
 
-  /** Stores can be added to a cluster without it too, by starting them by hand. */
+  /**
+   * Opens the control socket. A failure is not fatal, because stores can also be added by starting
+   * them manually.
+   */
   private void openControl() {
     try {
       control = ControlSocket.open(layout.data(), this::obey);
@@ -157,7 +160,7 @@ public final class ClusterSupervisor implements AutoCloseable {
     }
   }
 
-  /** One at a time, since there is one thread of control. */
+  /** Adds and starts a store. Calls never overlap, because there is a single control thread. */
   private String addStore(String itsLabels) throws IOException, InterruptedException {
     int number = roster.next(layout.stores());
     roster.add(number, itsLabels);
@@ -178,9 +181,10 @@ public final class ClusterSupervisor implements AutoCloseable {
     return "%s serves at %s".formatted(layout.storeName(number), layout.storeAddress(number));
   }
 
-  /** A store that was drained: it stops and does not come back. */
+  /** Stops a drained store and ensures that it is not started again. */
   private String forgetStore(String address) throws IOException, InterruptedException {
-    // Among all that there ever were: it may have noticed by itself, and be gone already.
+    // Search all stores that ever existed, because this one may have detected its removal and
+    // exited already.
     for (int number = 1; number < roster.next(layout.stores()); number++) {
       if (layout.storeAddress(number).equals(address)) {
         roster.remove(number);
@@ -206,15 +210,15 @@ public final class ClusterSupervisor implements AutoCloseable {
     return null;
   }
 
-  /** Waits until {@link #close}; the exit code of the whole. */
+  /** Blocks until {@link #close} has stopped the cluster, and returns the exit code. */
   public int awaitEnd() throws InterruptedException {
     stopped.await();
     return 0;
   }
 
   /**
-   * Stops all stores at once, none of which hands anything over, then the placement drivers.
-   * Idempotent; callable from a shutdown hook.
+   * Stops all stores concurrently, without leadership transfers, and then the placement drivers.
+   * Idempotent, and safe to call from a shutdown hook.
    */
   @Override
   public void close() {
@@ -249,7 +253,10 @@ public final class ClusterSupervisor implements AutoCloseable {
     }
   }
 
-  /** Those that begin together need one another before they serve, and a newcomer all of them. */
+  /**
+   * Starts the initial members together, because they need each other to serve. Members that join
+   * later are started afterwards, because they need the initial members.
+   */
   private void startPlacementDrivers() throws InterruptedException {
     List<SupervisedProcess> together = new ArrayList<>();
     for (int member = 1; member <= pds.began(); member++) {
@@ -264,7 +271,10 @@ public final class ClusterSupervisor implements AutoCloseable {
     }
   }
 
-  /** A member that refuses, such as one that has lost its data, does not keep the others down. */
+  /**
+   * Waits for the members to start. A member that fails to start, for example because it lost its
+   * data, is tolerated if a majority is serving.
+   */
   private void awaitMajority(List<SupervisedProcess> members) throws InterruptedException {
     int serving = 0;
     IllegalStateException refusal = null;
@@ -352,7 +362,10 @@ public final class ClusterSupervisor implements AutoCloseable {
         name, jvmOptions(PdSettings.jvmSizes(config.pd())), arguments, layout.pdData(member));
   }
 
-  /** Such a member joins anew, as soon as what it was before has been removed from the group. */
+  /**
+   * Returns whether a member's data directory is empty while another member has data. Such a member
+   * rejoins as a new member once its old identity has been removed from the group.
+   */
   private boolean hasLostItsData(int member) {
     return !DataDirectory.isUsed(layout.pdData(member))
         && IntStream.rangeClosed(1, pds.began())
@@ -372,7 +385,7 @@ public final class ClusterSupervisor implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
-  /** Of all placement drivers, as clients take them. */
+  /** Returns the comma-separated addresses of all placement drivers, as clients expect them. */
   public String pdAddresses() {
     return IntStream.rangeClosed(1, pds.members())
         .mapToObj(layout::pdAddress)
@@ -414,7 +427,7 @@ public final class ClusterSupervisor implements AutoCloseable {
     return roster.labels(store, labels.isEmpty() ? "" : labels.get((store - 1) % labels.size()));
   }
 
-  /** A store that found itself removed from the cluster: it is done, and the others go on. */
+  /** Retires a store that detected its removal from the cluster. The other stores keep running. */
   private void retire(int number) {
     String name = "store-" + number;
     if (forget(name) == null) {

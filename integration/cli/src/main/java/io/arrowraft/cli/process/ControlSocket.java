@@ -14,9 +14,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.UnaryOperator;
 
 /**
- * By which other commands talk to a running {@code up}: a socket in its data directory, so that who
- * may write there may ask. One line is asked, one line is answered; an answer that begins with
- * {@code error: } is a refusal.
+ * The Unix domain socket through which other commands control a running {@code up}. It is in the
+ * data directory, so file permissions control access. A request and its response are one line each,
+ * and a response that starts with {@code error: } is an error.
  */
 public final class ControlSocket implements AutoCloseable {
   private static final String NAME = "up.sock";
@@ -33,14 +33,16 @@ public final class ControlSocket implements AutoCloseable {
   }
 
   /**
-   * Listens until it is closed.
+   * Opens the socket and serves requests until it is closed.
    *
-   * @param answers what is said to a line; what it throws is told as a refusal
-   * @throws IOException if the system has no such sockets, or the path is too long for one
+   * @param answers maps a request line to its response; an exception is returned as an error
+   *     response
+   * @throws IOException if Unix domain sockets are unsupported or the path is too long
    */
   static ControlSocket open(Path data, UnaryOperator<String> answers) throws IOException {
     Path path = data.resolve(NAME);
-    // Of a process that was killed: whoever runs here holds the directories of the nodes.
+    // An existing socket file was left by a killed process, since the running cluster holds the
+    // nodes' directories.
     Files.deleteIfExists(path);
     ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     try {
@@ -58,9 +60,9 @@ public final class ControlSocket implements AutoCloseable {
   }
 
   /**
-   * Asks the {@code up} that runs over a directory.
+   * Sends a request to the {@code up} process of a data directory and returns the response.
    *
-   * @throws IllegalStateException if none runs there, or it refuses
+   * @throws IllegalStateException if no such process is running or it returns an error
    */
   public static String ask(Path data, String line) throws IOException {
     try (SocketChannel channel =
@@ -90,7 +92,7 @@ public final class ControlSocket implements AutoCloseable {
           caller.write(StandardCharsets.UTF_8.encode(answer(line) + "\n"));
         }
       } catch (IOException broken) {
-        // A caller that went away, or the end of this socket, which ends the loop.
+        // The client disconnected, or this socket was closed, which ends the loop.
         continue;
       }
     }

@@ -4,13 +4,12 @@ import io.arrowraft.pd.client.PdException;
 import io.arrowraft.storage.engine.EngineException;
 
 /**
- * Exit of a process that cannot go on, for its supervisor and for people.
+ * The exit code and message of a process that cannot continue, for its supervisor and for the user.
  *
- * @param code 3 for a fault of the program, 4 when the disk failed, 5 when it is full, 6 when
- *     stored data is damaged, 7 when the store has been removed from the cluster, which is no
- *     failure: it is done and is not to be started again; 8 when its data directory has lost synced
- *     data, so that it must be replaced
- * @param text what happened, to which directory, and what to do about it
+ * @param code 3 for an internal error, 4 for a disk failure, 5 for a full disk, 6 for data
+ *     corruption, 7 if the store was removed from the cluster (not a failure, but it must not be
+ *     restarted), or 8 if the data directory has lost synced data and the node must be replaced
+ * @param text describes what happened, the affected directory and the remedy
  */
 public record FatalExit(int code, String text) {
   private static final int CAUSES_MAX = 16;
@@ -23,14 +22,14 @@ public record FatalExit(int code, String text) {
   public static final int DATA_LOST = 8;
 
   /**
-   * Whether a process ended with an explanation of what is wrong with its words or surroundings (a
-   * port in use, a directory of another cluster), so that trying again changes nothing.
+   * Returns whether an exit code indicates a problem with the arguments or the environment, such as
+   * a port in use or another cluster's directory, which a restart would not fix.
    */
   static boolean isRefusal(int code) {
     return code == 1 || code == 2;
   }
 
-  /** The end that this failure asks for. */
+  /** Maps a failure to its exit code and message. */
   public static FatalExit of(String component, Throwable failure) {
     PdException refusal = cause(failure, PdException.class);
     if (refusal != null && refusal.code() == PdException.Code.STORE_REMOVED) {
@@ -58,7 +57,7 @@ public record FatalExit(int code, String text) {
             + (remedy.isEmpty() ? "" : "; what to do: " + remedy));
   }
 
-  /** The end of a store that was drained. */
+  /** Returns the exit of a store that was drained and removed from the cluster. */
   public static FatalExit removed(PdException refusal) {
     return new FatalExit(STORE_REMOVED, "stopped for good: " + refusal.getMessage());
   }

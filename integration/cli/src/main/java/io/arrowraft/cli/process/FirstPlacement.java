@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 
-/** The placement of replicas that {@code up} sees to before it says "ready". */
+/** Sets up the initial replica placement before {@code up} reports that the cluster is ready. */
 final class FirstPlacement {
   private static final Duration BOUND = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -23,8 +23,8 @@ final class FirstPlacement {
   }
 
   /**
-   * Waits until a new cluster's region has the voters that so many stores allow; whether it has in
-   * time.
+   * Waits until the first region of a new cluster has as many voters as the number of stores
+   * allows. Returns false on timeout.
    */
   boolean awaitVoters(int stores) throws IOException, InterruptedException {
     int wanted = Math.min(stores, get("/config").at("/replication/max-replicas").asInt());
@@ -39,7 +39,7 @@ final class FirstPlacement {
   }
 
   /**
-   * Asks for a columnar learner of every region, unless somebody has said which regions get one.
+   * Adds a rule that gives every region a columnar learner, unless a columnar rule already exists.
    */
   void askForLearners() throws IOException, InterruptedException {
     if (get("/config/rules/group/" + ColumnarRules.GROUP).isEmpty()) {
@@ -54,7 +54,7 @@ final class FirstPlacement {
         .count();
   }
 
-  /** Outlasts an election. */
+  /** Sends a GET request, retrying during a leader election. */
   private JsonNode get(String path) throws IOException, InterruptedException {
     long until = System.nanoTime() + BOUND.toNanos();
     PlacementHttp.Answer answer = PlacementHttp.get(tls, pd, path);

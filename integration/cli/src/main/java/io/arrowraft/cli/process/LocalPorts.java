@@ -3,29 +3,30 @@ package io.arrowraft.cli.process;
 import io.arrowraft.runtime.SharedDefaults;
 
 /**
- * The first port of each kind of process in a local cluster; further processes have those that
- * follow.
+ * The first port of each kind of process in a local cluster. Additional processes use consecutive
+ * ports.
  *
- * @param pd of the placement drivers
- * @param store of the stores
- * @param status of the stores' status endpoints
+ * @param pd the first placement driver port
+ * @param store the first store port
+ * @param status the first port of the stores' status endpoints
  */
 public record LocalPorts(int pd, int store, int status) {
-  /** The ports that operators of such clusters know. */
+  /** The conventional default ports. */
   private static final LocalPorts USUAL =
       new LocalPorts(SharedDefaults.PD_PORT, SharedDefaults.STORE_PORT, SharedDefaults.STATUS_PORT);
 
-  /** Above room for five placement drivers, and for sixteen stores. */
+  /** Port offsets that leave space for five placement drivers and sixteen stores. */
   private static final int STORE_DISTANCE = 10;
 
   private static final int STATUS_DISTANCE = 20;
 
   /**
-   * Chooses what was not given: the usual ports beside the usual placement driver, else ports near
-   * it, so that clusters whose placement drivers are apart never meet.
+   * Fills in unspecified ports. With the default placement driver port, the other ports also have
+   * their defaults. Otherwise they are derived from the placement driver port, so that clusters
+   * whose placement driver ports are far enough apart never conflict.
    *
-   * @param store null: to be chosen
-   * @param status null: to be chosen
+   * @param store the first store port, or null to derive it
+   * @param status the first status port, or null to derive it
    */
   public static LocalPorts of(int pd, Integer store, Integer status) {
     int chosen = pd == USUAL.pd() ? USUAL.store() : pd + STORE_DISTANCE;

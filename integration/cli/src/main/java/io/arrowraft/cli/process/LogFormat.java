@@ -12,9 +12,9 @@ import org.apache.logging.log4j.core.config.Configurator;
 
 /** Format in which a server process writes its log. */
 public enum LogFormat {
-  /** One line for each event, for people. */
+  /** One human-readable line per event. */
   text("log4j2-process.xml"),
-  /** One JSON object on a line for each event, for programs. */
+  /** One JSON object per line and event, for machine processing. */
   json("log4j2-process-json.xml");
 
   private final String configuration;
@@ -23,7 +23,7 @@ public enum LogFormat {
     this.configuration = configuration;
   }
 
-  /** From now on this process logs so, into {@code logs} in its data directory. */
+  /** Reconfigures this process to log in this format to {@code logs} in its data directory. */
   public void apply(Path dataDirectory) {
     if (System.getProperty("arrowraft.log.dir") == null) {
       Path logs = dataDirectory.resolve(DataDirectory.TEXT_LOGS);

@@ -10,12 +10,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.Properties;
 
 /**
- * Set of placement drivers that a cluster's data belongs to: those that began together, and those
- * that have joined since. Kept beside the data, since a member that begins and a member that joins
- * are started with different words.
+ * The placement driver members of a local cluster: the initial members and any that joined later.
+ * It is persisted in the data directory, because initial and joining members are started with
+ * different arguments.
  *
- * @param began how many began together, pd-1 and so on
- * @param members how many there are
+ * @param began the number of initial members, starting with pd-1
+ * @param members the total number of members
  */
 record PdMembership(int began, int members) {
   private static final String FILE = "placement-drivers";
@@ -23,10 +23,11 @@ record PdMembership(int began, int members) {
   private static final String MEMBERS = "members";
 
   /**
-   * What the data says, grown to what is asked for.
+   * Loads the recorded membership, extends it to the requested size, and saves it.
    *
-   * @param layout how many are asked for; 0: as many as there are, or one
-   * @throws IllegalArgumentException if fewer are asked for than there are
+   * @param layout specifies the requested number of members; 0 means the recorded number, or one
+   *     for a new cluster
+   * @throws IllegalArgumentException if fewer members are requested than exist
    */
   static PdMembership open(ClusterLayout layout) throws IOException {
     Path file = layout.data().resolve(FILE);

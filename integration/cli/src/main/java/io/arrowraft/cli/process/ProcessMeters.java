@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
 
 /** The metrics of a server process. */
 public final class ProcessMeters {
-  /** Times whose distribution is shown, not only their sum. */
+  /** The timers that are exported as histograms, not only as sums. */
   private static final List<String> BUCKETED =
       List.of(
           "grpc.server.processing.duration",
@@ -30,7 +30,9 @@ public final class ProcessMeters {
           "arrowraft_coprocessor_freshness_seconds",
           "arrowraft_engine_synced_write_seconds");
 
-  /** Bounds of the buckets of times: few, since each method of each service has its own. */
+  /**
+   * Histogram bucket boundaries. There are few, because every RPC method has a separate histogram.
+   */
   private static final double[] BUCKETS_NANOS =
       LongStream.of(1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 5_000)
           .mapToDouble(millis -> Duration.ofMillis(millis).toNanos())
@@ -38,12 +40,12 @@ public final class ProcessMeters {
 
   private ProcessMeters() {}
 
-  /** A new registry that Prometheus can scrape, with what the JVM says of itself. */
+  /** Creates a Prometheus registry that includes the JVM's metrics. */
   public static Telemetry prometheus() {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     registry.config().meterFilter(buckets());
     new JvmMemoryMetrics().bindTo(registry);
-    // Listens to the JVM's collectors for as long as the process lives.
+    // Never closed: it listens to GC notifications for the lifetime of the process.
     new JvmGcMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     new ClassLoaderMetrics().bindTo(registry);

@@ -11,17 +11,21 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** One child process: a sub-command of this program in a JVM of its own. */
+/** A child process that runs a subcommand of this application in a separate JVM. */
 final class ServerProcess {
-  /** What a child prints, alone on a line, once it serves. */
+  /** The line that a child prints once it is serving. */
   static final String READY = "ready";
 
   /**
-   * By which the launcher passes on the JVM's option for the archive of classes, if there is one.
+   * The system property in which the launcher passes the JVM option for the class archive, if there
+   * is one.
    */
   private static final String ARCHIVE_OPTION = "arrowraft.archive";
 
-  /** Options that the user adds to the JVM of every child, after ours so that they win. */
+  /**
+   * The environment variable with user-supplied JVM options for every child. They follow the
+   * default options so that they take precedence.
+   */
   private static final String USER_OPTIONS = "ARROWRAFT_SERVER_JAVA_OPTIONS";
 
   private final String name;
@@ -50,7 +54,7 @@ final class ServerProcess {
     return process.pid();
   }
 
-  /** Starts the process; {@link #ready} tells when it serves. */
+  /** Starts the process. {@link #ready} completes once it is serving. */
   void start() throws IOException {
     LocalFiles.createPrivateDirectories(logDirectory);
     process = new ProcessBuilder(command()).redirectErrorStream(true).start();
@@ -59,19 +63,23 @@ final class ServerProcess {
     reader.start();
   }
 
-  /** Completes when the child serves; fails with its last words if it ends before. */
+  /**
+   * Returns a future that completes when the child is serving, or fails with its last line of
+   * output if it exits first.
+   */
   CompletableFuture<Void> ready() {
     return ready;
   }
 
-  /** Waits for the end; the exit code. */
+  /** Waits for the process to exit and returns its exit code. */
   int awaitExit() throws InterruptedException {
     return process.waitFor();
   }
 
   /**
-   * Closes the child's standard input, which tells it that its parent ends. One that does not serve
-   * yet has nothing to bring to an end, and does not listen.
+   * Closes the child's standard input to signal that the parent is stopping. A child that is not
+   * serving yet is terminated instead, because it does not watch its input and has nothing to shut
+   * down.
    */
   void endInput() {
     if (!ready.isDone()) {
@@ -81,15 +89,15 @@ final class ServerProcess {
     try {
       process.getOutputStream().close();
     } catch (IOException gone) {
-      // It has ended already: just what is wanted.
+      // The process has already exited, which is the goal.
       return;
     }
   }
 
   /**
-   * Waits until the process has ended, and ends it by force after {@code bound}.
+   * Waits for the process to exit, and kills it after {@code bound}.
    *
-   * @param asked whether it has been asked to end; if not, it is asked here
+   * @param asked whether a stop has already been requested; if not, this method requests one
    */
   void stop(Duration bound, boolean asked) throws InterruptedException {
     if (!process.isAlive()) {

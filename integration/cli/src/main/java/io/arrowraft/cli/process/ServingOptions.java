@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Options that every server process has, and what they come to. */
+/** Command line options shared by all server processes, and the logic that applies them. */
 public final class ServingOptions {
   @Option(
       names = "--log-format",
@@ -126,15 +126,15 @@ public final class ServingOptions {
   }
 
   /**
-   * Completes when the process that runs the whole cluster has ended or stops it: then there is
-   * nobody to hand anything over to.
+   * Returns a future that completes when the supervising process exits or stops the whole cluster.
+   * In that case, no node remains to take over leadership.
    */
   public CompletableFuture<Void> clusterStops() {
     return clusterStops;
   }
 
   /**
-   * Serves until there is a reason to stop.
+   * Serves until the process must stop.
    *
    * @see ServingProcess#serve
    */

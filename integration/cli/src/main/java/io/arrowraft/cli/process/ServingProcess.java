@@ -12,18 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life of a server process after its node has started: says so, waits for a reason to stop,
- * stops.
+ * The lifecycle of a server process after its node has started: reports readiness, waits for a stop
+ * condition, and shuts down.
  */
 public final class ServingProcess {
   private static final Logger LOG = LoggerFactory.getLogger(ServingProcess.class);
 
   private ServingProcess() {}
 
-  /**
-   * Ends this process at once: a node that met a fault may not run one instruction more than it
-   * must.
-   */
+  /** Halts the process immediately, because a node must not keep running after a fatal error. */
   public static void onFault(String component, Throwable cause) {
     LOG.atError().addKeyValue("component", component).setCause(cause).log("fatal fault, stopping");
     FatalExit exit = FatalExit.of(component, cause);
@@ -32,18 +29,19 @@ public final class ServingProcess {
     Runtime.getRuntime().halt(exit.code());
   }
 
-  /** Changes what this process logs: {@code debug}, {@code info} and so on. */
+  /** Sets the log level of this process, such as {@code debug} or {@code info}. */
   public static void setLogLevel(String level) {
     Configurator.setRootLevel(Level.toLevel(level, Level.INFO));
   }
 
   /**
-   * Serves until a signal comes, or, where asked for, until standard input ends.
+   * Serves until a signal arrives or, optionally, until standard input is closed.
    *
-   * @param node closed before this process ends
-   * @param parentEnded completed here when standard input ends; empty: nobody looks at it
-   * @param end completed when the node has nothing left to do: it is closed, and the process ends
-   *     with that code and text
+   * @param node closed before this process exits
+   * @param parentEnded completed by this method when standard input is closed; if empty, standard
+   *     input is not watched
+   * @param end completes when the node has finished; the node is then closed and the process exits
+   *     with the given code and message
    */
   static int serve(
       AutoCloseable node,
@@ -87,7 +85,7 @@ public final class ServingProcess {
   private static void awaitEndOfInput(CompletableFuture<Void> ended) {
     try (InputStream input = System.in) {
       while (input.read() >= 0) {
-        // Whatever a parent writes means that it is there.
+        // Discard the input. Only the end of the stream matters.
         continue;
       }
     } catch (IOException broken) {

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Record of how the stores of a local cluster differ from those that {@code up} was asked for:
- * stores that were added while it ran, and stores that were drained and do not come back. Kept in
- * the data directory. For use by several threads.
+ * Records how the stores of a local cluster differ from the set given to {@code up}: stores that
+ * were added while it ran, and stores that were drained and must not be restarted. Persisted in the
+ * data directory. Thread-safe.
  */
 final class StoreRoster {
   private static final String NAME = "stores.txt";
@@ -19,7 +19,7 @@ final class StoreRoster {
 
   private final Path file;
 
-  /** Labels by store, {@link #GONE} for one that is no more. */
+  /** Labels by store number, or {@link #GONE} for a removed store. */
   private final Map<Integer, String> known = new TreeMap<>();
 
   private StoreRoster(Path file) {
@@ -37,7 +37,9 @@ final class StoreRoster {
     return roster;
   }
 
-  /** The numbers of the stores to run when {@code up} is asked for {@code count}. */
+  /**
+   * Returns the numbers of the stores to run when {@code up} is started with {@code count} stores.
+   */
   synchronized List<Integer> numbers(int count) {
     List<Integer> numbers = new ArrayList<>();
     for (int number = 1; number <= count; number++) {
@@ -54,12 +56,12 @@ final class StoreRoster {
     return numbers;
   }
 
-  /** The labels that an added store was given; {@code otherwise} for any other. */
+  /** Returns the labels of an added store, or {@code otherwise} for any other store. */
   synchronized String labels(int number, String otherwise) {
     return known.getOrDefault(number, otherwise);
   }
 
-  /** A number that no store has had. */
+  /** Returns a store number that has never been used. */
   synchronized int next(int count) {
     return Math.max(count, known.keySet().stream().reduce(0, Math::max)) + 1;
   }

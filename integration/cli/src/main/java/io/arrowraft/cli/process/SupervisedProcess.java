@@ -10,18 +10,22 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One process of a local cluster that is kept running: it is started again whenever it ends, ever
- * more slowly while it does not come to serve. Whatever happens to it concerns no other process. A
- * thread of its own does all of this, until {@link #stop} or until there is nothing left to serve.
+ * Keeps one process of a local cluster running. The process is restarted whenever it exits, with
+ * exponential backoff while it fails to become ready. Its failures do not affect other processes. A
+ * dedicated thread supervises it until {@link #stop} is called or the node is removed or loses its
+ * data.
  */
 final class SupervisedProcess {
   private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
 
-  /** Above what a store grants itself for its start, so that it can say what it waited for. */
+  /**
+   * Longer than a store's own startup timeout, so that the store can report what it was waiting
+   * for.
+   */
   private static final Duration START_BOUND = Duration.ofMinutes(6);
 
-  /** After so many attempts nobody waits for the process any more; the attempts go on. */
+  /** After this many attempts, callers stop waiting for the process, but restarts continue. */
   private static final int ATTEMPTS_AWAITED = 3;
 
   private final String name;
@@ -42,9 +46,9 @@ final class SupervisedProcess {
   }
 
   /**
-   * How an attempt ended.
+   * The result of one attempt to run the process.
    *
-   * @param trouble what kept the process from serving; null if it has served
+   * @param trouble why the process did not become ready, or null if it did
    */
   private record Ending(String trouble, int code) {
     private static final int UNSTARTED = -1;
@@ -63,9 +67,9 @@ final class SupervisedProcess {
   }
 
   /**
-   * @param factory makes the process anew for each attempt
-   * @param news what a user should read
-   * @param removed called when the process says that it is never to be started again
+   * @param factory creates a new process for each attempt
+   * @param news receives status messages for the user
+   * @param removed called when the exit code shows that the process must never be restarted
    */
   SupervisedProcess(
       String name, Supplier<ServerProcess> factory, Consumer<String> news, Runnable removed) {
@@ -86,22 +90,26 @@ final class SupervisedProcess {
   }
 
   /**
-   * Whether the process serves, once that is clear; false: it is still being tried, or has been
-   * removed. Fails if the process refused its very first start, with its words; it is tried again
-   * all the same, since somebody may mend the reason. A process that has lost data fails with
-   * {@link DataLostException} and is not retried.
+   * Returns a future that completes with true once the process is serving, or with false if it is
+   * still being retried or was removed. If the first start fails with an argument or environment
+   * error, the future fails with that message, but the process is still retried in case the user
+   * fixes the cause. If the process has lost data, the future fails with {@link DataLostException}
+   * and the process is not retried.
    */
   CompletableFuture<Boolean> settled() {
     return settled;
   }
 
-  /** Ends the supervision; the process itself goes on until {@link #awaitEnd}. */
+  /** Stops supervision. The process itself keeps running until {@link #awaitEnd}. */
   synchronized void stop() {
     stopping = true;
     notifyAll();
   }
 
-  /** Tells the process that the whole cluster stops, so that it hands nothing over. */
+  /**
+   * Signals to the process that the whole cluster is stopping, so that it skips leadership
+   * transfers.
+   */
   synchronized void endWithCluster() {
     stop();
     if (current != null) {
@@ -109,7 +117,7 @@ final class SupervisedProcess {
     }
   }
 
-  /** Ends the process, by force if it takes longer than {@code bound}. */
+  /** Stops the process, and kills it if that takes longer than {@code bound}. */
   void awaitEnd(Duration bound, boolean asked) throws InterruptedException {
     ServerProcess last;
     synchronized (this) {
@@ -164,7 +172,10 @@ final class SupervisedProcess {
     }
   }
 
-  /** A process that cannot even be made, for want of memory say, is an attempt like any other. */
+  /**
+   * Runs the process once. A failure to launch it, for example due to low memory, counts as a
+   * normal attempt.
+   */
   private Ending runOnce() throws InterruptedException {
     ServerProcess process;
     try {
@@ -189,7 +200,10 @@ final class SupervisedProcess {
     return process;
   }
 
-  /** Nothing once the process serves; else what kept it from that, and the process has ended. */
+  /**
+   * Returns null once the process is serving. Otherwise returns the reason for the failure, after
+   * the process has exited.
+   */
   private String awaitServing(ServerProcess process) throws InterruptedException {
     try {
       process.ready().get(START_BOUND.toMillis(), TimeUnit.MILLISECONDS);

@@ -8,8 +8,8 @@ import me.tongfei.progressbar.ProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBarStyle;
 
 /**
- * Progress display on standard error: on a terminal a bar that moves and goes at the end, in a file
- * a line whenever nothing was said for some seconds.
+ * Displays progress on standard error. On a terminal, it shows an animated bar that is cleared on
+ * completion. Otherwise, it prints a line every few seconds.
  */
 public final class ProgressBars {
   /** Set by the launcher: whether standard error is a terminal. */
@@ -22,9 +22,9 @@ public final class ProgressBars {
   private ProgressBars() {}
 
   /**
-   * Begins to tell; closing it ends that.
+   * Starts a progress display, which ends when it is closed.
    *
-   * @param expected how many steps it will be, about; -1: nobody knows
+   * @param expected the approximate number of steps, or -1 if unknown
    */
   public static ProgressBar of(String task, long expected) {
     ProgressBarBuilder builder =
@@ -41,19 +41,22 @@ public final class ProgressBars {
     return builder.build();
   }
 
-  /** Something that takes a while, and how it ended. */
+  /** A long-running task that returns a result. */
   public interface Step<T> {
     T run() throws Exception;
   }
 
-  /** Does something of which nobody knows how long it takes. */
+  /** Runs a task of unknown duration while displaying progress. */
   public static <T> T during(String task, Step<T> step) throws Exception {
     try (ProgressBar bar = of(task, -1)) {
       return step.run();
     }
   }
 
-  /** For files: what is over within some seconds leaves no line. */
+  /**
+   * Prints progress when standard error is not a terminal. A task that finishes within a few
+   * seconds prints nothing.
+   */
   private static final class Lines implements ProgressBarConsumer {
     private final PrintStream out;
     private long last = System.nanoTime();
@@ -78,7 +81,7 @@ public final class ProgressBars {
 
     @Override
     public void close() {
-      // Nothing is left to be ended.
+      // There is nothing to close.
     }
   }
 }

@@ -1,2 +1,2 @@
-/** Progress of commands that take a while, on standard error. */
+/** Progress reporting on standard error for long-running commands. */
 package io.arrowraft.cli.progress;

@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 import me.tongfei.progressbar.ProgressBar;
 
 /**
- * The tables of TPC-H in a cluster that {@code up} runs, loaded once. A file beside the data says
- * which are whole: one whose loading was interrupted is loaded again, and one that somebody else
- * has made under such a name stays as it is.
+ * Loads the TPC-H tables once into a cluster started by {@code up}. A file in the data directory
+ * records which tables are complete. A table whose load was interrupted is reloaded, and a
+ * user-created table with the same name is left unchanged.
  */
 public final class DemoTables {
   private static final String FILE = "demo-tables";
@@ -45,9 +45,9 @@ public final class DemoTables {
   private final PrintWriter out;
 
   /**
-   * @param data directory of the whole cluster
-   * @param scale of TPC-H; tables that are there keep theirs
-   * @param out where news for the user go
+   * @param data the cluster's root data directory
+   * @param scale the TPC-H scale factor; existing tables are not reloaded at the new scale
+   * @param out receives status messages for the user
    */
   public DemoTables(ClientOptions cluster, Path data, double scale, PrintWriter out) {
     this.cluster = cluster;
@@ -56,7 +56,7 @@ public final class DemoTables {
     this.out = out;
   }
 
-  /** Returns once all tables are there. */
+  /** Loads the missing tables and returns once all tables exist. */
   public void load() throws IOException {
     try (ArrowraftClient client = connect()) {
       Properties known = read();
@@ -88,7 +88,7 @@ public final class DemoTables {
     }
   }
 
-  /** The placement driver serves, but on a busy machine it may answer late. */
+  /** Connects with retries, because the placement driver may respond slowly on a busy machine. */
   private ArrowraftClient connect() {
     ClientOptions options = cluster.withTimeouts(PATIENT);
     for (int attempt = 1; ; attempt++) {

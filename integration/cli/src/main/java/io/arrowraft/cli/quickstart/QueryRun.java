@@ -5,27 +5,27 @@ import java.util.List;
 import org.apache.spark.sql.Row;
 
 /**
- * One query as it ran.
+ * The result and statistics of one query execution.
  *
- * @param columns names of the answer's columns
- * @param rows the answer, in order
- * @param scans the reads that it was made of
- * @param took from the first word of SQL to the last row
+ * @param columns the names of the result columns
+ * @param rows the result rows, in order
+ * @param scans the table scans of the query
+ * @param took the time from submitting the SQL to receiving the last row
  */
 record QueryRun(List<String> columns, List<Row> rows, List<ScanReport> scans, Duration took) {
   /**
-   * One read of one table.
+   * Statistics of one table scan.
    *
-   * @param description what EXPLAIN says of it: columns, pushed filters and aggregates
-   * @param readTimestamp of the snapshot
-   * @param regions read
-   * @param rowsScanned by the stores
-   * @param rowsSent by the stores to Spark
+   * @param description the scan's EXPLAIN output: columns, pushed filters and pushed aggregates
+   * @param readTimestamp the snapshot timestamp
+   * @param regions the number of regions read
+   * @param rowsScanned the number of rows that the stores scanned
+   * @param rowsSent the number of rows that the stores sent to Spark
    */
   record ScanReport(
       String description, long readTimestamp, long regions, long rowsScanned, long rowsSent) {}
 
-  /** The one timestamp that all scans read. */
+  /** Returns the read timestamp, which must be the same for all scans. */
   long readTimestamp() {
     List<Long> timestamps = scans.stream().map(ScanReport::readTimestamp).distinct().toList();
     if (timestamps.size() != 1) {

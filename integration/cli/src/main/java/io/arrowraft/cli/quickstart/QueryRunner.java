@@ -15,7 +15,7 @@ import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.apache.spark.sql.execution.metric.SQLMetric;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Runs queries through Spark and looks afterwards at what their plans really did. */
+/** Runs queries through Spark and collects scan metrics from their executed plans. */
 final class QueryRunner {
   private final SparkSession spark;
 
@@ -27,7 +27,10 @@ final class QueryRunner {
     return run(sql, () -> {});
   }
 
-  /** As above; {@code beforeReading} happens after the plan, with its regions, is settled. */
+  /**
+   * Runs a query, calling {@code beforeReading} after the plan and its regions are fixed but before
+   * any rows are read.
+   */
   QueryRun run(String sql, Runnable beforeReading) {
     long start = System.nanoTime();
     Dataset<Row> query = spark.sql(sql);

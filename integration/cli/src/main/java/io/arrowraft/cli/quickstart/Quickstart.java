@@ -26,7 +26,7 @@ import me.tongfei.progressbar.ProgressBar;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 
-/** The whole path, once, on real data. */
+/** Runs the end-to-end quickstart on real data. */
 public final class Quickstart {
   private static final int STORES = 3;
   private static final int LINEITEM_REGIONS_MIN = 4;
@@ -42,8 +42,8 @@ public final class Quickstart {
   private final QuickstartOutput out;
 
   /**
-   * @param scale of TPC-H; 1 is about six million lines
-   * @param directory for the cluster's and the reference's files
+   * @param scale the TPC-H scale factor; 1 is about six million line items
+   * @param directory the directory for the cluster's data and the Parquet reference files
    */
   public Quickstart(double scale, Path directory, QuickstartOutput out) {
     this.scale = scale;
@@ -52,10 +52,10 @@ public final class Quickstart {
   }
 
   /**
-   * Runs it all.
+   * Runs the quickstart.
    *
-   * @param keep waits at the end, with everything running, until this process is told to stop
-   * @return whether every check held
+   * @param keep whether to keep everything running at the end until the process is stopped
+   * @return whether all checks passed
    */
   public boolean run(boolean keep) throws Exception {
     EmbeddedOptions options =
@@ -63,7 +63,8 @@ public final class Quickstart {
             .withStores(STORES)
             .withSplitBytes(splitBytes());
     out.section("A cluster in this process");
-    // Spark takes as long to start as all that comes before the first query.
+    // Start Spark in the background, because that takes as long as all other setup before the first
+    // query.
     FutureTask<SparkSession> starting = new FutureTask<>(Quickstart::spark);
     new Thread(starting, "spark-start").start();
     try (EmbeddedCluster cluster =
@@ -85,7 +86,10 @@ public final class Quickstart {
     }
   }
 
-  /** About 1 MiB; less where the whole of the data is so small that nothing would split. */
+  /**
+   * Returns the region split size: 1 MiB, or less if the data set is too small to split at that
+   * size.
+   */
   private long splitBytes() {
     return Math.max(96 << 10, Math.min(1 << 20, (long) (scale * 100 * (1 << 20))));
   }
@@ -103,7 +107,9 @@ public final class Quickstart {
     out.line("TPC-H at scale %s: %,d rows in 8 tables, in %.1f s", scale, rows, seconds);
   }
 
-  /** Waits until lineitem has its regions and each store leads some. */
+  /**
+   * Waits until lineitem has split into enough regions and every store leads at least one of them.
+   */
   private RangeStatistics awaitSpread(ArrowraftClient client) throws Exception {
     KeyRange range = client.await(client.tables().open(TpchTables.NAMESPACE + ".lineitem")).range();
     long end = System.nanoTime() + SPREAD_BOUND.toNanos();
@@ -158,7 +164,8 @@ public final class Quickstart {
       throws Exception {
     out.section(query.name() + ", " + query.title());
     out.sql(query.sql());
-    // From the settled plan on: to estimate sizes for it, Spark may have had rows counted.
+    // Read the counters after planning, because Spark may count rows to estimate sizes while it
+    // plans.
     AtomicReference<CoprocessorCounters.Values> before = new AtomicReference<>();
     QueryRun run =
         ProgressBars.during(
@@ -171,7 +178,10 @@ public final class Quickstart {
     return pushed;
   }
 
-  /** The total never moves, also where a region splits between the plan and its execution. */
+  /**
+   * Checks that the total balance stays constant during transfers, even if a region splits between
+   * planning and execution.
+   */
   private boolean sumWhileMoneyMoves(
       EmbeddedCluster cluster, ArrowraftClient client, SparkSession spark, QueryRunner runner)
       throws Exception {
@@ -206,7 +216,10 @@ public final class Quickstart {
     return passed;
   }
 
-  /** Asks the same of the generator's rows in Parquet, which never pass through the cluster. */
+  /**
+   * Runs the same queries on Parquet files written directly from the generator, and compares the
+   * results.
+   */
   private boolean compare(
       SparkSession spark, QueryRunner runner, Map<TpchQueries.Query, QueryRun> answers)
       throws Exception {

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.Row;
 
-/** Output of the quickstart, as the user sees it. */
+/** Formats the quickstart's console output. */
 public final class QuickstartOutput {
   private final PrintWriter out;
   private final boolean verbose;
 
   /**
-   * @param verbose whether each answer comes with how it was found
+   * @param verbose whether to print execution details with each result
    */
   public QuickstartOutput(PrintWriter out, boolean verbose) {
     this.out = out;
@@ -40,7 +40,7 @@ public final class QuickstartOutput {
     line("");
   }
 
-  /** A query's answer, and in one line what the stores did for it. */
+  /** Prints a query's result and a one-line summary of the work done by the stores. */
   void answer(QueryRun run, CoprocessorCounters.Values counted, boolean pushed) {
     table(tableOf(run));
     line(
@@ -62,7 +62,7 @@ public final class QuickstartOutput {
     }
   }
 
-  /** Whether an answer is that of the same rows in Parquet. */
+  /** Prints whether a result matches the result from Parquet. */
   void comparison(String query, QueryRun found, List<Row> expected, boolean agrees) {
     line("%-4s %2d rows, %s", query, found.rows().size(), agrees ? "the same" : "NOT the same");
     if (!agrees) {
@@ -87,7 +87,7 @@ public final class QuickstartOutput {
     }
   }
 
-  /** EXPLAIN's words, one fact a line. */
+  /** Prints a scan's EXPLAIN description, one item per line. */
   private void scan(QueryRun.ScanReport scan) {
     String[] facts = scan.description().split(", (?=pushed |read timestamp=)");
     line("scan             %s", facts[0]);

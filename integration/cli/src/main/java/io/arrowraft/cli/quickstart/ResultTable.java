@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Table of rows as people read them: names above, numbers to the right, a bounded number of lines.
+ * Formats result rows as a text table with a header, right-aligned numbers and a limited number of
+ * rows.
  */
 final class ResultTable {
   private static final int ROWS_SHOWN = 10;

@@ -2,15 +2,17 @@ package io.arrowraft.cli.quickstart;
 
 import io.arrowraft.server.coprocessor.CoprocessorCounters;
 
-/** Check that what had to run in the stores ran there, by the stores' own count. */
+/** Uses the stores' counters to verify that filters and aggregates were pushed down. */
 final class StoreEvidence {
-  /** Return flags by line states that occur in the data. */
+  /** The number of (return flag, line status) combinations in the data. */
   private static final int Q1_GROUPS = 4;
 
   private StoreEvidence() {}
 
   /**
-   * @param counted by all stores during the query
+   * Returns whether the counters show the pushdown that the query requires.
+   *
+   * @param counted the counters of all stores for the duration of the query
    */
   static boolean satisfies(
       TpchQueries.Query query, QueryRun run, CoprocessorCounters.Values counted) {

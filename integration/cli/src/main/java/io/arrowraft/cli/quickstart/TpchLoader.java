@@ -6,7 +6,7 @@ import io.arrowraft.tpch.TpchTables;
 import io.trino.tpch.TpchTable;
 import me.tongfei.progressbar.ProgressBar;
 
-/** Makes the TPC-H tables and imports their rows, which nobody else uses meanwhile. */
+/** Creates the TPC-H tables and imports their rows. The tables must not be used concurrently. */
 final class TpchLoader {
   private final ArrowraftClient client;
   private final double scale;
@@ -16,7 +16,7 @@ final class TpchLoader {
     this.scale = scale;
   }
 
-  /** Shows how far the loading of all tables is. */
+  /** Creates a progress bar for loading all tables. */
   ProgressBar progress() {
     return ProgressBars.of(
         "importing TPC-H",
@@ -24,9 +24,9 @@ final class TpchLoader {
   }
 
   /**
-   * Loads one table; how many rows it has.
+   * Loads one table and returns its row count.
    *
-   * @param bar moved on by as many
+   * @param bar advanced by the number of rows loaded
    */
   long load(TpchTable<?> table, ProgressBar bar) {
     long before = bar.getCurrent();

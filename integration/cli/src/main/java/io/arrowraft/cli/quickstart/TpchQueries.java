@@ -3,15 +3,16 @@ package io.arrowraft.cli.quickstart;
 import java.util.List;
 
 /**
- * The TPC-H queries that the quickstart asks, in the specification's words with its validation
- * parameters.
+ * The TPC-H queries that the quickstart runs, as written in the specification and with its
+ * validation parameters.
  */
 final class TpchQueries {
   /**
-   * @param name as users know it
-   * @param title what it asks
-   * @param sql with table names bare, to be resolved by the session's current namespace or views
-   * @param aggregatedInStores whether every aggregate must run next to the data
+   * @param name the query's standard name, such as Q1
+   * @param title a short description
+   * @param sql the query with unqualified table names, which are resolved by the session's current
+   *     namespace or views
+   * @param aggregatedInStores whether every aggregate must be pushed down to the stores
    */
   record Query(String name, String title, String sql, boolean aggregatedInStores) {}
 

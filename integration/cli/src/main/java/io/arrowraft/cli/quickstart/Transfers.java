@@ -21,7 +21,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Keeps moving money between random accounts, each time in one transaction. */
+/**
+ * A background workload that transfers money between random accounts, with one transaction per
+ * transfer.
+ */
 final class Transfers implements AutoCloseable {
   static final String TABLE = "bank.accounts";
   static final int ACCOUNTS = 5_000;
@@ -45,7 +48,7 @@ final class Transfers implements AutoCloseable {
     this.accounts = accounts;
   }
 
-  /** Makes the accounts; nothing moves before {@link #start}. */
+  /** Creates the accounts. No transfers run until {@link #start} is called. */
   static Transfers prepare(ArrowraftClient client) {
     TableHandle accounts =
         client
@@ -83,12 +86,12 @@ final class Transfers implements AutoCloseable {
     }
   }
 
-  /** Transfers committed so far. */
+  /** Returns the number of transfers committed so far. */
   long committed() {
     return committed.sum();
   }
 
-  /** Waits until so many transfers have committed. */
+  /** Waits until a total of {@code count} transfers have committed. */
   void await(long count) {
     long end = System.nanoTime() + STOP_BOUND.toNanos();
     while (committed.sum() < count && failure.get() == null) {
@@ -100,15 +103,19 @@ final class Transfers implements AutoCloseable {
     }
   }
 
-  /** Transfers that lost against others until their deadline, or whose outcome nobody told. */
+  /**
+   * Returns the number of transfers that kept conflicting until their deadline or whose outcome is
+   * unknown.
+   */
   long gaveUp() {
     return gaveUp.sum();
   }
 
   /**
-   * Stops and waits for what is under way.
+   * Stops the workload and waits for in-flight transfers.
    *
-   * @throws IllegalStateException if a transfer failed in a way that a healthy cluster excludes
+   * @throws IllegalStateException if a transfer failed with an error that cannot occur in a healthy
+   *     cluster
    */
   @Override
   public void close() {
@@ -148,7 +155,7 @@ final class Transfers implements AutoCloseable {
               if (available < amount) {
                 return CompletableFuture.completedFuture(false);
               }
-              // On the client's loop, where nothing may wait.
+              // This runs on the client's event loop, so it must not block.
               return accounts
                   .upsert(transaction, account(from, available - amount))
                   .thenCompose(

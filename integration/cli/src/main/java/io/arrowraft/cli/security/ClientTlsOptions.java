@@ -9,7 +9,10 @@ import java.net.URI;
 import javax.net.ssl.HttpsURLConnection;
 import picocli.CommandLine.Option;
 
-/** TLS options of a command that calls a cluster: certificates, if the cluster asks for them. */
+/**
+ * The TLS options of a command that connects to a cluster. They are needed only if the cluster uses
+ * TLS.
+ */
 public final class ClientTlsOptions {
   static final String CA = "ARROWRAFT_CA_PATH";
   static final String CERT = "ARROWRAFT_CERT_PATH";
@@ -39,7 +42,7 @@ public final class ClientTlsOptions {
       description = "Its key, in PEM and PKCS #8 (default: $" + KEY + ").")
   private String keyPath;
 
-  /** As if these files had been named. */
+  /** Creates options as if the files of {@code security} had been given on the command line. */
   static ClientTlsOptions of(SecurityOptions security) {
     ClientTlsOptions options = new ClientTlsOptions();
     options.caPath = security.caPath();
@@ -52,16 +55,16 @@ public final class ClientTlsOptions {
     return SecurityOptions.of(caPath, certPath, keyPath);
   }
 
-  /** For calls to stores. */
+  /** Returns the transport options for RPCs to stores. */
   public GrpcTransportOptions transport() {
     return GrpcTransportOptions.defaults().withSecurity(security());
   }
 
   /**
-   * A connection for one request over HTTP, not opened yet. Of the JDK's two clients this one costs
-   * a command of a moment a tenth of the processor time.
+   * Creates an unopened HTTP connection for one request. For a short-lived command, {@code
+   * HttpURLConnection} uses a tenth of the CPU time of the JDK's {@code HttpClient}.
    *
-   * @throws IllegalArgumentException if {@code address} cannot be one
+   * @throws IllegalArgumentException if {@code address} is not a valid address
    */
   public HttpURLConnection http(String address, String path) throws IOException {
     SecurityOptions options = security();
@@ -76,7 +79,7 @@ public final class ClientTlsOptions {
     return connection;
   }
 
-  /** What a connection that broke may mean. */
+  /** Describes a connection failure, adding a hint about the TLS options if none were given. */
   public String explain(IOException broken) {
     return broken.getMessage()
         + (security().hasTls()

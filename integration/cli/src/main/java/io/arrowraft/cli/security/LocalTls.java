@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The certificates of a cluster on this machine, if it has any: {@code tls} beside its data. */
+/**
+ * The optional TLS certificates of a local cluster, stored in {@code tls} in its data directory.
+ */
 public final class LocalTls {
   private final Optional<LocalCertificates> certificates;
 
@@ -21,19 +23,19 @@ public final class LocalTls {
     return new LocalTls(Optional.empty());
   }
 
-  /** With certificates, which are made if there are none. */
+  /** Uses the certificates in the data directory, generating them if they do not exist. */
   public static LocalTls beside(Path data) throws IOException {
     Path directory = data.resolve("tls");
     LocalFiles.createPrivateDirectories(directory);
     return new LocalTls(Optional.of(LocalCertificates.in(directory)));
   }
 
-  /** Of a program that works with the cluster's data. */
+  /** Returns the security options for an application that reads and writes data. */
   public SecurityOptions client() {
     return certificates.map(made -> made.options(Role.CLIENT)).orElseGet(SecurityOptions::none);
   }
 
-  /** Of a command that changes what the cluster does. */
+  /** Returns the TLS options for administrative commands. */
   public ClientTlsOptions administrator() {
     return ClientTlsOptions.of(
         certificates
@@ -41,7 +43,7 @@ public final class LocalTls {
             .orElseGet(SecurityOptions::none));
   }
 
-  /** What each process of the cluster is started with, in the words of {@link ServerTlsOptions}. */
+  /** Returns the TLS command line arguments for each process of the cluster. */
   public List<String> arguments() {
     return certificates
         .map(
@@ -55,7 +57,10 @@ public final class LocalTls {
         .orElse(List.of());
   }
 
-  /** How to connect, to be copied from the terminal; empty without TLS. */
+  /**
+   * Returns connection instructions that can be copied from the terminal, or an empty list without
+   * TLS.
+   */
   public List<String> instructions() {
     return certificates
         .map(

@@ -1,5 +1,6 @@
 /**
- * Certificates on the command line, under TiKV's names: how a command reaches a cluster ({@link
- * io.arrowraft.cli.security.ClientTlsOptions}), and those that {@code up --tls} makes.
+ * TLS support for the command line, using TiKV's option names: the options for connecting to a
+ * cluster ({@link io.arrowraft.cli.security.ClientTlsOptions}) and the certificates that {@code up
+ * --tls} generates.
  */
 package io.arrowraft.cli.security;

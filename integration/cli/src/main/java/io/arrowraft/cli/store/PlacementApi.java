@@ -8,15 +8,16 @@ import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 
-/** The placement driver's HTTP interface, of which any member will do. */
+/** A client of the placement driver's HTTP API. Any member can serve the requests. */
 final class PlacementApi {
   @Mixin private PlacementEndpoints pd;
 
   /**
-   * Asks the cluster that {@code up} runs over a directory and no other, whoever serves at the
-   * default address.
+   * Directs all further requests to the cluster that {@code up} runs in a data directory, even if
+   * another cluster is serving at the default address.
    *
-   * @throws IllegalStateException if none runs there, or {@code --pd} names another cluster
+   * @throws IllegalStateException if no {@code up} is running there, or {@code --pd} refers to
+   *     another cluster
    */
   void useClusterOf(Path data) throws IOException {
     boolean given = pd.isExplicit();
@@ -34,15 +35,15 @@ final class PlacementApi {
   }
 
   /**
-   * Asks a question.
+   * Sends a GET request.
    *
-   * @param path under {@code /pd/api/v1}
+   * @param path the path relative to {@code /pd/api/v1}
    */
   JsonNode get(String path) {
     return pd.get(path);
   }
 
-  /** Has something removed. */
+  /** Sends a DELETE request. */
   void delete(String path) {
     pd.change("DELETE", path, null);
   }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** One store more for a cluster that {@code up} runs. */
+/** Adds a store to a cluster that {@code up} is running. */
 @Command(
     name = "add",
     mixinStandardHelpOptions = true,

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The stores of a cluster, one by one. */
+/** The {@code store} command, which runs, adds, drains and lists stores. */
 @Command(
     name = "store",
     mixinStandardHelpOptions = true,

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Has everything moved away from a store until it can go. */
+/** Moves all replicas off a store so that it can be removed. */
 @Command(
     name = "drain",
     mixinStandardHelpOptions = true,
@@ -75,7 +75,7 @@ final class StoreDrain implements Callable<Integer> {
   }
 
   private void watch(PrintWriter out, int atFirst) throws InterruptedException {
-    // Never counted down: it only paces the looks.
+    // Never counted down; used only to wait between polls.
     CountDownLatch pace = new CountDownLatch(1);
     long end = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
     int total = Math.max(1, atFirst);

@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The stores and what they hold. */
+/** Lists the stores with their state and their region and leader counts. */
 @Command(
     name = "list",
     mixinStandardHelpOptions = true,
@@ -25,7 +25,7 @@ final class StoreList implements Callable<Integer> {
   @Override
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
-    // Asked first: who gets no answer is to see the reason alone.
+    // Send the request before printing the header, so that a failure prints only the error.
     JsonNode stores = pd.get("/stores").path("stores");
     out.println(FORMAT.formatted("ID", "ADDRESS", "STATE", "REGIONS", "LEADERS", "LABELS"));
     for (JsonNode each : stores) {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** One store in this process. */
+/** Runs one store in this process. */
 @Command(
     name = "run",
     mixinStandardHelpOptions = true,

@@ -1,14 +1,14 @@
 /**
- * {@code arrowraft store}: the stores of a cluster, one by one.
+ * The {@code arrowraft store} command, which manages individual stores.
  *
  * <ol>
- *   <li>{@code run} is the process of a store, in this process; {@code up} starts it too.
- *   <li>{@code add} asks the {@code up} that runs over a directory for one store more, and without
- *       one joins the cluster whose placement driver is named.
- *   <li>{@code drain} has the placement driver move everything away; the store is not stopped
- *       before it is a tombstone, so nothing is ever short of a replica because of it.
+ *   <li>{@code run} runs a store in this process. {@code up} also uses it to start its stores.
+ *   <li>{@code add} adds a store through the {@code up} process of a data directory. To join a
+ *       cluster without one, use {@code run} with the placement driver's address.
+ *   <li>{@code drain} has the placement driver move all replicas off a store. The store is not
+ *       stopped until it is a tombstone, so draining never leaves a region under-replicated.
  * </ol>
  *
- * <p>Threading: commands run on the thread that calls them.
+ * <p>Threading: commands run on the calling thread.
  */
 package io.arrowraft.cli.store;

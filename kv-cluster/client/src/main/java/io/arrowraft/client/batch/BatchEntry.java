@@ -8,14 +8,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One request on its way.
+ * A request that is queued or in flight.
  *
- * @param sinceNanos when it came
- * @param address of the store that it is for
- * @param answered takes the answer
- * @param failed takes the failure
- * @param alone sends the request on a call of its own
- * @param abandoned whether the caller has lost interest
+ * @param sinceNanos time at which the request was submitted
+ * @param address address of the target store
+ * @param answered receives the response
+ * @param failed receives the failure
+ * @param alone sends the request as a unary call
+ * @param abandoned whether the caller is no longer waiting for the result
  */
 record BatchEntry(
     BatchKind kind,
@@ -29,7 +29,7 @@ record BatchEntry(
     Runnable alone,
     Supplier<Boolean> abandoned) {
 
-  /** The method and the address, for messages. */
+  /** Returns the method and the address, for error messages. */
   String what() {
     return method + " at " + address;
   }

@@ -16,15 +16,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A method whose requests may travel in a batch, and the fields of the batch that carry it. Found
- * from the descriptors, where the type of the request names the method.
+ * An RPC method that can be batched, with the fields of the batch messages that carry it. The
+ * mapping is derived from the protobuf descriptors, where the request type identifies the method.
  *
- * @param request the field of a request
- * @param response the field of its answer
- * @param error the answer's field for what kept its region from serving
+ * @param request the batch field that holds the request
+ * @param response the batch field that holds the response
+ * @param error the region error field of the response
  */
 record BatchKind(FieldDescriptor request, FieldDescriptor response, FieldDescriptor error) {
-  /** Their answers are long: others behind them on the stream would wait. */
+  /** Methods with large responses, which would delay later responses on the stream. */
   private static final Set<String> LONG_ANSWERS =
       Set.of("KvScan", "RawScan", "RawBatchScan", "Coprocessor", "KvScanLock");
 
@@ -33,7 +33,7 @@ record BatchKind(FieldDescriptor request, FieldDescriptor response, FieldDescrip
 
   private static final Map<String, BatchKind> BY_METHOD = byMethod();
 
-  /** The kind of a method; empty if its requests travel alone. */
+  /** Returns the batch kind of a method, or empty if the method is never batched. */
   static Optional<BatchKind> of(RpcMethod<?, ?> method) {
     return method.service().equals(TikvGrpc.SERVICE_NAME)
         ? Optional.ofNullable(BY_METHOD.get(method.name()))
@@ -72,7 +72,10 @@ record BatchKind(FieldDescriptor request, FieldDescriptor response, FieldDescrip
         .getInputType();
   }
 
-  /** The answer within {@code response}; empty if it answers something else. */
+  /**
+   * Extracts this method's response from {@code response}; returns empty if it holds a different
+   * type.
+   */
   Optional<Message> answer(BatchCommandsResponse.Response response) {
     return response.hasField(this.response)
         ? Optional.of((Message) response.getField(this.response))
@@ -80,8 +83,8 @@ record BatchKind(FieldDescriptor request, FieldDescriptor response, FieldDescrip
   }
 
   /**
-   * Whether the store failed in a way for which answers have no field: it says so in an error of no
-   * kind.
+   * Returns whether the response holds a region error with no specific error type. A store uses
+   * this to report a failure that the response has no field for.
    */
   boolean isFailure(Message answer) {
     return answer.hasField(error)

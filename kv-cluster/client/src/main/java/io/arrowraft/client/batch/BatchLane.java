@@ -7,7 +7,7 @@ import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import java.time.Duration;
 
-/** The requests to one store that have not left yet, and the stream that takes them. */
+/** Holds the queue of unsent requests for one store and the stream that they are sent on. */
 final class BatchLane {
   static final int SWEEP_MILLIS = 50;
 
@@ -55,7 +55,10 @@ final class BatchLane {
                 entry.what() + ": more requests wait for the connection than it takes"));
   }
 
-  /** Once what else is queued on the loop has joined. */
+  /**
+   * Schedules a send behind the tasks already queued on the loop, so that their requests join the
+   * batch.
+   */
   private void departSoon() {
     if (!departureQueued) {
       departureQueued = true;
@@ -76,7 +79,7 @@ final class BatchLane {
       stream = new BatchStream(loop, meters, new StreamEvents());
       stream.open(direct, address);
     }
-    // Opening may have failed at once, and what waited with it.
+    // Opening the stream may have failed immediately, which also fails the queued requests.
     if (stream != null) {
       stream.sendFrom(waiting, time.nanos());
     }
@@ -89,7 +92,7 @@ final class BatchLane {
     }
   }
 
-  /** Ends the requests whose time is over. */
+  /** Fails the requests whose deadline has expired. */
   private void sweep() {
     sweepQueued = false;
     long now = time.nanos();
@@ -105,7 +108,7 @@ final class BatchLane {
       crowdedOut(late);
       return;
     }
-    // Whoever cannot get through to one store should try another, not this one again.
+    // Report the store as unreached, so that the caller retries on a different store.
     late.failed()
         .accept(
             RpcException.unreached(late.what() + ": the connection took nothing in time", null));
@@ -122,11 +125,12 @@ final class BatchLane {
   }
 
   private void failWaiting(RpcException failure) {
-    // A failure may make its caller send again, which belongs to the next stream.
+    // Drain the queue first: a failure callback may enqueue a retry, which must go to the next
+    // stream.
     waiting.takeAll().forEach(entry -> entry.failed().accept(failure));
   }
 
-  /** What the stream tells its lane. */
+  /** Handles the events of the lane's stream. */
   private final class StreamEvents implements BatchStream.Events {
     @Override
     public void ready() {
@@ -149,7 +153,7 @@ final class BatchLane {
             RpcException.unreached(
                 address + " accepts no stream: " + failure.getMessage(), failure));
       } else {
-        // They go with the next stream, which fails them if the store is gone.
+        // Send the queued requests on a new stream, which fails them if the store is down.
         departSoon();
       }
     }

@@ -5,11 +5,11 @@ import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /**
- * Metrics of a client's batches.
+ * Client metrics for request batching.
  *
- * @param requests requests in each batch that was sent
- * @param alone requests that a store could answer only on a call of their own
- * @param streams streams that were opened
+ * @param requests number of requests in each batch sent
+ * @param alone number of batched requests that had to be resent as unary calls
+ * @param streams number of streams opened
  */
 record BatchMeters(DistributionSummary requests, Counter alone, Counter streams) {
   static BatchMeters register(MeterRegistry registry) {

@@ -6,15 +6,16 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Requests that wait until their stream takes them. They leave in the order in which they came, as
- * long as none waits long.
+ * Queue of requests waiting for their stream to become writable. The order is FIFO as long as the
+ * queueing delay is short.
  *
- * <p>When a store takes fewer than come, that order would send each when its time is nearly over,
- * and the store would work for nobody, however long it lasts. The latest leaves first then: it has
- * all of its time before it (Maurer, "Fail at Scale", ACM Queue 13 (8), 2015).
+ * <p>If requests arrive faster than the store accepts them, FIFO would send each request just
+ * before its deadline, and the store's work would be wasted for as long as the overload lasts. The
+ * queue then switches to LIFO, because the newest request has the most time left (Maurer, "Fail at
+ * Scale", ACM Queue 13 (8), 2015).
  */
 final class BatchQueue {
-  /** An older request than this shows that there are more than leave. */
+  /** Queueing delay above which the queue is considered overloaded. */
   static final long CROWDED_NANOS = 100_000_000;
 
   private static final int WAITING_MAX = 4096;
@@ -35,7 +36,7 @@ final class BatchQueue {
     entries.addLast(entry);
   }
 
-  /** Takes the one that leaves next; null if none waits. */
+  /** Removes and returns the next request to send, or null if the queue is empty. */
   BatchEntry next(long nowNanos) {
     hasMoved = true;
     movedNanos = nowNanos;
@@ -47,17 +48,23 @@ final class BatchQueue {
     return oldest != null && nowNanos - oldest.sinceNanos() > CROWDED_NANOS;
   }
 
-  /** Whether others have left while {@code entry} was here. */
+  /**
+   * Returns whether any other request has been dequeued for sending since {@code entry} was
+   * submitted.
+   */
   boolean hasMovedSince(BatchEntry entry) {
     return hasMoved && movedNanos - entry.sinceNanos() > 0;
   }
 
-  /** Takes the one that has waited longest; null if none waits. */
+  /** Removes and returns the oldest request, or null if the queue is empty. */
   BatchEntry oldest() {
     return entries.pollFirst();
   }
 
-  /** Takes out those whose time is over, and drops those that nobody waits for any more. */
+  /**
+   * Removes and returns the expired requests. Also discards requests that their callers have
+   * abandoned.
+   */
   List<BatchEntry> takeLate(long nowNanos) {
     List<BatchEntry> late = new ArrayList<>();
     entries.removeIf(
@@ -71,7 +78,7 @@ final class BatchQueue {
     return late;
   }
 
-  /** Takes out all of them, in the order in which they came. */
+  /** Removes and returns all requests, in arrival order. */
   List<BatchEntry> takeAll() {
     List<BatchEntry> all = new ArrayList<>(entries);
     entries.clear();

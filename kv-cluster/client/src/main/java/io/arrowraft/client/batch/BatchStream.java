@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** One stream to a store, from its opening to its end, with the requests that were sent on it. */
+/** A single {@code BatchCommands} stream to a store. Tracks the requests in flight on it. */
 final class BatchStream {
   private static final RpcMethod<BatchCommandsRequest, BatchCommandsResponse> METHOD =
       RpcMethods.of(TikvGrpc.getBatchCommandsMethod());
@@ -27,17 +27,23 @@ final class BatchStream {
   private static final int BATCH_REQUESTS_MAX = 128;
   private static final int BATCH_BYTES_MAX = 256 << 10;
 
-  /** Messages that the store may send before the loop has looked at the first of them. */
+  /**
+   * Flow control window: the number of response messages that may be delivered before the loop
+   * processes one.
+   */
   private static final int UNREAD_MESSAGES_MAX = 16;
 
-  /** What happens to the stream, on the loop. */
+  /** Listener for stream events. Called on the event loop. */
   interface Events {
-    /** It takes messages again. */
+    /** Called when the stream becomes writable. */
     void ready();
 
     void broken(BatchStream which, RpcException failure);
 
-    /** The store takes nothing more, and has taken nothing that it has not answered. */
+    /**
+     * Called when the store closes the stream gracefully. Requests without a response were not
+     * executed.
+     */
     void endedInOrder(BatchStream which);
   }
 
@@ -65,12 +71,12 @@ final class BatchStream {
     }
   }
 
-  /** Whether the store has ever taken a message on this stream, or could have. */
+  /** Returns whether this stream has ever been writable. */
   boolean hasBeenReady() {
     return wasReady;
   }
 
-  /** Sends what waits, as long as the stream takes messages. */
+  /** Sends queued requests while the stream is writable. */
   void sendFrom(BatchQueue waiting, long nowNanos) {
     while (!ended && !waiting.isEmpty() && stream.isReady()) {
       wasReady = true;
@@ -99,9 +105,9 @@ final class BatchStream {
   }
 
   /**
-   * Ends the requests whose time is over.
+   * Fails the in-flight requests whose deadline has expired.
    *
-   * @return whether some are left
+   * @return whether any requests are still in flight
    */
   boolean sweep(long nowNanos) {
     List<BatchEntry> late = new ArrayList<>();
@@ -124,7 +130,7 @@ final class BatchStream {
     return !underWay.isEmpty();
   }
 
-  /** Ends the stream from this side. */
+  /** Closes the stream from the client side. */
   void close(RpcException reason) {
     if (!ended) {
       stream.complete();
@@ -138,7 +144,7 @@ final class BatchStream {
     }
     for (int i = 0; i < batch.getRequestIdsCount(); i++) {
       BatchEntry entry = underWay.remove(batch.getRequestIds(i));
-      // Not there: its time was over.
+      // The entry is missing if the request has already timed out.
       if (entry != null) {
         settle(entry, entry.kind().answer(batch.getResponses(i)));
       }
@@ -148,7 +154,7 @@ final class BatchStream {
 
   private void settle(BatchEntry entry, Optional<Message> answer) {
     if (answer.isEmpty() || entry.kind().isFailure(answer.get())) {
-      // A kind that this store does not batch, or a failure whose status only a call can carry.
+      // The store does not batch this method, or the failure needs the status of a unary call.
       meters.alone().increment();
       entry.alone().run();
     } else {
@@ -190,7 +196,7 @@ final class BatchStream {
     }
   }
 
-  /** Brings what the transport delivers onto the loop. */
+  /** Dispatches the transport's callbacks to the event loop. */
   private final class Answers implements RpcReceiver<BatchCommandsResponse> {
     @Override
     public void onMessage(BatchCommandsResponse batch) {

@@ -19,12 +19,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Calls stores over one stream each, as far as TiKV's {@code BatchCommands} allows, and directly
- * otherwise. Deadlines of batched calls are looked at every {@value BatchLane#SWEEP_MILLIS} ms.
- * Safe for use by any thread.
+ * An RPC client that batches requests over one stream per store where TiKV's {@code BatchCommands}
+ * allows it, and uses unary calls otherwise. Deadlines of batched calls are checked every {@value
+ * BatchLane#SWEEP_MILLIS} ms. Thread-safe.
  */
 public final class BatchedRpcClient implements RpcClient {
-  /** Larger ones would hold up those behind them. */
+  /** Larger requests are not batched, because they would delay later requests on the stream. */
   private static final int REQUEST_BYTES_MAX = 128 << 10;
 
   private final RpcClient direct;
@@ -32,14 +32,16 @@ public final class BatchedRpcClient implements RpcClient {
   private final TimeSource time;
   private final BatchMeters meters;
 
-  /** By address. On the loop. */
+  /** Lanes by store address. Accessed only on the event loop. */
   private final Map<String, BatchLane> lanes = new LinkedHashMap<>();
 
   private boolean closed;
 
   /**
-   * @param direct carries the streams and all that is not batched
-   * @param loop the client's own
+   * Creates a batching client.
+   *
+   * @param direct underlying transport for the streams and for unbatched calls
+   * @param loop the client's event loop
    */
   public BatchedRpcClient(
       RpcClient direct, EventLoop loop, TimeSource time, MeterRegistry registry) {
@@ -109,7 +111,7 @@ public final class BatchedRpcClient implements RpcClient {
         });
   }
 
-  @SuppressWarnings("unchecked") // The answer comes from the field that belongs to the method.
+  @SuppressWarnings("unchecked") // The response is read from the method's own response field.
   private static <R> R typed(Message answer) {
     return (R) answer;
   }
@@ -120,7 +122,7 @@ public final class BatchedRpcClient implements RpcClient {
     return direct.open(address, method, timeout, responses);
   }
 
-  /** Ends the streams; what is under way on them fails. On the loop. */
+  /** Closes the streams and fails their pending requests. Must be called on the event loop. */
   public void close() {
     loop.requireInLoop();
     closed = true;

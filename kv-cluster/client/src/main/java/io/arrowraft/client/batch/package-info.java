@@ -1,22 +1,23 @@
 /**
- * Requests that share a stream: what the callers of one client send to a store at about the same
- * time leaves in one message, and what the store has answered comes back in one.
+ * Request batching over one stream per store. Requests that a client sends to the same store at
+ * about the same time are combined into one message, and so are the store's responses.
  *
  * <ol>
- *   <li>It stands between the callers and the transport and looks like the latter: a call has the
- *       outcome that it would have had alone, a deadline of its own included.
- *   <li>A request waits for nobody: it leaves in the loop's next turn, with whatever else has come
- *       by then, as soon as the stream takes a message.
- *   <li>A request that is not sent yet when its stream breaks is unreached and may go elsewhere; of
- *       one that was sent the outcome is unknown. A store that ends a stream in order has taken
- *       none of what it left unanswered.
- *   <li>What does not fit goes on a call of its own: requests that are large, methods that answer
- *       with much, stores that know no batches, and refusals that need a status.
+ *   <li>The batching layer sits between the callers and the transport and implements the
+ *       transport's interface. A batched call has the same outcome as a unary call and keeps its
+ *       own deadline.
+ *   <li>A request is never delayed to fill a batch. It is sent in the next iteration of the event
+ *       loop, together with any other queued requests, as soon as the stream is writable.
+ *   <li>If a stream breaks, unsent requests fail as unreached and can be retried on another store;
+ *       the outcome of sent requests is unknown. If a store closes the stream gracefully, it has
+ *       not executed any request that it has not responded to.
+ *   <li>Unary calls are used for large requests, for methods with large responses, for stores that
+ *       do not support batching, and for errors that need a gRPC status.
  * </ol>
  *
  * <p>Reading order: {@code BatchedRpcClient}, {@code BatchLane}, {@code BatchStream}.
  *
- * <p>Threading: {@code BatchedRpcClient} may be called by any thread; all else belongs to the
- * client's loop.
+ * <p>Threading: {@code BatchedRpcClient} is thread-safe. All other classes are confined to the
+ * client's event loop.
  */
 package io.arrowraft.client.batch;

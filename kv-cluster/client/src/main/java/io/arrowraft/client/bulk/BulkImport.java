@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One import: takes pairs from its source a slice at a time and keeps a bounded number of slices on
- * their way. Threads of the encoders' pool and the client's loop hand the state on under this
+ * A single bulk import. Reads pairs from the source one slice at a time and limits the number of
+ * slices in flight. The encoder threads and the client's event loop share the state under this
  * object's lock.
  *
- * <p>Cancelling the future that {@link #run} returns ends the import after the slices that are on
- * their way.
+ * <p>Cancelling the future returned by {@link #run} stops the import once the in-flight slices have
+ * finished.
  */
 public final class BulkImport {
   private static final Logger LOG = LoggerFactory.getLogger(BulkImport.class);
@@ -50,7 +50,7 @@ public final class BulkImport {
   private Throwable failure;
   private long imported;
 
-  // Of whoever reads.
+  // Accessed only by the thread that is currently reading a slice.
   private Bytes lastKey;
   private Bytes lastSplit;
   private long bytesSinceSplit;
@@ -74,7 +74,7 @@ public final class BulkImport {
     this.shape = wholeRegions(kind.space());
   }
 
-  /** All pairs of a region go together. */
+  /** Returns a batch shape that puts all pairs of a region into one batch. */
   static BatchShape<KeyValue> wholeRegions(KeySpace space) {
     return new BatchShape<>(
         space,
@@ -85,11 +85,11 @@ public final class BulkImport {
   }
 
   /**
-   * An import of transactional pairs.
+   * Creates an import of transactional pairs.
    *
-   * @param commitTimestamp newer than everything in the range
-   * @param workers runs what takes processor time
-   * @param progress told how many pairs have been taken in so far, by one thread at a time
+   * @param commitTimestamp must be newer than every version in the range
+   * @param workers executor for CPU-intensive work
+   * @param progress receives the number of pairs imported so far; never called concurrently
    */
   public static BulkImport ofVersions(
       RegionCalls calls,
@@ -102,7 +102,7 @@ public final class BulkImport {
         calls, new ImportKind.Transactional(commitTimestamp), options, workers, source, progress);
   }
 
-  /** The same of raw pairs. */
+  /** Creates an import of raw pairs. */
   public static BulkImport ofRaw(
       RegionCalls calls,
       ImportOptions options,
@@ -113,9 +113,9 @@ public final class BulkImport {
   }
 
   /**
-   * Runs the import; once.
+   * Runs the import. May be called only once.
    *
-   * @return how many pairs were taken in
+   * @return the number of pairs imported
    */
   public CompletableFuture<Long> run() {
     done.whenComplete(
@@ -128,7 +128,10 @@ public final class BulkImport {
     return done;
   }
 
-  /** Reads on if there is room, or ends the import if nothing is under way. */
+  /**
+   * Reads the next slice if the in-flight limit allows it, or finishes the import if no work
+   * remains.
+   */
   private void advance() {
     boolean read = false;
     boolean end = false;
@@ -185,7 +188,10 @@ public final class BulkImport {
                 Async.guarded(() -> next.accept(Async.cause(failed)), this::abort).run());
   }
 
-  /** Fails the import at once, because an interrupted transition may have left the counts wrong. */
+  /**
+   * Fails the import immediately, because an interrupted state transition may have left the
+   * counters wrong.
+   */
   private void abort(Throwable broken) {
     fail(broken);
     done.completeExceptionally(broken);
@@ -220,7 +226,7 @@ public final class BulkImport {
       return;
     }
     boolean due = lastSplit == null || bytesSinceSplit >= options.regionBytes();
-    // What fits into one slice is not worth a region of its own.
+    // Do not create a region for an import that fits into a single slice.
     boolean small = end && lastSplit == null;
     boolean split = due && !small && !slice.isEmpty();
     lastSplit = split ? slice.get(0).key() : lastSplit;
@@ -257,7 +263,7 @@ public final class BulkImport {
     if (slice.isEmpty()) {
       advance();
     } else if (split) {
-      // The next slice is not cut before its region is known to begin here.
+      // Do not read the next slice until the split at this key has completed.
       after(
           () -> splitAt(calls, kind.space(), slice.get(0).key()),
           failed -> {
@@ -273,7 +279,10 @@ public final class BulkImport {
     }
   }
 
-  /** Splits a region off and has it spread; that this fails costs time alone. */
+  /**
+   * Splits at {@code key} and scatters the new region. Failures only slow the import down and are
+   * ignored.
+   */
   static CompletableFuture<Void> splitAt(RegionCalls calls, KeySpace space, Bytes key) {
     return new RegionSplits(calls)
         .split(space, List.of(key))

@@ -17,10 +17,10 @@ import io.arrowraft.runtime.rpc.RpcMethod;
 import java.util.List;
 
 /**
- * Kind of import, by the key space whose pairs it streams.
+ * The parts of the import protocol that differ between the raw and the transactional key space.
  *
- * @param <Q> messages of the stream
- * @param <R> its answer
+ * @param <Q> request message type of the upload stream
+ * @param <R> response type of the upload stream
  */
 interface ImportKind<Q, R> {
   KeySpace space();
@@ -33,7 +33,9 @@ interface ImportKind<Q, R> {
 
   List<SSTMeta> metas(R answer);
 
-  /** How many of the pairs a file holds, as its description tells; 0 for one that only helps. */
+  /**
+   * Returns the number of pairs in a file according to its metadata, or 0 for an auxiliary file.
+   */
   long pairsOf(SSTMeta meta);
 
   private static List<Pair> pairs(List<KeyValue> pairs) {
@@ -47,7 +49,7 @@ interface ImportKind<Q, R> {
         .toList();
   }
 
-  /** Versions of transactional keys, committed at one timestamp. */
+  /** Imports transactional keys, all with the same commit timestamp. */
   record Transactional(long commitTimestamp) implements ImportKind<WriteRequest, WriteResponse> {
     private static final RpcMethod<WriteRequest, WriteResponse> WRITE =
         RpcMethods.of(ImportSSTGrpc.getWriteMethod());
@@ -84,12 +86,12 @@ interface ImportKind<Q, R> {
 
     @Override
     public long pairsOf(SSTMeta meta) {
-      // Long values are in a file of their own beside the records of all.
+      // Every pair has a record in the write column family; the other file only holds long values.
       return meta.getCfName().equals("write") ? meta.getTotalKvs() : 0;
     }
   }
 
-  /** Raw keys. */
+  /** Imports raw keys. */
   record Raw() implements ImportKind<RawWriteRequest, RawWriteResponse> {
     private static final RpcMethod<RawWriteRequest, RawWriteResponse> RAW_WRITE =
         RpcMethods.of(ImportSSTGrpc.getRawWriteMethod());

@@ -7,20 +7,22 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Settings of an import: how it cuts, sorts and sends its pairs.
+ * Options that control how an import slices, sorts and sends its pairs.
  *
- * @param inKeyOrder whether the pairs come in ascending order of their keys; if one does not, the
- *     import fails. Otherwise all of them are read and sorted before the first is sent
- * @param sliceBytes keys and values that are sent together, about
- * @param slicesInFlight how many slices are on their way at a time
- * @param messageBytes keys and values of one message, about
- * @param regionBytes a region is split off after so many bytes, so that the stores need not split
- *     while they are being filled
- * @param sortBytes keys and values that are sorted in memory; more go to files
- * @param sortDirectory where these files are; empty: the system's directory for temporary files
- * @param sliceTimeout how long a slice may take with all its retries; an overloaded cluster extends
- *     it up to the stall timeout of the client
- * @param resumed whether the range may hold what an earlier run of the same import has brought
+ * @param inKeyOrder whether the input is in ascending key order. If true, an out-of-order pair
+ *     fails the import. If false, all pairs are read and sorted before the first is sent
+ * @param sliceBytes approximate size of the keys and values in a slice, the unit that is sent
+ *     together
+ * @param slicesInFlight maximum number of slices in flight
+ * @param messageBytes approximate size of the keys and values in one message
+ * @param regionBytes number of bytes after which the import splits off a new region, so that the
+ *     stores do not have to split during the load
+ * @param sortBytes maximum size of the keys and values sorted in memory; the rest is spilled to
+ *     files
+ * @param sortDirectory directory for spill files; if empty, the system's temporary directory
+ * @param sliceTimeout timeout for one slice, including retries; if the cluster is overloaded, it is
+ *     extended up to the client's stall timeout
+ * @param resumed whether the range may contain data from an earlier run of the same import
  */
 public record ImportOptions(
     boolean inKeyOrder,
@@ -55,7 +57,10 @@ public record ImportOptions(
     }
   }
 
-  /** Slices of 16 MiB, two at a time; 256 MiB are sorted in memory; two minutes for a slice. */
+  /**
+   * Returns the defaults: 16 MiB slices, two in flight, a 256 MiB sort buffer and a two-minute
+   * slice timeout.
+   */
   public static ImportOptions defaults() {
     return new ImportOptions(
         false,
@@ -70,8 +75,8 @@ public record ImportOptions(
   }
 
   /**
-   * The same to go on with an import that has failed or whose process has died. All of its pairs
-   * are brought again, in place of those that are there already, so they must be the same.
+   * Returns a copy that resumes an import that failed or whose process died. All pairs are imported
+   * again and replace the existing ones, so the input must be the same.
    */
   public ImportOptions resuming() {
     return new ImportOptions(
@@ -86,12 +91,12 @@ public record ImportOptions(
         true);
   }
 
-  /** The same for pairs that come in ascending order. */
+  /** Returns a copy for input that is already in ascending key order. */
   public ImportOptions ofSortedPairs() {
     return withKeyOrder(true);
   }
 
-  /** The same with another word on the order of the pairs. */
+  /** Returns a copy with {@code inKeyOrder} set to {@code ascending}. */
   public ImportOptions withKeyOrder(boolean ascending) {
     return new ImportOptions(
         ascending,
@@ -105,7 +110,7 @@ public record ImportOptions(
         resumed);
   }
 
-  /** The same with other sizes of slices and messages. */
+  /** Returns a copy with the given slice size, number of slices in flight and message size. */
   public ImportOptions withSlices(int bytes, int inFlight, int message) {
     return new ImportOptions(
         inKeyOrder,
@@ -119,7 +124,7 @@ public record ImportOptions(
         resumed);
   }
 
-  /** The same with another bound of what is sorted in memory. */
+  /** Returns a copy with the given in-memory sort limit. */
   public ImportOptions withSortBytes(int bytes) {
     return new ImportOptions(
         inKeyOrder,

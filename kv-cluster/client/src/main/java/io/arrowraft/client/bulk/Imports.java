@@ -16,12 +16,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 
-/** Begins imports. Safe for use by any thread. */
+/** Entry point for bulk imports. Thread-safe. */
 public final class Imports {
-  /** A claim that is renewed more often would only be work for the placement driver. */
+  /**
+   * Minimum TTL of the service safe point. More frequent renewals would only load the placement
+   * driver.
+   */
   private static final Duration CLAIM_LIFE_MIN = Duration.ofSeconds(10);
 
-  /** An import that takes longer must be begun anew, or resumed. */
+  /**
+   * Maximum lifetime of the service safe point. An import that takes longer must be restarted or
+   * resumed.
+   */
   private static final Duration CLAIM_AT_MOST = Duration.ofDays(1);
 
   private static final CompletableFuture<Void> NOTHING = CompletableFuture.completedFuture(null);
@@ -32,7 +38,9 @@ public final class Imports {
   private final Executor workers;
 
   /**
-   * @param workers runs what takes processor time
+   * Creates the import API.
+   *
+   * @param workers executor for CPU-intensive work
    */
   public Imports(RegionCalls calls, Transactions transactions, PdClient pd, Executor workers) {
     this.calls = calls;
@@ -42,16 +50,16 @@ public final class Imports {
   }
 
   /**
-   * Brings transactional pairs into a range that is empty. See the package page for what the caller
-   * must see to.
+   * Imports transactional pairs into an empty range. See the package documentation for the caller's
+   * contract.
    *
-   * @param start first key of the range
-   * @param end first key after it
-   * @param source of pairs whose keys lie in the range
-   * @param progress told how many pairs are in so far, by one thread at a time
-   * @return how many pairs were brought in; cancelling it ends the import. Fails with {@link
-   *     ErrorCode#KEY_EXISTS} if the range is not empty, before anything is brought, unless the
-   *     options say that the import is resumed
+   * @param start start key of the range, inclusive
+   * @param end end key of the range, exclusive
+   * @param source the pairs to import; all keys must be in the range
+   * @param progress receives the number of pairs imported so far; never called concurrently
+   * @return the number of pairs imported. Cancelling the future stops the import. Unless the import
+   *     is resumed, fails with {@link ErrorCode#KEY_EXISTS} before writing anything if the range is
+   *     not empty
    */
   public CompletableFuture<Long> versions(
       Bytes start, Bytes end, PairSource source, ImportOptions options, LongConsumer progress) {
@@ -78,9 +86,10 @@ public final class Imports {
   }
 
   /**
-   * Keeps garbage collection below what comes in at {@code commit}, however long that takes: stores
-   * refuse versions at or below the safe point, whose later deletion may be forgotten. The claim is
-   * renewed each third of its life, so it outlives what a process that dies has under way.
+   * Registers a service safe point below {@code commit} for the duration of the import. Stores
+   * reject versions at or below the safe point, because a later deletion of the key may already
+   * have been collected. The service safe point is renewed after each third of its TTL, so it
+   * outlives the in-flight requests of a process that dies.
    */
   private CompletableFuture<GcBarrier> hold(Timestamp commit, Duration sliceTimeout) {
     Duration life = sliceTimeout.multipliedBy(2);
@@ -110,13 +119,13 @@ public final class Imports {
             });
   }
 
-  /** The same of raw pairs, into a range that need not be empty: what is there is replaced. */
+  /** Imports raw pairs. The range need not be empty; existing values are overwritten. */
   public CompletableFuture<Long> raw(
       Iterator<KeyValue> pairs, ImportOptions options, LongConsumer progress) {
     return raw(() -> pairs.hasNext() ? pairs.next() : null, options, progress);
   }
 
-  /** The same from a source. */
+  /** Imports raw pairs from a {@link PairSource}, overwriting existing values. */
   public CompletableFuture<Long> raw(
       PairSource source, ImportOptions options, LongConsumer progress) {
     Cancellable result = new Cancellable();
@@ -125,22 +134,28 @@ public final class Imports {
   }
 
   /**
-   * A range that many processes fill.
+   * Returns a staged range, which multiple processes can import into.
    *
-   * @param logPrefix of keys in it that no pair has
+   * @param logPrefix key prefix for the import's log; must be inside the range and not be used by
+   *     any imported key
    */
   public StagedRange staged(Bytes logPrefix) {
     return new StagedRange(calls, new RunLog(transactions, logPrefix));
   }
 
-  /** Keeps garbage collection below all that is imported from now on, until it is closed. */
+  /**
+   * Returns a barrier that, until closed, keeps the GC safe point below everything imported from
+   * now on.
+   */
   public CompletableFuture<GcBarrier> hold() {
     return transactions
         .timestamp()
         .thenCompose(now -> hold(now, ImportOptions.defaults().sliceTimeout()));
   }
 
-  /** What is cancelled ends the work behind it, which may begin later. */
+  /**
+   * A future that propagates cancellation to the underlying work, even if that work starts later.
+   */
   private static final class Cancellable extends CompletableFuture<Long> {
     private CompletableFuture<Long> work;
 

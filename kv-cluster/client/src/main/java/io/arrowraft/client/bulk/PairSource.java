@@ -4,34 +4,40 @@ import io.arrowraft.client.keyvalue.KeyValue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Source of an import's pairs. Asked by one thread at a time, on a thread that may work for a while
- * but must not wait.
+ * Supplies the key-value pairs of an import. Methods are called by one thread at a time. They may
+ * do CPU-intensive work but must not block.
  */
 public interface PairSource extends AutoCloseable {
-  /** Completes when {@link #next} can be called; it is asked for before each slice. */
+  /** Returns a future that completes when {@link #next} can be called. Called before each slice. */
   default CompletableFuture<Void> prepare() {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Whether {@link #next} can go on, or must be prepared for again first. */
+  /** Returns whether {@link #next} can be called without another call to {@link #prepare}. */
   default boolean isPrepared() {
     return true;
   }
 
-  /** The next pair; null at the end. */
+  /** Returns the next pair, or null at the end of the input. */
   KeyValue next();
 
-  /** Whether a pair is to be counted: not one that only goes with another. */
+  /**
+   * Returns whether a pair is included in the import's count. Auxiliary pairs that accompany
+   * another pair are not.
+   */
   default boolean counts(KeyValue pair) {
     return true;
   }
 
-  /** Completes if the pairs are still what was to be imported, after the last of them is in. */
+  /**
+   * Checks, after the last pair has been imported, that the imported data is still valid. The
+   * future fails if it is not.
+   */
   default CompletableFuture<Void> verify() {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Lets go of what the source holds; idempotent. */
+  /** Releases the source's resources. Idempotent. */
   @Override
   default void close() {}
 }

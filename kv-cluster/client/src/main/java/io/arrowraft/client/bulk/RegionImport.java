@@ -30,7 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Brings pairs into one region: to the stores of all its peers, then by its leader into its data.
+ * Imports pairs into one region: uploads them to the stores of all peers, then sends an ingest
+ * request to the leader.
  */
 final class RegionImport<Q, R> {
   private static final RpcMethod<MultiIngestRequest, IngestResponse> INGEST =
@@ -42,7 +43,9 @@ final class RegionImport<Q, R> {
   private final RandomGenerator random;
 
   /**
-   * @param random of the files' names
+   * Creates a region import.
+   *
+   * @param random generates the UUIDs of the files
    */
   RegionImport(
       RegionCalls calls, ImportKind<Q, R> kind, ImportOptions options, RandomGenerator random) {
@@ -53,7 +56,8 @@ final class RegionImport<Q, R> {
   }
 
   /**
-   * @return the pairs that are left because the region has moved: all or none
+   * Imports a batch and returns the pairs to retry, for example after a region change: either all
+   * or none.
    */
   CompletableFuture<List<KeyValue>> run(RegionBatch<KeyValue> batch, Backoff backoff) {
     List<Q> messages = messages(batch);
@@ -122,7 +126,10 @@ final class RegionImport<Q, R> {
     return all;
   }
 
-  /** The files as every one of the stores describes them. */
+  /**
+   * Uploads the messages to every store and returns the file metadata, on which all stores must
+   * agree.
+   */
   private CompletableFuture<List<SSTMeta>> upload(
       List<String> addresses, List<Q> messages, Backoff backoff) {
     List<StoreUpload<Q, R>> uploads = new ArrayList<>();
@@ -207,7 +214,7 @@ final class RegionImport<Q, R> {
       case RESOURCE_EXHAUSTED ->
           backoff.pause(BackoffKind.SERVER_BUSY, reason).thenApply(paused -> batch.items());
       default -> {
-        // Its peers may be elsewhere by now.
+        // The region's peers may have moved, so invalidate the cached route.
         calls.forget(batch.region());
         yield backoff
             .pause(BackoffKind.STORE_UNREACHABLE, reason)

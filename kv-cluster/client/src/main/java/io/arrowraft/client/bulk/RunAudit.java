@@ -20,21 +20,23 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Audit of the versions in one part of a {@link StagedRange}: a key that two accepted runs have is
- * a duplicate, and one whose newest version is of a lost run is set right. One page at a time, on
- * the client's loop.
+ * Checks the versions in one part of a {@link StagedRange}. A key that occurs in two accepted runs
+ * is reported as a duplicate. A key whose newest version comes from a run that was not accepted is
+ * repaired. Processes one page at a time on the client's event loop.
  */
 final class RunAudit {
   private final RunLog log;
   private final Set<Long> accepted;
 
-  /** What keys are to hold; a page's worth. */
+  /** Pending repairs for the current page: the correct value of each key, or empty to delete it. */
   private final Map<Bytes, Optional<Bytes>> repairs = new TreeMap<>();
 
   /** The key that was last found in an accepted run. */
   private Bytes lastAccepted;
 
-  /** The key of the last version; those of one key come newest first, maybe on two pages. */
+  /**
+   * Key of the previous version. The versions of a key arrive newest first and may span two pages.
+   */
   private Bytes last;
 
   RunAudit(RunLog log, Set<Long> accepted) {
@@ -48,10 +50,12 @@ final class RunAudit {
   }
 
   /**
-   * The ranges that need an audit, in order and apart: those of lost runs, and where accepted ones
-   * overlap. Runs a-f and d-k give d-f; rows that came in key order give none.
+   * Returns the sorted, disjoint ranges that need an audit: the ranges of runs that were not
+   * accepted, and the overlaps between accepted runs. For example, runs a-f and d-k yield d-f.
+   * Input that was written in key order yields no ranges.
    *
-   * @param mayRepeat whether a run that begins with this key may have keys of another
+   * @param mayRepeat tests whether a run that starts with the given key may share keys with another
+   *     run
    */
   static List<KeyRange> doubtful(
       List<RunLog.Entry> entries, Set<Long> accepted, Predicate<Bytes> mayRepeat) {

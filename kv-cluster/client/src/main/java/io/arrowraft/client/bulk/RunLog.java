@@ -15,24 +15,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Log of what writers are about to bring into a {@link StagedRange}. It lies in the range itself,
- * so it goes with one that is given up.
+ * Intent log of the data that writers are about to send to a {@link StagedRange}. The log is stored
+ * inside the range, so deleting an abandoned range also deletes its log.
  *
- * <p>A writer adds its entry and then looks whether the log is open; who seals the range closes the
- * log and then reads it. So nothing is ever sent that the latter does not know of.
+ * <p>A writer adds its entry and then checks that the log is open. The process that seals the range
+ * closes the log and then reads it. This order guarantees that the sealing process sees an entry
+ * for everything that is ever sent.
  *
- * @param prefix of the log's keys
+ * @param prefix prefix of the log's keys
  */
 record RunLog(Transactions transactions, Bytes prefix) {
   private static final int PAGE = 1000;
   private static final byte VERSION = 1;
 
   /**
-   * Part of a run that is sent in one piece.
+   * A part of a run that is sent as a unit.
    *
-   * @param run the start timestamp of its versions
-   * @param part tells the entries of a run apart
-   * @param ingested whether it is a file for one region, and not a transaction
+   * @param run the start timestamp of the run's versions
+   * @param part distinguishes the entries of one run
+   * @param ingested true if the part is a file for one region, false if it is a transaction
    */
   record Entry(long run, int part, boolean ingested, Bytes first, Bytes last) {
     private Bytes encode() {
@@ -70,12 +71,12 @@ record RunLog(Transactions transactions, Bytes prefix) {
     }
   }
 
-  /** The log is open as long as the prefix itself has a value. */
+  /** Opens the log. The log is open while the key equal to the prefix has a value. */
   CompletableFuture<Void> open() {
     return write(transaction -> transaction.put(prefix, Bytes.wrap(new byte[] {VERSION})));
   }
 
-  /** Completes if the part may be sent. */
+  /** Logs an entry. The part may be sent only if the returned future succeeds. */
   CompletableFuture<Void> announce(Entry entry) {
     Bytes key = key(entry.run(), entry.part());
     return write(transaction -> transaction.put(key, entry.encode()))
@@ -94,7 +95,7 @@ record RunLog(Transactions transactions, Bytes prefix) {
                             }));
   }
 
-  /** Closes the log; all of its entries, by run. */
+  /** Closes the log and returns all its entries, ordered by run. */
   CompletableFuture<List<Entry>> close() {
     return write(transaction -> transaction.delete(prefix))
         .thenCompose(closed -> transactions.timestamp())
@@ -113,12 +114,18 @@ record RunLog(Transactions transactions, Bytes prefix) {
             });
   }
 
-  /** What the transaction of a run locks, so that it cannot commit after {@link #remove}. */
+  /**
+   * Returns the key that a run's transaction locks, which prevents it from committing after {@link
+   * #remove}.
+   */
   Bytes fence(long run) {
     return key(run, -1);
   }
 
-  /** Removes entries. Their transactions have committed by then, or never will. */
+  /**
+   * Removes entries. On completion, their transactions have either committed or can no longer
+   * commit.
+   */
   CompletableFuture<Void> remove(List<Entry> entries) {
     CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
     for (int from = 0; from < entries.size(); from += PAGE) {
@@ -146,7 +153,7 @@ record RunLog(Transactions transactions, Bytes prefix) {
             .array());
   }
 
-  /** Commits writes that read nothing. */
+  /** Commits a write-only transaction. */
   CompletableFuture<Void> write(Consumer<Transaction> writes) {
     return transactions.retrying(
         transaction -> {

@@ -22,25 +22,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writer of runs into a {@link StagedRange}: large ones as files, small ones in transactions. Files
- * need the stores of all peers and transactions only a majority, so a run whose files do not get
- * through goes in transactions, too.
+ * Writes runs to a {@link StagedRange}: large runs as files and small runs as transactions. A file
+ * must reach the stores of all peers, whereas a transaction needs only a majority, so a run whose
+ * files cannot be uploaded falls back to transactions.
  *
- * <p>One run at a time: its future hands the state on between the caller and the client's loop.
+ * <p>Only one run may be written at a time. Its future passes ownership of the state between the
+ * caller and the client's event loop.
  */
 public final class RunWriter {
   private static final Logger LOG = LoggerFactory.getLogger(RunWriter.class);
 
-  /** Keys and values of a transaction, about; less is not worth a file. */
+  /**
+   * Approximate size of the keys and values in one transaction. Smaller runs are not written as
+   * files.
+   */
   private static final int TRANSACTION_BYTES = 256 << 10;
 
-  /** Less than what a store splits by itself, which would void files that are on their way. */
+  /**
+   * Kept below the size at which a store splits automatically, because a split invalidates
+   * in-flight files.
+   */
   private static final long REGION_BYTES = SharedDefaults.REGION_SPLIT_BYTES / 2;
 
-  /** A run of less does not begin a region. */
+  /** Minimum size of a run that triggers a region split. */
   private static final long SPLIT_BYTES_MIN = 1 << 20;
 
-  /** How often a file is made before transactions take its place. */
+  /** Maximum number of attempts to ingest a file before falling back to transactions. */
   private static final int ATTEMPTS_MAX = 8;
 
   private final RegionCalls calls;
@@ -60,10 +67,11 @@ public final class RunWriter {
   }
 
   /**
-   * Sends a run.
+   * Writes a run.
    *
-   * @param pairs in key order; this writer's from now on
-   * @throws InvalidRequestException {@link ErrorCode#KEY_EXISTS} if two of them have one key
+   * @param pairs the pairs in key order; the writer takes ownership of the list
+   * @throws InvalidRequestException with {@link ErrorCode#KEY_EXISTS} if two pairs have the same
+   *     key
    */
   public CompletableFuture<Void> write(List<KeyValue> pairs) {
 
@@ -85,7 +93,7 @@ public final class RunWriter {
         .exceptionallyCompose(failure -> commitInstead(pairs, Async.cause(failure)));
   }
 
-  /** The runs that hold all that was written, each pair once. */
+  /** Returns the ids of the runs that together contain every written pair exactly once. */
   public List<Long> runs() {
     return List.copyOf(runs);
   }
@@ -112,13 +120,13 @@ public final class RunWriter {
                     ErrorCode.REGION_UNAVAILABLE,
                     "files do not get to all stores of " + batch.region()));
           }
-          // The region and its epoch are chosen before the log is asked: a later split voids the
+          // The region epoch is fixed before the log is checked, so any later split invalidates the
           // file.
           return announce(run, true, batch.items())
               .thenCompose(open -> regions.run(batch, backoff));
         };
-    // Busy stores get more time than for an operation, since transactions would only add to their
-    // load.
+    // Allow busy stores more than the operation timeout: falling back to transactions would add to
+    // their load.
     return calls
         .forEachRegion(
             pairs,

@@ -12,17 +12,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * The pairs of another source in key order: runs that fit into memory are sorted there and, if
- * there is more than one, written to files and merged.
+ * Sorts the pairs of another source by key, using an external merge sort. Each run is sorted in
+ * memory; if there is more than one, the runs are spilled to files and merged.
  */
 final class SortedSource implements PairSource {
   private static final Comparator<KeyValue> BY_KEY =
       Comparator.comparing(KeyValue::key, Bytes::compareTo);
 
-  /** Taken from the source before another task may have its turn on the pool. */
+  /** Number of pairs read from the source before yielding the thread to other tasks on the pool. */
   private static final int PAIRS_PER_TURN = 50_000;
 
-  /** An object's headers and arrays, beside its bytes. */
+  /**
+   * Estimated heap overhead of a pair (object and array headers), in addition to its key and value.
+   */
   private static final int PAIR_OVERHEAD_BYTES = 96;
 
   private final PairSource source;
@@ -148,7 +150,7 @@ final class SortedSource implements PairSource {
     return source.verify();
   }
 
-  /** How many files were needed. */
+  /** Returns the number of spill files. */
   int spilledRuns() {
     return runs.size();
   }

@@ -15,14 +15,14 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
-/** Sorted pairs in a file, which is deleted when it is closed. Belongs to one thread at a time. */
+/** A sorted run of pairs in a temporary file, which is deleted on close. Not thread-safe. */
 final class SpilledRun implements AutoCloseable {
   private static final int BUFFER_BYTES = 256 << 10;
 
   private final Path file;
   private DataInputStream in;
 
-  /** Detect a file that was truncated or changed while it waited. */
+  /** Checksums that detect a file that was truncated or modified between writing and reading. */
   private final CRC32C written = new CRC32C();
 
   private final CRC32C reread = new CRC32C();
@@ -61,7 +61,7 @@ final class SpilledRun implements AutoCloseable {
     out.write(bytes.unsafeArray());
   }
 
-  /** The next pair; null at the end. */
+  /** Returns the next pair, or null at the end of the run. */
   KeyValue next() {
     try {
       if (in == null) {

@@ -19,12 +19,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Range that many processes fill while nobody reads it. Each writes <em>runs</em>, sorted pairs
- * whose versions have a timestamp of their own. In the end one process seals the range and says
- * which runs count: it then holds these and nothing else, whatever writers that were given up have
- * sent or still send. Decision record 6 has the reasons.
+ * A key range that multiple processes import into while it has no readers. Each process writes
+ * <em>runs</em>: sorted pairs whose versions share a timestamp that is unique to the run. Finally,
+ * one process seals the range with the set of accepted runs. The range then contains exactly these
+ * runs, regardless of what abandoned writers have sent or send later. See decision record 6 for the
+ * rationale.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class StagedRange {
   private static final int AUDITS_AT_ONCE = 8;
@@ -39,27 +40,34 @@ public final class StagedRange {
     this.log = log;
   }
 
-  /** Lets writers in. */
+  /** Opens the range for writers. */
   public CompletableFuture<Void> open() {
     return log.open();
   }
 
-  /** A writer, in whichever process. */
+  /** Creates a writer. May be called in any process. */
   public RunWriter writer() {
     return new RunWriter(calls, log);
   }
 
-  /** Stops the writers of a range that is not to be sealed; whether none has sent anything. */
+  /**
+   * Stops the writers of a range that will not be sealed. Returns true if no writer has sent any
+   * data.
+   */
   public CompletableFuture<Boolean> abandon() {
     return log.close().thenApply(List::isEmpty);
   }
 
   /**
-   * Makes the range hold the pairs of some runs, and keeps all others out; once.
+   * Seals the range so that it contains the pairs of the accepted runs and no others. May be called
+   * only once.
    *
-   * @param begun before the range was opened; garbage collection must not have passed it
-   * @param mayRepeat whether a run that begins with this key may have keys of another
-   * @return fails with {@link ErrorCode#KEY_EXISTS} if two of the runs have one key
+   * @param begun a timestamp from before the range was opened; the GC safe point must not have
+   *     passed it
+   * @param mayRepeat tests whether a run that starts with the given key may share keys with another
+   *     run
+   * @return a future that fails with {@link ErrorCode#KEY_EXISTS} if two accepted runs contain the
+   *     same key
    */
   public CompletableFuture<Void> seal(
       Timestamp begun, Set<Long> accepted, Predicate<Bytes> mayRepeat) {
@@ -82,12 +90,16 @@ public final class StagedRange {
                                     .toArray(CompletableFuture<?>[]::new))));
   }
 
-  /** A file is made for one epoch of its region: after a split it is in, or never will be. */
+  /**
+   * Invalidates the files of runs that were not accepted by splitting their regions. A file is
+   * valid for only one region epoch, so after the split it has either been ingested or never can
+   * be.
+   */
   private CompletableFuture<Void> voidFiles(List<RunLog.Entry> entries, Set<Long> accepted) {
     CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
     for (RunLog.Entry entry : entries) {
       if (entry.ingested() && !accepted.contains(entry.run())) {
-        // No pair has this key, so no region began there when the file was made.
+        // No pair has this key, so it was not a region boundary when the file was created.
         List<Bytes> inside = List.of(entry.first().next());
         done =
             done.thenCompose(

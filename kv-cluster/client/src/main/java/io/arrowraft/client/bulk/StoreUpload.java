@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends one stream of messages to one store, as fast as it takes them. On the client's loop. */
+/** Streams messages to one store, subject to flow control. Confined to the client's event loop. */
 final class StoreUpload<Q, R> {
   private final EventLoop loop;
   private final List<Q> messages;
@@ -25,7 +25,8 @@ final class StoreUpload<Q, R> {
   }
 
   /**
-   * @return the store's answer, on the loop; fails with {@link RpcException}
+   * Starts the upload. The future completes on the loop with the store's response or an {@link
+   * RpcException}.
    */
   CompletableFuture<R> run(RpcClient rpc, String address, ImportKind<Q, R> kind, Duration timeout) {
     stream =
@@ -76,7 +77,7 @@ final class StoreUpload<Q, R> {
     }
   }
 
-  /** Gives up; without effect on a stream that has ended. */
+  /** Cancels the upload. Has no effect if the stream has already finished. */
   void cancel() {
     if (stream != null && !answer.isDone()) {
       stream.fail(new RpcException(RpcStatus.CANCELLED, "the import gave this stream up"));

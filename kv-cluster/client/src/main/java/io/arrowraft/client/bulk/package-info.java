@@ -1,39 +1,41 @@
 /**
- * Bulk import: sorted pairs go straight into the stores' tables of data, past transactions and the
- * Raft log. Several times as fast as transactions, for whoever loads a range that nobody else uses.
+ * Bulk import: ingests sorted key-value pairs directly into the stores as SST files, bypassing
+ * transactions and the Raft log. It is several times faster than transactions, but requires
+ * exclusive use of the key range.
  *
- * <p>What the caller must see to (the contract of TiKV's importers):
- *
- * <ol>
- *   <li>Until the import has ended nobody else writes to the range. Locks are not looked at, so a
- *       transaction that writes there meanwhile may lose its write, or an imported row.
- *   <li>Until it has ended, readers see any part of what it brings: all pairs are versions of one
- *       commit timestamp, taken when the import begins, and appear a file at a time. A reader whose
- *       timestamp is earlier sees none of them ever.
- *   <li>An import that fails, is cancelled, or whose process dies leaves what it has brought. It is
- *       run again with the same pairs ({@link io.arrowraft.client.bulk.ImportOptions#resuming}):
- *       they come in as versions of a new timestamp over those that are there; or delete the range.
- * </ol>
- *
- * <p>What the import sees to:
+ * <p>The caller's contract is the same as for TiKV's importers:
  *
  * <ol>
- *   <li>A table must hold no rows at the commit timestamp; locks that are met on the way are
- *       resolved first. Keys must differ: an equal neighbour in key order fails the import.
- *   <li>A part of a region's range is streamed to the stores of all its peers, whose answers must
- *       be equal and must count what was sent, and is then ingested by the leader. If the region
- *       moves or an answer is lost, the pairs are grouped anew and sent again: the same pairs at
- *       the same timestamp, so that doing it twice is doing it once.
- *   <li>Garbage collection stays below the commit timestamp until the import ends, by a claim at
- *       the placement driver; stores refuse what would come in at or below the safe point.
- *   <li>Memory is bounded: a few slices of pairs. Pairs that do not come in order are sorted first,
- *       in memory as far as the options allow and in files beyond.
+ *   <li>No other client may write to the range until the import finishes. The import ignores locks,
+ *       so a concurrent transaction can lose its write or overwrite an imported row.
+ *   <li>Until the import finishes, readers may see any subset of its data. All pairs have the same
+ *       commit timestamp, obtained when the import begins, and become visible one file at a time. A
+ *       reader with an earlier timestamp never sees any of them.
+ *   <li>If an import fails, is cancelled or its process dies, the data imported so far remains.
+ *       Either delete the range, or rerun the import with the same pairs ({@link
+ *       io.arrowraft.client.bulk.ImportOptions#resuming}), which writes them as newer versions on
+ *       top of the existing ones.
  * </ol>
  *
- * <p>A {@code StagedRange} is the same for many processes, which may fail and be repeated: {@code
- * RunWriter}, {@code RunLog}, {@code RunAudit}.
+ * <p>The import guarantees the following:
  *
- * <p>Threading: rows are encoded and sorted on the encoders' pool, one task of an import at a time;
- * routes and streams belong to the client's loop.
+ * <ol>
+ *   <li>It checks that the table has no rows at the commit timestamp, resolving any locks that the
+ *       check encounters. Keys must be unique: two adjacent equal keys fail the import.
+ *   <li>The pairs for a region are streamed to the stores of all its peers. The responses must be
+ *       identical and must report the number of pairs sent; the leader then ingests the files. If
+ *       the region changes or a response is lost, the pairs are regrouped and resent. This is
+ *       idempotent, because the pairs and the timestamp are the same.
+ *   <li>A service safe point keeps garbage collection below the commit timestamp until the import
+ *       finishes. Stores reject versions at or below the safe point.
+ *   <li>Memory use is limited to a few slices of pairs. Unsorted input is sorted first, in memory
+ *       up to the configured limit and in temporary files beyond it.
+ * </ol>
+ *
+ * <p>{@code StagedRange} supports imports by multiple processes that may fail and be retried. It is
+ * implemented by {@code RunWriter}, {@code RunLog} and {@code RunAudit}.
+ *
+ * <p>Threading: rows are encoded and sorted on the encoder pool, one task per import at a time.
+ * Routing and streams are confined to the client's event loop.
  */
 package io.arrowraft.client.bulk;

@@ -25,9 +25,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends coprocessor requests to regions. Safe for use by any thread. */
+/** Sends coprocessor requests to regions. Thread-safe. */
 public final class CoprocessorCalls {
-  /** The stream with protobuf's own messages; callers may bring a method of their own instead. */
+  /**
+   * The coprocessor stream method with the standard protobuf codec. Callers may supply a method
+   * with a different codec.
+   */
   public static final RpcMethod<Request, Response> STREAM =
       RpcMethods.of(TikvGrpc.getCoprocessorStreamMethod());
 
@@ -42,10 +45,10 @@ public final class CoprocessorCalls {
   }
 
   /**
-   * The session of one reader.
+   * Creates the retry session for one reader.
    *
-   * @param timeout of its attempts from one {@linkplain CoprocessorSession#progressed progress} to
-   *     the next; streams have their own
+   * @param timeout time allowed for retries between two reports of {@linkplain
+   *     CoprocessorSession#progressed progress}; streams have a separate timeout
    */
   public CompletableFuture<CoprocessorSession> session(Duration timeout) {
     return calls.operation(
@@ -55,17 +58,17 @@ public final class CoprocessorCalls {
   }
 
   /**
-   * Cuts ranges by region, for their leaders.
+   * Splits ranges at region boundaries and routes each part to the region's leader.
    *
-   * @param ranges plain keys, ascending and apart
+   * @param ranges ascending, disjoint ranges of unencoded keys
    */
   public CompletableFuture<List<RegionRanges>> regionsOf(List<KeyRange> ranges) {
     return calls.operation(backoff -> cut(ranges, ReplicaRouting.LEADER, backoff));
   }
 
   /**
-   * As {@link #regionsOf(List)} as of now: what this client remembers is older than what others
-   * have loaded since.
+   * Same as {@link #regionsOf(List)}, but first reloads the regions from the placement driver. The
+   * cached regions may predate data that other clients have loaded.
    */
   public CompletableFuture<List<RegionRanges>> currentRegionsOf(
       List<KeyRange> ranges, ReplicaRouting routing) {
@@ -81,12 +84,14 @@ public final class CoprocessorCalls {
                 .thenCompose(learned -> cut(ranges, routing, backoff)));
   }
 
-  /** The same with the leaders. */
+  /** Same as {@link #currentRegionsOf(List, ReplicaRouting)}, routing to the leaders. */
   public CompletableFuture<List<RegionRanges>> currentRegionsOf(List<KeyRange> ranges) {
     return currentRegionsOf(ranges, ReplicaRouting.LEADER);
   }
 
-  /** As {@link #regionsOf(List)} with a choice of replicas and a session's deadline. */
+  /**
+   * Same as {@link #regionsOf(List)}, with the given replica routing and the session's deadline.
+   */
   public CompletableFuture<List<RegionRanges>> regionsOf(
       List<KeyRange> ranges, ReplicaRouting routing, CoprocessorSession session) {
     return calls.operation(backoff -> cut(ranges, routing, session.backoff()));
@@ -98,8 +103,8 @@ public final class CoprocessorCalls {
   }
 
   /**
-   * A store has said which {@code conf_ver} a region has: if a later one, its replicas are looked
-   * up anew.
+   * Records the {@code conf_ver} that a store reported for a region. If it is newer than the cached
+   * one, the cache entry is invalidated so that the replicas are looked up again.
    */
   public void observeConfVer(Region region, long confVer) {
     if (confVer > region.epoch().getConfVer()) {
@@ -108,11 +113,11 @@ public final class CoprocessorCalls {
   }
 
   /**
-   * Opens a stream to a replica. Nothing arrives before the receiver asks by {@link
-   * RpcStream#request}; {@link RpcStream#fail} cancels.
+   * Opens a stream to a replica. No response is delivered until the receiver calls {@link
+   * RpcStream#request}. Call {@link RpcStream#fail} to cancel the stream.
    *
-   * @param method the coprocessor stream, with whatever codec suits the receiver
-   * @param timeout of the whole stream
+   * @param method the coprocessor stream method, with the codec that the receiver needs
+   * @param timeout timeout for the whole stream
    * @throws io.arrowraft.runtime.rpc.RpcException if the client is closed
    */
   public <R> RpcStream<Request> stream(
@@ -155,12 +160,13 @@ public final class CoprocessorCalls {
   }
 
   /**
-   * Deals with what interrupted a stream and tells where to go on.
+   * Handles the interruption of a stream and determines how to resume the read.
    *
-   * @param left what of the target's ranges is still to be read
-   * @param request what was asked for, with the locks that the interrupted stream was to pass
-   * @return whom to ask next and with which request; fails once the session's deadline has passed,
-   *     or with what cannot be mended
+   * @param left the target's ranges that have not been read yet
+   * @param request the request of the interrupted stream, including the locks that it was allowed
+   *     to bypass
+   * @return the next targets and the request to send to them; fails if the session's deadline has
+   *     passed or the error is not recoverable
    */
   public CompletableFuture<Resumption> recover(
       RegionRanges target,
@@ -219,8 +225,9 @@ public final class CoprocessorCalls {
   }
 
   /**
-   * Whether another replica would do better. One that is busy is waited for: too many plans must
-   * not spill over to where transactions run.
+   * Returns whether the error is specific to this replica, so that another replica should be tried.
+   * A busy replica is retried instead, so that excess analytical load does not spill over to the
+   * stores that serve transactions.
    */
   private static boolean isOfReplica(Region region, Error error) {
     if (error.hasEpochNotMatch()) {
@@ -244,10 +251,10 @@ public final class CoprocessorCalls {
   }
 
   /**
-   * How a read goes on.
+   * Describes how to resume an interrupted read.
    *
-   * @param targets what is left, by region; empty if nothing is
-   * @param request the request to send, which passes the locks that may be passed by now
+   * @param targets the remaining ranges, grouped by region; empty if the read is complete
+   * @param request the request to send, updated with the locks that can now be bypassed
    */
   public record Resumption(List<RegionRanges> targets, CoprocessorRequest request) {
     public Resumption {

@@ -6,13 +6,14 @@ import io.arrowraft.keys.Timestamp;
 import java.util.Objects;
 
 /**
- * Coprocessor request to a region.
+ * A coprocessor request to a region.
  *
- * @param type kind of request, which tells the store what {@code plan} is
- * @param plan opaque here
- * @param readTimestamp what was committed after it is not seen
- * @param passable whose locks the read may pass, from {@link CoprocessorCalls#recover}
- * @param routing which replicas are asked
+ * @param type request type, which determines how the store interprets {@code plan}
+ * @param plan the serialized plan, opaque to this package
+ * @param readTimestamp snapshot timestamp; later commits are not visible
+ * @param passable transactions whose locks the read may bypass, from {@link
+ *     CoprocessorCalls#recover}
+ * @param routing selects the replicas that receive the request
  */
 public record CoprocessorRequest(
     int type, Bytes plan, Timestamp readTimestamp, PassableLocks passable, ReplicaRouting routing) {

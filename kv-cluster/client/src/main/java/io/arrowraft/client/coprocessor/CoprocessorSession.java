@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.function.Function;
 
 /**
- * The retries of one read: until when they may go on, and the locks that any of its streams has
- * found it may pass. One per reader.
+ * Retry state of one read: the retry deadline, and the locks that any of its streams has found safe
+ * to bypass. Each reader has one session.
  */
 public final class CoprocessorSession {
   private final Duration timeout;
@@ -24,12 +24,14 @@ public final class CoprocessorSession {
     return backoff;
   }
 
-  /** Some of the read is done for good: what troubles it from now on has the whole time again. */
+  /**
+   * Records that part of the read has completed. The next interruption gets the full retry timeout.
+   */
   public void progressed() {
     progressed = true;
   }
 
-  /** Before an interruption is dealt with. */
+  /** Resets the backoff if the read has made progress. Called before an interruption is handled. */
   void begin(Function<Duration, Backoff> afresh) {
     if (progressed) {
       progressed = false;

@@ -5,18 +5,18 @@ import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.runtime.rpc.RpcException;
 import java.util.List;
 
-/** Cause that ended a stream before its ranges were done. */
+/** The reason why a stream stopped before it had read all its ranges. */
 public sealed interface Interruption {
-  /** The response carried a region error: nothing of this attempt counts. */
+  /** The response contained a region error. The results of this attempt must be discarded. */
   record RegionFailed(Error error) implements Interruption {}
 
-  /** Locks of other transactions stand in the way. */
+  /** The read is blocked by locks of other transactions. */
   record Locked(List<LockInfo> locks) implements Interruption {
     public Locked {
       locks = List.copyOf(locks);
     }
   }
 
-  /** The stream broke. */
+  /** The stream failed with an RPC error. */
   record StreamBroken(RpcException failure) implements Interruption {}
 }

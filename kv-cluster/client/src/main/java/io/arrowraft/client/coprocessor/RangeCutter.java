@@ -17,11 +17,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One cutting of ranges at region bounds, which finds a replica for each part. On the client's
- * loop.
+ * Splits key ranges at region boundaries and selects a replica for each part. Single use; confined
+ * to the client's event loop.
  */
 final class RangeCutter {
-  /** Unknown regions that are asked for one by one, before all of a range are asked for at once. */
+  /**
+   * Number of cache misses that are looked up individually before all regions of a range are
+   * fetched in bulk.
+   */
   private static final int SINGLE_LOOKUPS = 4;
 
   private final RegionCalls calls;
@@ -46,7 +49,8 @@ final class RangeCutter {
   }
 
   /**
-   * A loop as long as all is known, since there may be more regions than the stack has room for.
+   * Processes the remaining ranges. Iterates while steps complete synchronously, because recursion
+   * over many regions could overflow the stack.
    */
   private CompletableFuture<List<RegionRanges>> cutRest() {
     while (!left.isEmpty()) {
@@ -68,14 +72,19 @@ final class RangeCutter {
     return calls.locate(start, backoff);
   }
 
-  /** Takes the region's part, or waits for a better route. */
+  /**
+   * Routes the ranges inside the region to a replica, or backs off if no suitable replica is
+   * available.
+   */
   private CompletableFuture<Void> route(Region region) {
     return replicas
         .select(region, routing.replica(), backoff)
         .thenCompose(peer -> peer.isPresent() ? route(region, peer.get()) : awaitLearner(region));
   }
 
-  /** One may be on its way, unless there is no store for it. */
+  /**
+   * Backs off while a learner may still be being added. Fails if the cluster has no columnar store.
+   */
   private CompletableFuture<Void> awaitLearner(Region region) {
     calls.forget(region);
     return calls

@@ -6,13 +6,13 @@ import io.arrowraft.proto.metapb.Peer;
 import java.util.List;
 
 /**
- * Key ranges that lie in one region.
+ * Key ranges within one region, and the replica to read them from.
  *
- * @param region as it was when the ranges were cut
- * @param peer the replica that is read
- * @param replicaRead whether it is asked to serve without leading
- * @param storeAddress {@code host:port} of its store
- * @param ranges plain keys, ascending and apart, never empty
+ * @param region the region at the time the ranges were split
+ * @param peer the replica to read from
+ * @param replicaRead whether the request is a replica read, which a non-leader may serve
+ * @param storeAddress {@code host:port} of the replica's store
+ * @param ranges ascending, disjoint ranges of unencoded keys; never empty
  */
 public record RegionRanges(
     Region region, Peer peer, boolean replicaRead, String storeAddress, List<KeyRange> ranges) {
@@ -23,7 +23,7 @@ public record RegionRanges(
     }
   }
 
-  /** Other ranges of the same replica. */
+  /** Returns a copy with different ranges for the same replica. */
   public RegionRanges withRanges(List<KeyRange> others) {
     return new RegionRanges(region, peer, replicaRead, storeAddress, others);
   }
@@ -32,7 +32,7 @@ public record RegionRanges(
     return region.id();
   }
 
-  /** The host of {@link #storeAddress}, without the port. */
+  /** Returns the host part of {@link #storeAddress}. */
   public String storeHost() {
     return storeAddress.substring(0, storeAddress.lastIndexOf(':'));
   }

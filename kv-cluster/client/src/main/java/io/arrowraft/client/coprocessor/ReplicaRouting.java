@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Choice of the replicas that execute plans. It never changes an answer: a replica that does not
- * lead first catches up with the leader.
+ * Selects which replicas execute coprocessor plans. The choice never affects the result, because a
+ * non-leader replica first catches up with the leader.
  *
- * @param freshnessBound how long that may take before the replica counts as behind
+ * @param freshnessBound how long a replica may take to catch up before it is considered lagging
  */
 public record ReplicaRouting(Replica replica, Duration freshnessBound) implements Serializable {
   private static final Duration BOUND_DEFAULT = Duration.ofSeconds(1);
@@ -16,15 +16,18 @@ public record ReplicaRouting(Replica replica, Duration freshnessBound) implement
   public static final ReplicaRouting AUTO = of(Replica.AUTO);
   public static final ReplicaRouting LEADER = of(Replica.LEADER);
 
-  /** Kind of replica that is asked. */
+  /** The type of replica to send requests to. */
   public enum Replica {
-    /** A columnar learner; the leader where there is none, or it is down or behind. */
+    /** A columnar learner, falling back to the leader if there is none or it is down or lagging. */
     AUTO,
     /** Always the leader. */
     LEADER,
-    /** A voter that does not lead; the leader where none serves. */
+    /** A follower, falling back to the leader if no follower is available. */
     FOLLOWER,
-    /** A columnar learner and nobody else: the read rather fails than disturbs transactions. */
+    /**
+     * Only a columnar learner. The read fails instead of adding load to the replicas that serve
+     * transactions.
+     */
     LEARNER
   }
 
@@ -36,7 +39,7 @@ public record ReplicaRouting(Replica replica, Duration freshnessBound) implement
     }
   }
 
-  /** With a bound of one second. */
+  /** Returns a routing with a freshness bound of one second. */
   public static ReplicaRouting of(Replica replica) {
     return new ReplicaRouting(replica, BOUND_DEFAULT);
   }

@@ -17,16 +17,16 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Selector of the replica that executes a region's plans. Among equals all clients choose the same
- * one (rendezvous hashing), so that one replica builds column chunks and not each. One that has
- * failed is passed over for a while. Owned by the client's loop.
+ * Selects the replica that executes a region's plans. All clients choose the same replica among
+ * equivalent ones (rendezvous hashing), so that only one replica builds column chunks. A replica
+ * that has failed is temporarily avoided. Confined to the client's event loop.
  */
 final class ReplicaSelector {
   private static final Duration PASSED_OVER = Duration.ofSeconds(5);
 
   private final RegionCalls calls;
 
-  // When they failed, by id; entries leave when their time is over.
+  // Time of the last failure, by id. Expired entries are removed when a new failure is recorded.
   private final Map<Long, Long> failedStores = new TreeMap<>();
   private final Map<Long, Long> failedPeers = new TreeMap<>();
 
@@ -34,7 +34,10 @@ final class ReplicaSelector {
     this.calls = calls;
   }
 
-  /** Empty only if nothing but a columnar learner will do and the region has none. */
+  /**
+   * Selects a replica. Returns empty only if a columnar learner is required and the region has
+   * none.
+   */
   CompletableFuture<Optional<Peer>> select(Region region, Replica wanted, Backoff backoff) {
     return switch (wanted) {
       case LEADER -> CompletableFuture.completedFuture(Optional.of(region.leader()));
@@ -44,12 +47,12 @@ final class ReplicaSelector {
     };
   }
 
-  /** The store did not answer. */
+  /** Records that a store did not respond. */
   void storeFailed(long storeId) {
     note(failedStores, storeId);
   }
 
-  /** The replica has no data yet, or is behind. */
+  /** Records that a replica has no data yet or is lagging. */
   void peerFailed(long peerId) {
     note(failedPeers, peerId);
   }
@@ -61,7 +64,10 @@ final class ReplicaSelector {
         .toList();
   }
 
-  /** Without those on other stores, which are voters to be. */
+  /**
+   * Returns the learners on columnar stores. Learners on other stores are future voters and are
+   * excluded.
+   */
   private CompletableFuture<List<Peer>> learners(Region region, Backoff backoff) {
     List<Peer> learners =
         region.peers().stream().filter(peer -> peer.getRole() == PeerRole.Learner).toList();

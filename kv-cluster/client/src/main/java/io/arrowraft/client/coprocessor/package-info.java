@@ -1,19 +1,20 @@
 /**
- * Work next to the data, whose plans and results are opaque bytes here: which regions hold which
- * ranges, one stream to one region, and how to go on after what interrupted it.
+ * Client side of coprocessor requests: maps key ranges to regions, opens one stream per region, and
+ * recovers from interruptions. Plans and results are opaque bytes in this package.
  *
  * <ol>
- *   <li>Ranges are plain keys; each {@link io.arrowraft.client.coprocessor.RegionRanges} holds
- *       ascending ranges of one region.
- *   <li>A stream is one attempt at one region. It never retries by itself, since its receiver has
- *       already consumed part of the answer: the receiver says how far it came and asks for the
- *       rest.
- *   <li>What may be retried, and how, is decided by {@link
- *       io.arrowraft.client.coprocessor.CoprocessorCalls#recover}: a region error refreshes the
- *       routes, a lock is resolved or pushed, a lost store is tried elsewhere.
- *   <li>A receiver gets only as many responses as it has asked for.
+ *   <li>Ranges use unencoded keys. Each {@link io.arrowraft.client.coprocessor.RegionRanges} holds
+ *       ascending ranges within one region.
+ *   <li>A stream is a single attempt on a single region. It never retries automatically, because
+ *       the receiver has already consumed part of the result. The receiver tracks its progress and
+ *       requests the remainder.
+ *   <li>{@link io.arrowraft.client.coprocessor.CoprocessorCalls#recover} decides whether and how to
+ *       retry: a region error refreshes the routes, a lock is resolved or its minimum commit
+ *       timestamp is pushed, and a request to an unreachable store is retried on another store.
+ *   <li>A receiver gets only as many responses as it has requested.
  * </ol>
  *
- * <p>Threading: callable from any thread; receivers are called on the transport's threads.
+ * <p>Threading: methods may be called from any thread. Receivers are called on the transport's
+ * threads.
  */
 package io.arrowraft.client.coprocessor;

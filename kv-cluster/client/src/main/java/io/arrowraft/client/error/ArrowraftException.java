@@ -2,7 +2,7 @@ package io.arrowraft.client.error;
 
 import java.util.Objects;
 
-/** A failed operation. The subclass says how to react. */
+/** Base class of all client exceptions. The subclass determines how the caller should react. */
 public abstract sealed class ArrowraftException extends RuntimeException
     permits RoutingException,
         LockConflictException,
@@ -19,12 +19,12 @@ public abstract sealed class ArrowraftException extends RuntimeException
     this.code = Objects.requireNonNull(code, "code");
   }
 
-  /** What happened. */
+  /** Returns the code that identifies the cause. */
   public final ErrorCode code() {
     return code;
   }
 
-  /** What the caller can do about it. */
+  /** Returns a suggested corrective action. */
   public final String remedy() {
     return code.remedy();
   }

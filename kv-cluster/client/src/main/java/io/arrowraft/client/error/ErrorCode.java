@@ -1,7 +1,7 @@
 package io.arrowraft.client.error;
 
 /**
- * Code of an error, which says what happened. Names are stable: programs may compare and log them.
+ * Identifies the cause of an error. The names are stable, so applications may compare and log them.
  */
 public enum ErrorCode {
   PLACEMENT_UNREACHABLE(
@@ -52,7 +52,7 @@ public enum ErrorCode {
     this.remedy = remedy;
   }
 
-  /** What the caller can do about it. */
+  /** Returns a suggested corrective action. */
   public String remedy() {
     return remedy;
   }

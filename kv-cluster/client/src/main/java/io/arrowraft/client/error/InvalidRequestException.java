@@ -3,7 +3,7 @@ package io.arrowraft.client.error;
 import io.arrowraft.keys.Bytes;
 import java.util.Optional;
 
-/** The request can never succeed as it is. Nothing was changed. */
+/** Thrown when a request is invalid and cannot succeed on retry. No data was changed. */
 public final class InvalidRequestException extends ArrowraftException {
   private static final long serialVersionUID = 1L;
 
@@ -18,13 +18,13 @@ public final class InvalidRequestException extends ArrowraftException {
     this.key = null;
   }
 
-  /** Names the key that was the reason. */
+  /** Creates an exception that identifies the offending key. */
   public InvalidRequestException(ErrorCode code, String message, Bytes key) {
     super(code, message, null);
     this.key = key;
   }
 
-  /** The key that was the reason, if one was. */
+  /** Returns the key that caused the error, if any. */
   public Optional<Bytes> key() {
     return Optional.ofNullable(key);
   }

@@ -1,6 +1,9 @@
 package io.arrowraft.client.error;
 
-/** Another transaction held a key until the deadline. Nothing was changed. */
+/**
+ * Thrown when another transaction held a lock on a key until the deadline expired. No data was
+ * changed.
+ */
 public final class LockConflictException extends ArrowraftException {
   private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,9 @@
 package io.arrowraft.client.error;
 
-/** A write was sent and no answer came before the deadline: it may or may not have taken effect. */
+/**
+ * Thrown when a write was sent but no response arrived before the deadline. The write may or may
+ * not have taken effect.
+ */
 public final class OutcomeUnknownException extends ArrowraftException {
   private static final long serialVersionUID = 1L;
 

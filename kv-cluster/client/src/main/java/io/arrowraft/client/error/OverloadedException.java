@@ -2,7 +2,7 @@ package io.arrowraft.client.error;
 
 import io.arrowraft.runtime.Async;
 
-/** A limit was hit, here or at a store. Backing off helps. */
+/** Thrown when a limit was exceeded in the client or at a store. Back off before retrying. */
 public final class OverloadedException extends ArrowraftException {
   private static final long serialVersionUID = 1L;
 
@@ -14,7 +14,10 @@ public final class OverloadedException extends ArrowraftException {
     super(code, message, cause);
   }
 
-  /** Whether an answer was too large for one message: asking for less at a time helps. */
+  /**
+   * Returns whether the failure is a response that exceeded the message size limit. If so, request
+   * less data at a time.
+   */
   public static boolean isTooLarge(Throwable failure) {
     return Async.cause(failure) instanceof OverloadedException overloaded
         && overloaded.code() == ErrorCode.RESPONSE_TOO_LARGE;

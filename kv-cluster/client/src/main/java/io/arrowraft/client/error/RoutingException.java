@@ -1,6 +1,6 @@
 package io.arrowraft.client.error;
 
-/** Nobody who could serve the request was found before the deadline. Nothing was changed. */
+/** Thrown when no server could serve the request before its deadline. No data was changed. */
 public final class RoutingException extends ArrowraftException {
   private static final long serialVersionUID = 1L;
 

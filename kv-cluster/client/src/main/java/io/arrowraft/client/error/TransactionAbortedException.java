@@ -3,7 +3,10 @@ package io.arrowraft.client.error;
 import io.arrowraft.keys.Bytes;
 import java.util.Optional;
 
-/** The transaction did not commit and never will. Running it again from its start may succeed. */
+/**
+ * Thrown when a transaction did not commit and never will. Retrying the whole transaction may
+ * succeed.
+ */
 public final class TransactionAbortedException extends ArrowraftException {
   private static final long serialVersionUID = 1L;
 
@@ -18,13 +21,13 @@ public final class TransactionAbortedException extends ArrowraftException {
     this.key = null;
   }
 
-  /** Names the key that another transaction has won. */
+  /** Creates an exception that identifies the key on which the transaction lost a conflict. */
   public TransactionAbortedException(ErrorCode code, String message, Bytes key) {
     super(code, message, null);
     this.key = key;
   }
 
-  /** The key that another transaction has won, if that was the reason. */
+  /** Returns the key on which the transaction lost a conflict, if that was the cause. */
   public Optional<Bytes> key() {
     return Optional.ofNullable(key);
   }

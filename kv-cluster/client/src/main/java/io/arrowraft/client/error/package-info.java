@@ -1,15 +1,15 @@
 /**
- * What can go wrong, as types: the six classes of failure that a caller treats differently.
+ * The client's exceptions: six classes of failure, each of which callers handle differently.
  *
  * <ol>
- *   <li>Nobody parses messages: the class says what to do, {@link
- *       io.arrowraft.client.error.ErrorCode} says what happened.
- *   <li>An {@link io.arrowraft.client.error.InvalidRequestException} has changed nothing and fails
- *       again if repeated.
- *   <li>Only an {@link io.arrowraft.client.error.OutcomeUnknownException} leaves open whether a
- *       write took effect.
+ *   <li>Callers never need to parse messages. The exception class determines how to react, and
+ *       {@link io.arrowraft.client.error.ErrorCode} identifies the cause.
+ *   <li>A request that fails with {@link io.arrowraft.client.error.InvalidRequestException} has
+ *       changed nothing and will fail again if retried.
+ *   <li>Only after an {@link io.arrowraft.client.error.OutcomeUnknownException} is it uncertain
+ *       whether a write took effect.
  * </ol>
  *
- * <p>Threading: immutable.
+ * <p>Threading: all types are immutable.
  */
 package io.arrowraft.client.error;

@@ -5,10 +5,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Some of the changes in a range.
+ * One page of the changes in a range.
  *
- * @param changes by key, and of a key the newest first; there may be none although there is a rest
- * @param rest what to read next; empty once the range is exhausted
+ * @param changes ordered by key, and newest first within a key; may be empty even if more pages
+ *     follow
+ * @param rest the range to read next; empty once the range is exhausted
  */
 public record ChangePage(List<CommittedChange> changes, Optional<ChangeRange> rest) {
   public ChangePage {

@@ -5,17 +5,18 @@ import io.arrowraft.keys.Timestamp;
 import java.util.Objects;
 
 /**
- * Range of keys and of time whose changes are read. Immutable.
+ * The key range and the timestamp interval of a change query. Immutable.
  *
- * @param start inclusive; empty for the first key
- * @param end exclusive; empty for no bound
- * @param after changes that were committed later than this; garbage collection must not have passed
- *     it
- * @param upTo and at this timestamp or before
- * @param previousValues whether to read what each change replaced, too
- * @param newestOnly of each key the last change alone; what it replaced is then the value as of
- *     {@code after}
- * @param from of the start key, only changes up to here: where a page ended in the midst of a key
+ * @param start start key, inclusive; empty to start at the first key
+ * @param end end key, exclusive; empty for no upper bound
+ * @param after lower bound of the commit timestamp, exclusive; the GC safe point must not have
+ *     passed it
+ * @param upTo upper bound of the commit timestamp, inclusive
+ * @param previousValues whether to also return the value that each change replaced
+ * @param newestOnly whether to return only the last change of each key; its previous value is then
+ *     the value as of {@code after}
+ * @param from upper bound of the commit timestamp for the start key only; used to resume when a
+ *     page ended partway through the versions of a key
  */
 public record ChangeRange(
     Bytes start,
@@ -35,29 +36,35 @@ public record ChangeRange(
     }
   }
 
-  /** All changes of a range of keys after one timestamp and up to another. */
+  /**
+   * Returns a query for all changes in a key range that were committed in {@code (after, upTo]}.
+   */
   public static ChangeRange of(Bytes start, Bytes end, Timestamp after, Timestamp upTo) {
     return new ChangeRange(start, end, after, upTo, false, false, upTo);
   }
 
   /**
-   * All that there is in a range of keys at a timestamp, each with the transaction that wrote it.
+   * Returns a query for the state of a key range at a timestamp, including the transaction that
+   * wrote each key.
    */
   public static ChangeRange state(Bytes start, Bytes end, Timestamp at) {
     return of(start, end, Timestamp.ZERO, at).newestOnes();
   }
 
-  /** Also the values that were replaced. */
+  /** Returns a copy that also reads the replaced values. */
   public ChangeRange withPreviousValues() {
     return new ChangeRange(start, end, after, upTo, true, newestOnly, from);
   }
 
-  /** Of each key the last change alone. */
+  /** Returns a copy that reads only the last change of each key. */
   public ChangeRange newestOnes() {
     return new ChangeRange(start, end, after, upTo, previousValues, true, from);
   }
 
-  /** What is left of it from a key on, and of that key up to a timestamp. */
+  /**
+   * Returns the remainder of this range, starting at the changes of {@code key} up to {@code
+   * upToThere}.
+   */
   public ChangeRange continuedAt(Bytes key, Timestamp upToThere) {
     return new ChangeRange(key, end, after, upTo, previousValues, newestOnly, upToThere);
   }

@@ -6,12 +6,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What one transaction did to a key.
+ * A committed change to one key.
  *
- * @param start of the transaction
- * @param commit when readers begin to see it
- * @param value empty if the key was deleted
- * @param previous the value that was replaced; empty if there was none, or nobody asked
+ * @param start start timestamp of the transaction
+ * @param commit commit timestamp, from which the change is visible
+ * @param value the new value; empty if the key was deleted
+ * @param previous the replaced value; empty if there was none or it was not requested
  */
 public record CommittedChange(
     Bytes key, Timestamp start, Timestamp commit, Optional<Bytes> value, Optional<Bytes> previous) {

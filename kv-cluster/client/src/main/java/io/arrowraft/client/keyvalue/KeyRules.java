@@ -5,7 +5,7 @@ import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.options.Limits;
 import io.arrowraft.keys.Bytes;
 
-/** Rules for keys, values and limits; broken rules are told before anything is sent. */
+/** Validates keys, values and scan limits before a request is sent. */
 public final class KeyRules {
   private final Limits limits;
 
@@ -38,7 +38,7 @@ public final class KeyRules {
     return value;
   }
 
-  /** The rows that a scan may return. */
+  /** Validates a scan limit and caps it at the configured maximum number of rows. */
   public int scanLimit(int limit) {
     if (limit < 1) {
       throw new InvalidRequestException(

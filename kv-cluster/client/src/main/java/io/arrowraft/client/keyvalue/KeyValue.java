@@ -3,7 +3,7 @@ package io.arrowraft.client.keyvalue;
 import io.arrowraft.keys.Bytes;
 import java.util.Objects;
 
-/** A key and what is stored under it. */
+/** A key and its value. */
 public record KeyValue(Bytes key, Bytes value) {
   public KeyValue {
     Objects.requireNonNull(key, "key");

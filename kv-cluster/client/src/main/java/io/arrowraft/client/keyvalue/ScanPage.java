@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Result of a scan.
+ * One page of scan results.
  *
- * @param pairs in the order of the scan
- * @param continuation where to go on if the limit was reached: the start of what is left, or its
- *     end if the scan goes down; empty once the range is exhausted
+ * @param pairs the pairs, in scan order
+ * @param continuation the key at which to resume if the limit was reached: the start of the
+ *     remaining range, or its end for a descending scan. Empty once the range is exhausted
  */
 public record ScanPage(List<KeyValue> pairs, Optional<Bytes> continuation) {
-  /** Of a range that holds nothing. */
+  /** The result of scanning a range that contains no keys. */
   public static final ScanPage EMPTY = new ScanPage(List.of(), Optional.empty());
 
   public ScanPage {

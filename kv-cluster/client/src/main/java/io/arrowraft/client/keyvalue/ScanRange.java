@@ -4,12 +4,12 @@ import io.arrowraft.keys.Bytes;
 import java.util.Objects;
 
 /**
- * Range that a scan goes through. Immutable.
+ * The key range and the options of a scan. Immutable.
  *
- * @param start inclusive; empty for the first key
- * @param end exclusive; empty for no bound
- * @param descending whether it begins at the end
- * @param keysOnly whether pairs come back with empty values, which are not sent
+ * @param start start key, inclusive; empty to start at the first key
+ * @param end end key, exclusive; empty for no upper bound
+ * @param descending whether to scan in descending key order
+ * @param keysOnly whether to transfer only keys; the returned pairs then have empty values
  */
 public record ScanRange(Bytes start, Bytes end, boolean descending, boolean keysOnly) {
   public ScanRange {
@@ -17,22 +17,22 @@ public record ScanRange(Bytes start, Bytes end, boolean descending, boolean keys
     Objects.requireNonNull(end, "end");
   }
 
-  /** From {@code start} up, with values. */
+  /** Returns an ascending scan that reads keys and values. */
   public static ScanRange of(Bytes start, Bytes end) {
     return new ScanRange(start, end, false, false);
   }
 
-  /** From the end down. */
+  /** Returns a copy that scans in descending order. */
   public ScanRange downwards() {
     return new ScanRange(start, end, true, keysOnly);
   }
 
-  /** Without the values. */
+  /** Returns a copy that reads only keys. */
   public ScanRange withoutValues() {
     return new ScanRange(start, end, descending, true);
   }
 
-  /** What is left of it at a page's continuation. */
+  /** Returns the remainder of this range, given the continuation key of a page. */
   public ScanRange continuedAt(Bytes continuation) {
     return descending
         ? new ScanRange(start, continuation, true, keysOnly)

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Between this client's values and those of the wire. */
+/** Converts between client types and protobuf types. */
 public final class Wire {
   private Wire() {}
 
-  /** The same bytes, not copied: both sides are immutable. */
+  /** Wraps the bytes without copying, which is safe because both types are immutable. */
   public static ByteString of(Bytes bytes) {
     return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
   }
@@ -31,7 +31,7 @@ public final class Wire {
     };
   }
 
-  /** Reads a response's region error. */
+  /** Returns a function that extracts the region error from a response. */
   public static <R> Function<R, Optional<Error>> regionError(
       Predicate<R> has, Function<R, Error> get) {
     return response -> has.test(response) ? Optional.of(get.apply(response)) : Optional.empty();

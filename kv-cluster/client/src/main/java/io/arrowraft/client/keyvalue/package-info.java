@@ -1,7 +1,7 @@
 /**
- * Keys and values as the raw and the transactional API show them, and the checks that both make
- * before anything is sent.
+ * Key and value types shared by the raw and the transactional API, and the validation that both
+ * perform before sending a request.
  *
- * <p>Threading: immutable.
+ * <p>Threading: all types are immutable.
  */
 package io.arrowraft.client.keyvalue;

@@ -2,7 +2,7 @@ package io.arrowraft.client.options;
 
 import java.time.Duration;
 
-/** Checks of option values that name the option. */
+/** Validation helpers whose error messages include the name of the option. */
 final class Checks {
   private Checks() {}
 

@@ -7,19 +7,20 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Settings of a client.
+ * Configuration of a client.
  *
  * @param pdAddresses {@code host:port} of one or more members of the placement driver
- * @param lostResponses what becomes of raw writes whose answer was lost
+ * @param lostResponses how to handle a raw write whose response was lost
  * @param reads which replicas serve reads
- * @param batchedCommands whether requests to one store share a stream, as TiKV's BatchCommands;
- *     off, each is a call of its own
- * @param priority of what this client asks of a store that others ask too: low for a long job
- *     beside an application, high for the few requests that must not wait behind it
+ * @param batchedCommands whether requests to the same store share a stream (TiKV's BatchCommands);
+ *     if false, each request is a unary call
+ * @param priority priority of this client's requests at a store, relative to other clients. Use low
+ *     for a long job that runs alongside an application, and high for a few latency-sensitive
+ *     requests
  * @param waitsForBusyStores whether every operation waits for busy stores up to {@link
  *     Timeouts#stall}, which suits batch applications; bulk loads, imports and distributed
  *     transactions always do
- * @param security of every connection
+ * @param security security settings for all connections
  */
 @RecordBuilder
 public record ClientOptions(
@@ -54,9 +55,9 @@ public record ClientOptions(
   }
 
   /**
-   * The defaults for a cluster.
+   * Returns the default options for a cluster.
    *
-   * @param pdAddresses {@code host:port}, several separated by commas
+   * @param pdAddresses comma-separated {@code host:port} addresses of the placement driver
    */
   public static ClientOptions of(String pdAddresses) {
     return new ClientOptions(

@@ -3,13 +3,17 @@ package io.arrowraft.client.options;
 import java.time.Duration;
 
 /**
- * Quicker kinds of commit to ask the stores for; what they cannot do falls back to two phases.
+ * Enables the faster commit protocols. If the stores cannot use them for a transaction, it falls
+ * back to two-phase commit.
  *
- * @param onePhase commit with the prewrite when one request carries the whole transaction
- * @param async count as committed once every key is locked
- * @param asyncKeysMax most keys of an asynchronous commit: its primary lock lists them all
- * @param asyncKeyBytesMax most bytes of those keys together
- * @param laterAtMost how much later than the prewrite such a commit may be timed
+ * @param onePhase whether to commit during the prewrite when the whole transaction fits in one
+ *     request
+ * @param async whether to use async commit, where a transaction is committed as soon as all its
+ *     keys are prewritten
+ * @param asyncKeysMax maximum number of keys in an async commit; the primary lock lists all of them
+ * @param asyncKeyBytesMax maximum total size of the keys in an async commit
+ * @param laterAtMost maximum time by which the commit timestamp of such a commit may follow the
+ *     prewrite
  */
 public record CommitModes(
     boolean onePhase, boolean async, int asyncKeysMax, int asyncKeyBytesMax, Duration laterAtMost) {
@@ -19,12 +23,15 @@ public record CommitModes(
     Checks.positive("laterAtMost", laterAtMost);
   }
 
-  /** Two phases always. */
+  /** Returns settings that always use two-phase commit. */
   public static CommitModes twoPhase() {
     return new CommitModes(false, false, 256, 4 << 10, Duration.ofSeconds(2));
   }
 
-  /** One phase and asynchronous where they fit: up to 256 keys, 4 KiB of keys, 2 s. */
+  /**
+   * Returns settings that enable one-phase and async commit, limited to 256 keys, 4 KiB of keys and
+   * a 2 s commit timestamp window.
+   */
   public static CommitModes early() {
     return new CommitModes(true, true, 256, 4 << 10, Duration.ofSeconds(2));
   }

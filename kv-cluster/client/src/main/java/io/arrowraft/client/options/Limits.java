@@ -6,23 +6,24 @@ import io.arrowraft.runtime.SharedDefaults;
 import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
- * Limits of a client: how much of everything there may be.
+ * Size and concurrency limits of a client.
  *
- * @param keyBytesMax longest key
- * @param valueBytesMax longest value; less than a Raft entry holds
- * @param batchBytesMax keys and values of one write request to one region; a distributed
- *     transaction takes 128 KiB if this is less
- * @param batchKeysMax keys of one request to one region
- * @param scanRowsPerRequest rows that a scan asks a region for at a time
- * @param scanRowsMax rows that one scan returns before it hands back a continuation
- * @param transactionBytesMax buffered keys and values of a transaction
- * @param requestsInFlightMax requests that one call runs at a time
- * @param regionsCachedMax regions remembered
- * @param statusesCachedMax ends of transactions remembered by the lock resolver
- * @param backgroundCommitsMax commits of secondary keys that go on after their transaction has
- *     returned; beyond it, a commit waits for its own
- * @param transactionAttemptsMax runs of one retried transaction
- * @param operationsMax operations that run at a time; more are refused
+ * @param keyBytesMax maximum key length
+ * @param valueBytesMax maximum value length; must be smaller than the maximum size of a Raft entry
+ * @param batchBytesMax maximum size of the keys and values in one write request to a region; a
+ *     distributed transaction uses at least 128 KiB
+ * @param batchKeysMax maximum number of keys in one request to a region
+ * @param scanRowsPerRequest number of rows that a scan requests from a region at a time
+ * @param scanRowsMax maximum number of rows that a scan returns before it returns a continuation
+ *     key
+ * @param transactionBytesMax maximum size of a transaction's buffered keys and values
+ * @param requestsInFlightMax maximum number of concurrent requests per call
+ * @param regionsCachedMax capacity of the region cache
+ * @param statusesCachedMax capacity of the lock resolver's cache of transaction outcomes
+ * @param backgroundCommitsMax maximum number of background commits of secondary keys; above it, a
+ *     commit waits for its secondary keys before returning
+ * @param transactionAttemptsMax maximum number of attempts of a retried transaction
+ * @param operationsMax maximum number of concurrent operations; further operations are rejected
  */
 @RecordBuilder
 public record Limits(
@@ -62,7 +63,10 @@ public record Limits(
     Checks.positive("operationsMax", operationsMax);
   }
 
-  /** 8 KiB keys, 6 MiB values, 16 KiB batches, 256 MiB transactions. */
+  /**
+   * Returns the defaults, which include 8 KiB keys, 6 MiB values, 16 KiB batches and 256 MiB
+   * transactions.
+   */
   public static Limits defaults() {
     return new Limits(
         SharedDefaults.KEY_BYTES_MAX,

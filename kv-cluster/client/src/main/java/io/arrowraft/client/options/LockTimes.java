@@ -3,13 +3,14 @@ package io.arrowraft.client.options;
 import java.time.Duration;
 
 /**
- * Lifetimes of a transaction's locks: how long they protect it from being rolled back by others.
+ * Time-to-live (TTL) settings for transaction locks. Until its locks expire, a transaction cannot
+ * be rolled back by other transactions.
  *
- * @param ttl of a transaction that one request per region can carry
- * @param managedTtl of a larger one, renewed while it commits
+ * @param ttl lock TTL of a transaction that needs only one request per region
+ * @param managedTtl lock TTL of a larger transaction, renewed by heartbeats while it commits
  * @param heartbeatInterval how often a managed lock is renewed; at most half of {@code managedTtl}
- * @param pessimisticMax how long a pessimistic transaction keeps its locks alive at most, from its
- *     start: beyond it others may roll it back
+ * @param pessimisticMax maximum time, from its start, for which a pessimistic transaction renews
+ *     its locks; after that, other transactions may roll it back
  */
 public record LockTimes(
     Duration ttl, Duration managedTtl, Duration heartbeatInterval, Duration pessimisticMax) {
@@ -23,12 +24,15 @@ public record LockTimes(
         "twice heartbeatInterval", heartbeatInterval.multipliedBy(2), "managedTtl", managedTtl);
   }
 
-  /** With an hour for pessimistic transactions. */
+  /** Creates settings with a {@code pessimisticMax} of one hour. */
   public LockTimes(Duration ttl, Duration managedTtl, Duration heartbeatInterval) {
     this(ttl, managedTtl, heartbeatInterval, Duration.ofHours(1));
   }
 
-  /** 3 s, 20 s, 10 s, 1 h. */
+  /**
+   * Returns the defaults: TTL 3 s, managed TTL 20 s, heartbeat interval 10 s, pessimistic maximum 1
+   * h.
+   */
   public static LockTimes defaults() {
     return new LockTimes(Duration.ofSeconds(3), Duration.ofSeconds(20), Duration.ofSeconds(10));
   }

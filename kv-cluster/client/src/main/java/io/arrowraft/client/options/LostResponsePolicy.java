@@ -1,21 +1,23 @@
 package io.arrowraft.client.options;
 
 /**
- * Policy for a raw put or delete whose answer was lost: it may have been carried out. Reads,
- * compare-and-swap (never sent again) and transactions are not concerned.
+ * Determines how to handle a raw put or delete whose response was lost and that may therefore have
+ * been applied. Does not apply to reads, transactions or compare-and-swap, which is never resent.
  */
 public enum LostResponsePolicy {
   /**
-   * It is sent again until it is answered or its time is over, as TiKV's clients do. Then it may
-   * take effect twice, the second time after another client's newer write to the same key, which is
-   * lost. Fine where a key has one writer at a time, or where all writers of a key write the same.
+   * Retries the write until it gets a response or times out, as TiKV's clients do. The write may be
+   * applied twice, and the second time may overwrite another client's newer write to the same key.
+   * This is safe if each key has one writer at a time, or if all writers of a key write the same
+   * value.
    */
   REPEAT,
 
   /**
-   * The call fails with {@link io.arrowraft.client.error.OutcomeUnknownException}, and each write
-   * takes effect once or not at all: every key is a linearizable register. The caller reads before
-   * it decides to write again. What a store refused, and what never reached one, is still repeated.
+   * Fails the call with {@link io.arrowraft.client.error.OutcomeUnknownException}. Each write is
+   * applied at most once, so every key is a linearizable register. The caller should read the key
+   * before deciding to write again. Requests that a store rejected or that never reached a store
+   * are still retried.
    */
   SURFACE
 }

@@ -5,21 +5,21 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Choice of the replicas that serve reads. All answer the same: a replica that does not lead asks
- * the leader which entries it must have applied first, and whether a transaction is in the way.
- * What a replica refuses the leader is asked for.
+ * Selects which replicas serve reads. All replicas return the same result: a non-leader replica
+ * first queries the leader for the log index that it must have applied and for conflicting
+ * transactions. If a replica rejects a read, the client retries it on the leader.
  *
- * @param replica which one is asked first
- * @param labels where the client is, in the words of the stores' labels, such as {@code zone=a};
- *     for {@link Replica#NEAREST}
+ * @param replica the replica to try first
+ * @param labels the client's location, expressed as store labels such as {@code zone=a}; used by
+ *     {@link Replica#NEAREST}
  */
 public record ReadPreference(Replica replica, Map<String, String> labels) {
   public enum Replica {
-    /** Always the leader; needs no other store. */
+    /** Always the leader. The read does not depend on any other store. */
     LEADER,
-    /** Replicas that do not lead, in turn. */
+    /** Non-leader replicas, in round-robin order. */
     FOLLOWER,
-    /** The replica whose store shares most labels with the client; the leader among equals. */
+    /** The replica whose store shares the most labels with the client. The leader wins a tie. */
     NEAREST
   }
 

@@ -3,13 +3,14 @@ package io.arrowraft.client.options;
 import java.time.Duration;
 
 /**
- * Time limits of a client.
+ * Timeouts of a client.
  *
- * @param request one attempt of one request; then another replica is tried. Less for a store that
- *     was silent lately, unless another one names it as the leader
- * @param operation a whole call of the user with all its retries
- * @param close how long closing waits for commits that go on in the background
- * @param slow from how long on an operation is written to the log, with what it did in that time
+ * @param request timeout of a single request attempt, after which another replica is tried. It is
+ *     shortened for a store that recently failed to respond, unless another store reports it as the
+ *     leader
+ * @param operation timeout of a whole API call, including retries
+ * @param close how long closing the client waits for background commits
+ * @param slow duration above which an operation is logged as slow, with a summary of its activity
  * @param stall how long a batch write waits for an overloaded cluster without making any progress;
  *     a value below {@code operation} counts as {@code operation}
  */
@@ -24,7 +25,7 @@ public record Timeouts(
     Checks.ordered("request", request, "operation", operation);
   }
 
-  /** With a stall timeout of 10 minutes. */
+  /** Creates timeouts with a stall timeout of 10 minutes. */
   public Timeouts(Duration request, Duration operation, Duration close, Duration slow) {
     this(request, operation, close, slow, Duration.ofMinutes(10));
   }
@@ -33,7 +34,7 @@ public record Timeouts(
     return new Timeouts(request, operation, close, slow, timeout);
   }
 
-  /** 5 s, 20 s, 10 s, 1 s, 10 min. */
+  /** Returns the defaults: request 5 s, operation 20 s, close 10 s, slow 1 s, stall 10 min. */
   public static Timeouts defaults() {
     return new Timeouts(
         Duration.ofSeconds(5),

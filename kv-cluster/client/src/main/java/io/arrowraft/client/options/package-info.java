@@ -1,6 +1,6 @@
 /**
- * How a client behaves: addresses, times and limits, validated as a whole when they are made.
+ * Client configuration: addresses, timeouts and limits. Options are validated on construction.
  *
- * <p>Threading: immutable.
+ * <p>Threading: all types are immutable.
  */
 package io.arrowraft.client.options;

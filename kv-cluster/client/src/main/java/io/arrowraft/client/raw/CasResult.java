@@ -4,9 +4,9 @@ import io.arrowraft.keys.Bytes;
 import java.util.Optional;
 
 /**
- * The end of a compare-and-swap.
+ * The result of a compare-and-swap.
  *
  * @param swapped whether the value was replaced
- * @param previous what was there before
+ * @param previous the value before the operation; empty if the key did not exist
  */
 public record CasResult(boolean swapped, Optional<Bytes> previous) {}

@@ -50,7 +50,7 @@ import java.util.function.LongConsumer;
 import java.util.function.ToIntFunction;
 
 /**
- * Raw keys and values. Every future fails with an {@link
+ * Client for raw (non-transactional) keys and values. Futures that fail do so with an {@link
  * io.arrowraft.client.error.ArrowraftException}.
  */
 public final class RawClient {
@@ -68,30 +68,32 @@ public final class RawClient {
     this.puts = new SharedRequests<>(calls, new SharedPuts(calls));
   }
 
-  /** The keys inside of a range at which regions begin, in order: where to divide a large scan. */
+  /** Returns the region start keys inside a range, in order. Use them to partition a large scan. */
   public CompletableFuture<List<Bytes>> regionStarts(Bytes start, Bytes end) {
     return calls.operation(backoff -> calls.regionStarts(KeySpace.RAW, start, end, backoff));
   }
 
   /**
-   * Brings many pairs in, past the Raft log: for ranges that nobody else writes to until it has
-   * ended, as the page of {@code io.arrowraft.client.bulk} explains.
+   * Bulk-imports pairs, bypassing the Raft log. No other client may write to the range until the
+   * import finishes; see the documentation of the {@code io.arrowraft.client.bulk} package.
    *
-   * @param pairs asked by one thread at a time, on a thread of the client; keys must differ
-   * @param progress told how many pairs are in so far
-   * @return how many pairs were brought in; cancelling it ends the import, and leaves what is in
+   * @param pairs pairs with unique keys; the iterator is called on the client's threads, by one
+   *     thread at a time
+   * @param progress receives the number of pairs imported so far
+   * @return the number of pairs imported. Cancelling the future stops the import but does not
+   *     remove the data already imported
    */
   public CompletableFuture<Long> bulkLoad(
       Iterator<KeyValue> pairs, ImportOptions options, LongConsumer progress) {
     return imports.raw(pairs, options, progress);
   }
 
-  /** The value of a key; empty if there is none. */
+  /** Returns the value of a key, or empty if the key does not exist. */
   public CompletableFuture<Optional<Bytes>> get(Bytes key) {
     return calls.operation(backoff -> gets.call(rules.key(key), backoff));
   }
 
-  /** The values of those keys that have one, in key order. */
+  /** Returns the values of the given keys, in key order. Keys that do not exist are omitted. */
   public CompletableFuture<Map<Bytes, Bytes>> batchGet(Collection<Bytes> keys) {
     return calls.operation(
         backoff -> {
@@ -132,9 +134,9 @@ public final class RawClient {
   }
 
   /**
-   * Stores a value. If an answer is lost, {@link
-   * io.arrowraft.client.options.ClientOptions#lostResponses} says whether the put is repeated,
-   * which may undo a newer one of another client, or fails.
+   * Stores a value. If the response is lost, {@link
+   * io.arrowraft.client.options.ClientOptions#lostResponses} determines whether the put fails or is
+   * retried. A retry may overwrite a newer write by another client.
    */
   public CompletableFuture<Void> put(Bytes key, Bytes value) {
     return calls.operation(
@@ -143,9 +145,9 @@ public final class RawClient {
   }
 
   /**
-   * As {@link #put(Bytes, Bytes)}, of a value that expires.
+   * Same as {@link #put(Bytes, Bytes)}, for a value that expires.
    *
-   * @param ttl whole seconds, at least one, counted by the store's clock
+   * @param ttl time to live in whole seconds, at least one; measured by the store's clock
    */
   public CompletableFuture<Void> put(Bytes key, Bytes value, Duration ttl) {
     return calls.operation(
@@ -160,7 +162,10 @@ public final class RawClient {
         });
   }
 
-  /** The time that a key has left to live: zero if it never expires, empty if it has no value. */
+  /**
+   * Returns the remaining time to live of a key: zero if it never expires, or empty if it does not
+   * exist.
+   */
   public CompletableFuture<Optional<Duration>> getKeyTtl(Bytes key) {
     RegionRequest<RawGetKeyTTLRequest, RawGetKeyTTLResponse> request =
         RawRequests.getKeyTtl(
@@ -180,7 +185,7 @@ public final class RawClient {
         : Optional.of(Duration.ofSeconds(response.getTtl()));
   }
 
-  /** Stores values; not atomic. */
+  /** Stores multiple pairs. Not atomic. */
   public CompletableFuture<Void> batchPut(Map<Bytes, Bytes> pairs) {
     return calls.operation(
         backoff -> {
@@ -201,7 +206,7 @@ public final class RawClient {
     return writeBatch(batch, request, RawBatchPutResponse::getError, backoff);
   }
 
-  /** Removes a key, whether it was there or not. */
+  /** Deletes a key. Succeeds even if the key does not exist. */
   public CompletableFuture<Void> delete(Bytes key) {
     return write(
         key,
@@ -221,7 +226,7 @@ public final class RawClient {
         });
   }
 
-  /** Removes keys; not atomic. */
+  /** Deletes multiple keys. Not atomic. */
   public CompletableFuture<Void> batchDelete(Collection<Bytes> keys) {
     return calls.operation(
         backoff ->
@@ -244,17 +249,17 @@ public final class RawClient {
   }
 
   /**
-   * The pairs from {@code start} on.
+   * Scans a key range in ascending order.
    *
-   * @param start inclusive; empty for the first key
-   * @param end exclusive; empty for no bound
-   * @param limit at most so many pairs
+   * @param start start key, inclusive; empty to start at the first key
+   * @param end end key, exclusive; empty for no upper bound
+   * @param limit maximum number of pairs to return
    */
   public CompletableFuture<ScanPage> scan(Bytes start, Bytes end, int limit) {
     return scan(ScanRange.of(start, end), limit);
   }
 
-  /** The first pairs of a range in its order; at most {@code limit}. */
+  /** Returns the first {@code limit} pairs of a range, or fewer, in the range's scan order. */
   public CompletableFuture<ScanPage> scan(ScanRange range, int limit) {
     return calls.operation(
         backoff ->
@@ -269,7 +274,7 @@ public final class RawClient {
         .thenApply(outcome -> outcome.map(RawClient::pairs));
   }
 
-  /** On the wire a descending scan starts from its upper bound. */
+  /** Builds a scan request. In the protocol, the start key of a reverse scan is its upper bound. */
   private static RawScanRequest scanMessage(Context context, ScanRange range, int rows) {
     return RawScanRequest.newBuilder()
         .setContext(context)
@@ -291,11 +296,12 @@ public final class RawClient {
   }
 
   /**
-   * Removes every key of a range, region by region; not atomic, also beside a compare-and-swap,
-   * which may store its value although the one that it has found is gone.
+   * Deletes all keys in a range, one region at a time. The deletion is not atomic and is not
+   * serialized with compare-and-swap: a concurrent swap may store its value even though the value
+   * that it compared has been deleted.
    *
-   * @param start inclusive; empty for the first key
-   * @param end exclusive; empty for no bound
+   * @param start start key, inclusive; empty to start at the first key
+   * @param end end key, exclusive; empty for no upper bound
    */
   public CompletableFuture<Void> deleteRange(Bytes start, Bytes end) {
     return calls.operation(
@@ -306,11 +312,11 @@ public final class RawClient {
   }
 
   /**
-   * Stores {@code value} if the key now has {@code expected}.
+   * Atomically stores {@code value} if the key's current value equals {@code expected}.
    *
-   * @param expected empty: the key must have no value
-   * @return fails with {@link io.arrowraft.client.error.OutcomeUnknownException} if an answer was
-   *     lost, since doing it again might do it twice
+   * @param expected the expected value; empty if the key must not exist
+   * @return the result; fails with {@link io.arrowraft.client.error.OutcomeUnknownException} if the
+   *     response was lost, because a retry could apply the swap twice
    */
   public CompletableFuture<CasResult> compareAndSwap(
       Bytes key, Optional<Bytes> expected, Bytes value) {
@@ -367,7 +373,7 @@ public final class RawClient {
         backoff);
   }
 
-  /** Reports a lost answer as such. */
+  /** Converts a failure into an unknown outcome if the response to an earlier attempt was lost. */
   private static <T> CompletableFuture<T> asWrite(CompletableFuture<T> sent, Backoff backoff) {
     CompletableFuture<T> result = new CompletableFuture<>();
     sent.whenComplete(

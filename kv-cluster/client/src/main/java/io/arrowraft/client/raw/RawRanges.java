@@ -11,7 +11,7 @@ import io.arrowraft.proto.kvrpcpb.RawDeleteRangeRequest;
 import io.arrowraft.proto.kvrpcpb.RawDeleteRangeResponse;
 import java.util.concurrent.CompletableFuture;
 
-/** The deletion of a range, on its way through the regions. */
+/** Deletes a raw key range, one region at a time. */
 final class RawRanges {
   private final RegionCalls calls;
   private final Bytes end;

@@ -32,7 +32,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The raw methods, each with where its response carries errors. */
+/**
+ * Creates a {@link RegionRequest} for each raw RPC method, specifying how to extract errors from
+ * its response.
+ */
 final class RawRequests {
   private static final RpcMethod<RawGetRequest, RawGetResponse> GET =
       RpcMethods.of(TikvGrpc.getRawGetMethod());
@@ -156,9 +159,7 @@ final class RawRequests {
         .notRepeatable();
   }
 
-  /**
-   * A put or delete as the options want it: whether it may be sent again when its answer was lost.
-   */
+  /** Applies the client's {@code LostResponsePolicy} to a put or delete request. */
   static <Q, R> RegionRequest<Q, R> write(RegionCalls calls, RegionRequest<Q, R> request) {
     return switch (calls.options().lostResponses()) {
       case REPEAT -> request;
@@ -166,7 +167,10 @@ final class RawRequests {
     };
   }
 
-  /** A non-empty error text beats a region error: the request was looked at. */
+  /**
+   * Creates a request whose error string, if set, takes precedence over a region error: it shows
+   * that the store processed the request.
+   */
   private static <Q, R> RegionRequest<Q, R> request(
       RpcMethod<Q, R> method,
       Function<Context, Q> build,

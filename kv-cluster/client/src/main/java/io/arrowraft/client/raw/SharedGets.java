@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Gets of single keys. */
+/** Sends single-key gets, either individually or combined into a batch get. */
 record SharedGets(RegionCalls calls) implements SharedRequests.Sending<Bytes, Optional<Bytes>> {
   @Override
   public Bytes key(Bytes key) {

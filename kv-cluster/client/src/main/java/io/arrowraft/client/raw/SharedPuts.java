@@ -17,7 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Puts of single keys. */
+/** Sends single-key puts, either individually or combined into a batch put. */
 record SharedPuts(RegionCalls calls) implements SharedRequests.Sending<KeyValue, Void> {
   @Override
   public Bytes key(KeyValue pair) {
@@ -34,7 +34,7 @@ record SharedPuts(RegionCalls calls) implements SharedRequests.Sending<KeyValue,
     return alone(pair, 0, backoff);
   }
 
-  /** A put with a time to live; 0 for a value that stays. */
+  /** Sends one put with a time to live; 0 means that the value never expires. */
   CompletableFuture<Void> alone(KeyValue pair, long ttlSeconds, Backoff backoff) {
     return calls
         .callByKey(

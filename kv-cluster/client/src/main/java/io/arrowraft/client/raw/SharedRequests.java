@@ -22,42 +22,43 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets calls of one key each share a request when others to their region are under way: the more
- * callers there are, the less each of them costs, and a single one waits for nobody. What a shared
- * request cannot settle for all of its calls, each goes on to settle alone. All methods are called
- * on the client's loop.
+ * Combines concurrent single-key calls to the same region into one batch request. This lowers the
+ * cost per call as concurrency rises, without delaying a lone call. If a shared request cannot
+ * complete all its calls, each call is retried individually. All methods are called on the client's
+ * event loop.
  *
- * @param <T> what a call asks
- * @param <V> its answer
+ * @param <T> argument type of a call
+ * @param <V> result type of a call
  */
 final class SharedRequests<T, V> {
   /**
-   * While fewer calls to a region are under way, further ones go at once. With more of them, the
-   * next request waits for their return: the callers that come back then share it with those that
-   * waited, and the store has one round of replication to do for all.
+   * Number of in-flight calls to a region below which new calls are sent immediately. At or above
+   * it, new calls wait for the in-flight calls to return. They then share a request with the
+   * returning callers' next calls, so the store needs only one round of replication for all of
+   * them.
    */
   private static final int FEW_CALLS = 4;
 
-  /** Calls wait no longer, so that a request that is stuck holds up none but its own. */
+  /** Maximum time that a call is queued, so that a stuck request does not block later calls. */
   private static final Duration WAIT_MAX = Duration.ofMillis(20);
 
-  /** How calls are sent. */
+  /** Strategy for sending calls of one type. */
   interface Sending<T, V> {
     Bytes key(T call);
 
     int byteSize(T call);
 
-    /** Finds the call's region itself. */
+    /** Sends one call individually, including the region lookup. */
     CompletableFuture<V> alone(T call, Backoff backoff);
 
-    /** One answer for each call, in order. */
+    /** Sends the calls in one request and returns one result per call, in order. */
     CompletableFuture<RegionOutcome<List<V>>> together(
         Region region, List<T> calls, Backoff backoff);
   }
 
   private record Waiting<T, V>(T call, Backoff backoff, CompletableFuture<V> result) {}
 
-  /** The calls to one region. */
+  /** The queued and in-flight calls for one region. */
   private static final class Lane<T, V> {
     private final Deque<Waiting<T, V>> waiting = new ArrayDeque<>();
     private int callsUnderWay;
@@ -74,7 +75,7 @@ final class SharedRequests<T, V> {
     this.sending = sending;
   }
 
-  /** The answer to {@code call}, within the time of {@code backoff}. */
+  /** Executes {@code call} within the deadline of {@code backoff} and returns its result. */
   CompletableFuture<V> call(T call, Backoff backoff) {
     Optional<Region> region = region(call);
     if (region.isEmpty()) {
@@ -96,7 +97,10 @@ final class SharedRequests<T, V> {
     return calls.known(KeySpace.RAW.regionKey(sending.key(call)));
   }
 
-  /** Once what else is queued on the loop has joined. */
+  /**
+   * Schedules a send behind the tasks already queued on the loop, so that their calls join the
+   * request.
+   */
   private void departSoon(long id, Lane<T, V> lane) {
     if (!lane.departureQueued) {
       lane.departureQueued = true;
@@ -148,7 +152,7 @@ final class SharedRequests<T, V> {
       lane.waiting.removeFirst();
       Optional<Region> now = region(next.call());
       if (now.isEmpty() || now.get().id() != id) {
-        // Its region has moved while it waited.
+        // The key's region changed while the call was queued.
         settleAlone(next);
         continue;
       }
@@ -191,7 +195,8 @@ final class SharedRequests<T, V> {
 
   private CompletableFuture<RegionOutcome<List<V>>> sendTogether(
       Region region, List<Waiting<T, V>> group) {
-    // The last to come has the most time left; the others came at most the longest wait before.
+    // Use the deadline of the newest call, which has the most time left. The others are at most
+    // WAIT_MAX older.
     Backoff backoff = group.get(group.size() - 1).backoff().afresh();
     List<T> all = group.stream().map(Waiting::call).toList();
     return sending
@@ -231,7 +236,10 @@ final class SharedRequests<T, V> {
     }
   }
 
-  /** Whether the others of the group may fare better alone. */
+  /**
+   * Returns whether a single call may have caused the failure, so that the others can succeed
+   * individually.
+   */
   private static boolean isAboutOneCall(Throwable failure) {
     return failure instanceof InvalidRequestException
         || (failure instanceof ArrowraftException known

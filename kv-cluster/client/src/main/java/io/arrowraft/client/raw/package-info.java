@@ -1,15 +1,15 @@
 /**
- * Raw keys: one version, no transactions, a key space of their own.
+ * The raw key-value API: unversioned, non-transactional keys in a separate key space.
  *
  * <ol>
- *   <li>Put and delete may be sent again without harm and are, until the deadline; a
- *       compare-and-swap whose answer was lost is reported as unknown at once.
- *   <li>A key is a linearizable register: its reads, puts, deletes and swaps take effect one after
- *       the other. Ranges that are deleted or imported take no turns with swaps.
- *   <li>An operation on several keys is not atomic: on failure some of it may have been done.
+ *   <li>By default, put and delete are treated as idempotent and are retried until the deadline. A
+ *       compare-and-swap whose response was lost fails immediately with an unknown outcome.
+ *   <li>Each key is a linearizable register: its reads, puts, deletes and swaps take effect in a
+ *       total order. Range deletions and imports are not serialized with swaps.
+ *   <li>Multi-key operations are not atomic. A failed operation may have been partially applied.
  * </ol>
  *
- * <p>Threading: safe for use by any thread; futures complete on the client's loop, where nothing
- * may wait.
+ * <p>Threading: thread-safe. Futures complete on the client's event loop, so their callbacks must
+ * not block.
  */
 package io.arrowraft.client.raw;

@@ -5,12 +5,12 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
- * Shape of batches: how items are cut into them.
+ * Describes how to group items into batches.
  *
- * @param key the key that decides an item's region
- * @param bytes how large an item is
- * @param bytesMax size of a batch, which one item alone may exceed
- * @param itemsMax items of a batch
+ * @param key returns the key that determines an item's region
+ * @param bytes returns the size of an item
+ * @param bytesMax maximum size of a batch; a batch with a single item may exceed it
+ * @param itemsMax maximum number of items in a batch
  */
 public record BatchShape<T>(
     KeySpace space, Function<T, Bytes> key, ToIntFunction<T> bytes, int bytesMax, int itemsMax) {}

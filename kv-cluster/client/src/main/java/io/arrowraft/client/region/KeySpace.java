@@ -3,27 +3,30 @@ package io.arrowraft.client.region;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Memcomparable;
 
-/** The two kinds of data, which differ in how their keys appear in regions. */
+/** The two key spaces, which differ in how their keys are encoded in region boundaries. */
 public enum KeySpace {
   /** Region keys are memcomparable-encoded. */
   TRANSACTIONAL,
-  /** Region keys are the keys themselves. */
+  /** Region keys are not encoded. */
   RAW;
 
-  /** The region key of {@code key}. */
+  /** Encodes {@code key} as a region key. */
   public Bytes regionKey(Bytes key) {
     return this == RAW || key.isEmpty() ? key : Bytes.wrap(Memcomparable.encode(key));
   }
 
-  /** Whether a range that ends at {@code end}, or nowhere if that is empty, ends in a region. */
+  /**
+   * Returns whether a range with the end key {@code end} (empty for unbounded) stops at or before
+   * the end of the region.
+   */
   public boolean endsIn(Region region, Bytes end) {
     return region.endKey().isEmpty()
         || (!end.isEmpty() && regionKey(end).compareTo(region.endKey()) <= 0);
   }
 
   /**
-   * The smallest key whose region key is not below {@code bound}, a bound of a region. Empty stays
-   * empty.
+   * Returns the smallest key whose region key is at least the region boundary {@code bound}. An
+   * empty boundary yields an empty key.
    */
   public Bytes keyAt(Bytes bound) {
     return this == RAW || bound.isEmpty() ? bound : Memcomparable.lowerBound(bound);

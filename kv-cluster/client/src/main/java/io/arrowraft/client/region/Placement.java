@@ -14,9 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Calls of the placement driver with this package's failures. The placement driver's client retries
- * by itself what its servers could not serve; here only what the cluster lacks as yet (a store, a
- * region) is waited for.
+ * Calls the placement driver and translates its errors into client exceptions. The placement driver
+ * client already retries requests that its servers could not serve. This class additionally backs
+ * off and retries while the cluster is not bootstrapped, a region is not yet known or the placement
+ * driver is overloaded.
  */
 final class Placement {
   private final PdClient pd;
@@ -33,7 +34,7 @@ final class Placement {
     return pd;
   }
 
-  /** The cluster's id, 0 as long as it is not known. */
+  /** Returns the cluster id, or 0 until it has been fetched. */
   long clusterId() {
     if (!askedForClusterId) {
       askedForClusterId = true;
@@ -50,7 +51,9 @@ final class Placement {
     return clusterId;
   }
 
-  /** Asks until there is an answer, or a failure that waiting does not mend. */
+  /**
+   * Retries a request until it succeeds, fails with a non-retryable error or reaches the deadline.
+   */
   <T> CompletableFuture<T> ask(Supplier<CompletableFuture<T>> question, Backoff backoff) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     Async.on(loop, question.get())

@@ -8,12 +8,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Region, as the client believes it to be.
+ * The client's cached view of a region, which may be stale.
  *
  * @param startKey region key, inclusive
  * @param endKey region key, exclusive; empty for the end of the key space
- * @param peers its replicas, never empty
- * @param leader the replica to ask first, one of {@code peers}
+ * @param peers the region's replicas, never empty
+ * @param leader the replica to try first, one of {@code peers}
  */
 public record Region(
     long id, Bytes startKey, Bytes endKey, RegionEpoch epoch, List<Peer> peers, Peer leader) {
@@ -28,9 +28,10 @@ public record Region(
     }
   }
 
-  /** From its description on the wire; the first peer stands in for a leader that is not known. */
+  /** Converts a protobuf region. If the leader is unknown, the first peer is used in its place. */
   public static Region of(io.arrowraft.proto.metapb.Region region, Optional<Peer> leader) {
-    // Answers to transactional requests have other bounds for clients that decode them.
+    // Prefer the stored bounds: responses to transactional requests adjust the regular bounds for
+    // clients that decode them.
     boolean told = region.getStoredStartKey().isEmpty() && region.getStoredEndKey().isEmpty();
     return new Region(
         region.getId(),
@@ -50,17 +51,22 @@ public record Region(
     return new Region(id, startKey, endKey, epoch, peers, newLeader);
   }
 
-  /** The replica with this id, if the region has it. */
+  /** Returns the replica with the given id, if the region has one. */
   public Optional<Peer> peer(long peerId) {
     return peers.stream().filter(peer -> peer.getId() == peerId).findFirst();
   }
 
-  /** Whether both describe the same range and replicas of the same region. */
+  /**
+   * Returns whether both have the same region id and epoch, and therefore the same range and
+   * replicas.
+   */
   public boolean isSameVersion(Region other) {
     return id == other.id && epoch.equals(other.epoch);
   }
 
-  /** Whether {@code other}, of the same region, was described earlier than this one. */
+  /**
+   * Returns whether this region's epoch is newer than {@code other}, an epoch of the same region.
+   */
   public boolean isNewerThan(RegionEpoch other) {
     return other.getVersion() < epoch.getVersion() || other.getConfVer() < epoch.getConfVer();
   }

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One request on its way through the replicas of one region. */
+/** Retry state machine that sends one request to the replicas of one region until it completes. */
 final class RegionAttempts<Q, R> {
   private static final Logger LOG = LoggerFactory.getLogger(RegionAttempts.class);
 
@@ -33,10 +33,13 @@ final class RegionAttempts<Q, R> {
   private int hintsFollowed;
   private boolean isRetry;
 
-  /** Another replica has just named the target as the leader, or there is no other. */
+  /**
+   * Whether another replica has just reported the target as the leader, or the target is the only
+   * replica.
+   */
   private boolean isNamed;
 
-  /** The target is asked to serve without leading. */
+  /** Whether the request is sent as a replica read, which a non-leader may serve. */
   private boolean asReplica;
 
   RegionAttempts(
@@ -68,7 +71,7 @@ final class RegionAttempts<Q, R> {
     return outcome;
   }
 
-  /** Whatever keeps a replica from serving, the leader knows better. */
+  /** Falls back to the leader after a replica read has failed for any reason. */
   private void turnToLeader(String reason) {
     LOG.debug("replica did not serve a read: {}", reason);
     sender.countRegionError("replica_refused");
@@ -98,7 +101,7 @@ final class RegionAttempts<Q, R> {
             });
   }
 
-  /** A step that throws must not leave the caller waiting for ever. */
+  /** Runs a step and fails the outcome if it throws, so that the caller does not wait forever. */
   private void guarded(Runnable step) {
     try {
       step.run();
@@ -181,7 +184,7 @@ final class RegionAttempts<Q, R> {
           new OutcomeUnknownException(ErrorCode.OUTCOME_UNKNOWN, describe(error.get())));
     } else if (reaction instanceof RegionErrors.Reaction.Wait wait) {
       String reason = describe(error.get());
-      // A throttled write goes back to its caller, which sends it again under the smaller window.
+      // A throttled write returns to its caller, which resends it under the reduced window.
       boolean yields = wait.backoff() == BackoffKind.SERVER_BUSY && backoff.window().isPresent();
       pauseThen(
           wait.backoff(),
@@ -262,7 +265,7 @@ final class RegionAttempts<Q, R> {
       if (request.repeatable()) {
         nextReplica(BackoffKind.STORE_UNREACHABLE, reason);
       } else {
-        // The next request should not have to find out for itself that this store is silent.
+        // Mark the store as unresponsive so that the next request starts with another replica.
         sender.suspect(region, target);
         outcome.completeExceptionally(
             new OutcomeUnknownException(ErrorCode.OUTCOME_UNKNOWN, reason, rpc));

@@ -3,8 +3,8 @@ package io.arrowraft.client.region;
 import java.util.List;
 
 /**
- * Items whose keys lie in one region.
+ * A batch of items whose keys are all in one region.
  *
- * @param items in key order
+ * @param items the items, in key order
  */
 public record RegionBatch<T>(Region region, List<T> items) {}

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The regions that the client has met, by start key. Entries never overlap: a newer description
- * replaces whatever it meets.
+ * LRU cache of regions, indexed by start key. Entries never overlap: adding a region evicts all
+ * entries that it overlaps.
  */
 public final class RegionCache {
   private static final int NEARLY_ENDLESS = 16;
@@ -38,7 +38,7 @@ public final class RegionCache {
     this.regionsMax = regionsMax;
   }
 
-  /** The region of a region key if it is remembered. */
+  /** Returns the cached region that contains a region key, if any. */
   Optional<Region> cached(Bytes regionKey) {
     Map.Entry<Bytes, Region> entry = byStart.floorEntry(regionKey);
     if (entry == null || !entry.getValue().contains(regionKey)) {
@@ -48,7 +48,10 @@ public final class RegionCache {
     return Optional.of(entry.getValue());
   }
 
-  /** The region of the keys just below a bound, which is empty for the end of the key space. */
+  /**
+   * Returns the cached region that contains the keys immediately below {@code bound}. An empty
+   * bound means the end of the key space.
+   */
   Optional<Region> cachedBelow(Bytes bound) {
     Map.Entry<Bytes, Region> entry =
         bound.isEmpty() ? byStart.lastEntry() : byStart.lowerEntry(bound);
@@ -61,7 +64,10 @@ public final class RegionCache {
     return Optional.of(entry.getValue());
   }
 
-  /** The region of a region key, remembered or asked for; empty if there is none. */
+  /**
+   * Returns the region that contains a region key, querying the placement driver on a cache miss.
+   * Returns empty if there is no such region.
+   */
   CompletableFuture<Optional<Region>> find(Bytes regionKey) {
     Optional<Region> known = cached(regionKey);
     if (known.isPresent()) {
@@ -86,8 +92,9 @@ public final class RegionCache {
   }
 
   /**
-   * Remembers a region as the placement driver describes it, unless stores have told more since: of
-   * regions that share a key, the one with the greater version is newer.
+   * Caches a region returned by the placement driver, unless the cache already has the same or
+   * newer information from the stores. Of two overlapping regions, the one with the higher epoch
+   * version is newer.
    */
   void renew(RegionInfo described) {
     usable(Optional.of(described))
@@ -114,7 +121,7 @@ public final class RegionCache {
     return overlapped;
   }
 
-  /** Remembers a region in place of all that it overlaps. */
+  /** Adds a region and evicts all entries that it overlaps. */
   void add(Region region) {
     forget(region.id());
     overlapped(region).forEach(old -> forget(old.id()));
@@ -125,7 +132,7 @@ public final class RegionCache {
     }
   }
 
-  /** Forgets {@code region} unless something newer is remembered in its place. */
+  /** Evicts {@code region}, unless the cached entry has a different epoch. */
   void invalidate(Region region) {
     Bytes start = byUse.get(region.id());
     if (start != null && byStart.get(start).isSameVersion(region)) {
@@ -133,18 +140,21 @@ public final class RegionCache {
     }
   }
 
-  /** Forgets {@code region} and remembers what a store said has taken its place. */
+  /** Evicts {@code region} and adds the regions that a store reported as its replacements. */
   void replace(Region region, List<io.arrowraft.proto.metapb.Region> current) {
     invalidate(region);
     for (io.arrowraft.proto.metapb.Region now : current) {
       if (now.getPeersCount() > 0) {
-        // The store lists the peer that leads first.
+        // The store lists the leader as the first peer.
         add(Region.of(now, Optional.of(now.getPeers(0))));
       }
     }
   }
 
-  /** Remembers who leads, as long as {@code region} is still what is remembered. */
+  /**
+   * Updates the cached leader, provided that the cached entry still has the epoch of {@code
+   * region}.
+   */
   void updateLeader(Region region, Peer leader) {
     Bytes start = byUse.get(region.id());
     if (start != null && byStart.get(start).isSameVersion(region)) {
@@ -156,7 +166,10 @@ public final class RegionCache {
     return byStart.size();
   }
 
-  /** A region without replicas cannot be asked; the placement driver will know more soon. */
+  /**
+   * Treats a region without peers as not found. It cannot serve requests, and the placement driver
+   * will soon have newer information.
+   */
   private static Optional<Region> usable(Optional<RegionInfo> found) {
     return found
         .filter(info -> !info.peers().isEmpty())
@@ -170,7 +183,7 @@ public final class RegionCache {
     }
   }
 
-  /** A key below a bound with hardly any between them. */
+  /** Returns a key that is below {@code bound} and approximates its immediate predecessor. */
   static Bytes justBelow(Bytes bound) {
     byte[] source = bound.unsafeArray();
     if (source.length > 0 && source[source.length - 1] == 0) {

@@ -33,14 +33,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Calls by key: finds the region, sends, and looks again when it has moved. What the raw,
- * transactional and coprocessor calls stand on.
+ * Routes requests by key: locates the region, sends the request, and repeats the lookup if the
+ * region has changed. The raw, transactional and coprocessor APIs are built on this class.
  */
 public final class RegionCalls {
-  /** Regions of one group are spread evenly among themselves. */
+  /** Scatter group for imports. The regions of a group are distributed evenly across the stores. */
   private static final String SCATTER_GROUP = "import";
 
-  /** What any cluster takes that is not out of order. */
+  /** Write throughput, in bytes per second, that any healthy cluster is assumed to sustain. */
   private static final long WRITTEN_PER_SECOND = 1L << 20;
 
   private static final int REGIONS_PER_QUESTION = 1024;
@@ -55,7 +55,7 @@ public final class RegionCalls {
   private final SlowOperations slowLog;
   private final AtomicInteger running = new AtomicInteger();
 
-  /** Operations of the user that have begun and not ended, oldest first. On the loop. */
+  /** User operations in progress, oldest first. Accessed only on the event loop. */
   private final Set<CompletableFuture<?>> open = new LinkedHashSet<>();
 
   private final List<CompletableFuture<Void>> waitingForEnd = new ArrayList<>();
@@ -88,17 +88,17 @@ public final class RegionCalls {
     return options;
   }
 
-  /** From now on new operations are refused. */
+  /** Rejects all new operations from now on. */
   public void close() {
     closed = true;
   }
 
   /**
-   * Runs an operation of the user on the client's loop, with the operation's time to itself.
-   * Callable from any thread.
+   * Runs a user operation on the client's event loop, with a new deadline based on the operation
+   * timeout. May be called from any thread.
    *
-   * @return cancelling it ends the operation: nothing more is sent, and what is under way is
-   *     cancelled, though a write that has left may take effect
+   * @return the result. Cancelling it stops further requests and cancels those in flight, but a
+   *     write that was already sent may still take effect
    */
   public <T> CompletableFuture<T> operation(Function<Backoff, CompletableFuture<T>> body) {
     return operation(body, retries.within(options.timeouts().operation(), patience()), true);
@@ -108,20 +108,27 @@ public final class RegionCalls {
     return options.waitsForBusyStores() ? Patience.BUSY_STORES : Patience.NONE;
   }
 
-  /** As {@link #operation}, but once begun it goes on to its end, whoever loses interest. */
+  /**
+   * Same as {@link #operation}, but once started, the operation runs to completion even if its
+   * future is cancelled.
+   */
   public <T> CompletableFuture<T> toTheEnd(Function<Backoff, CompletableFuture<T>> body) {
     return toTheEnd(0, body);
   }
 
-  /** As {@link #toTheEnd(Function)}, with more time the more there is to write. */
+  /**
+   * Same as {@link #toTheEnd(Function)}, with a timeout that grows with the number of bytes to
+   * write.
+   */
   public <T> CompletableFuture<T> toTheEnd(
       long bytes, Function<Backoff, CompletableFuture<T>> body) {
     return operation(body, retries.within(timeoutFor(bytes), patience()), false);
   }
 
   /**
-   * As {@link #toTheEnd(long, Function)}, for a step of a batch write: on an overloaded cluster it
-   * slows down, and fails only after the stall timeout has passed without progress.
+   * Same as {@link #toTheEnd(long, Function)}, for a step of a batch write. On an overloaded
+   * cluster the step slows down, and fails only after the stall timeout has passed without
+   * progress.
    */
   public <T> CompletableFuture<T> batchWrite(
       long bytes, Function<Backoff, CompletableFuture<T>> body) {
@@ -177,7 +184,9 @@ public final class RegionCalls {
     }
   }
 
-  /** Complete once no operation runs. Callable from any thread. */
+  /**
+   * Returns a future that completes when no operation is running. May be called from any thread.
+   */
   public CompletableFuture<Void> idle() {
     CompletableFuture<Void> idle = new CompletableFuture<>();
     loop.run(
@@ -191,7 +200,10 @@ public final class RegionCalls {
     return idle;
   }
 
-  /** Ends what still runs, before the loop goes: nobody is left waiting. On the loop. */
+  /**
+   * Fails all running operations so that no caller is left waiting when the event loop stops. Must
+   * be called on the event loop.
+   */
   public void abandon() {
     abandon(
         () ->
@@ -208,7 +220,10 @@ public final class RegionCalls {
     }
   }
 
-  /** As {@link #operation}, also while the client closes: for work that belongs to earlier work. */
+  /**
+   * Same as {@link #operation}, but also allowed while the client is closing. Used for follow-up
+   * work of an earlier operation.
+   */
   public <T> CompletableFuture<T> background(Function<Backoff, CompletableFuture<T>> body) {
     CompletableFuture<T> result = new CompletableFuture<>();
     loop.run(() -> start(body, retries.within(options.timeouts().operation(), patience()), result));
@@ -221,18 +236,20 @@ public final class RegionCalls {
     try {
       started = body.apply(backoff);
     } catch (RuntimeException | StackOverflowError broken) {
-      // Refused, or wrong in itself: either way the caller must not wait for ever.
+      // Whether the body rejected its input or has a bug, the caller's future must complete.
       started = CompletableFuture.failedFuture(broken);
     }
     started.whenComplete((value, failure) -> Async.settle(result, value, failure));
   }
 
-  /** A new timestamp, greater than all that were handed out before the call. */
+  /** Returns a new timestamp that is greater than all timestamps allocated before the call. */
   public CompletableFuture<Long> timestamp(Backoff backoff) {
     return placement.ask(() -> placement.pd().timestamp().thenApply(Timestamp::value), backoff);
   }
 
-  /** The keys inside of a range at which regions begin, in order, as the placement driver knows. */
+  /**
+   * Returns the region start keys inside a range, in order, as reported by the placement driver.
+   */
   public CompletableFuture<List<Bytes>> regionStarts(
       KeySpace space, Bytes start, Bytes end, Backoff backoff) {
     return regionStarts(
@@ -260,7 +277,10 @@ public final class RegionCalls {
             });
   }
 
-  /** Learns which regions there are now between two region keys; an empty end is that of all. */
+  /**
+   * Loads the current regions between two region keys into the cache. An empty {@code end} means
+   * unbounded.
+   */
   public CompletableFuture<Void> learnRegions(Bytes from, Bytes end, Backoff backoff) {
     return placement
         .ask(() -> placement.pd().scanRegions(from, end, REGIONS_PER_QUESTION), backoff)
@@ -273,22 +293,24 @@ public final class RegionCalls {
             });
   }
 
-  /** Below which nobody reads any more. */
+  /** Returns the GC safe point, below which reads are no longer allowed. */
   public CompletableFuture<Timestamp> safePoint(Backoff backoff) {
     return placement.ask(() -> placement.pd().gcSafePoint(), backoff);
   }
 
-  /** All stores that are not gone for good. */
+  /** Returns all stores that have not been permanently removed. */
   public CompletableFuture<List<StoreInfo>> stores(Backoff backoff) {
     return placement.ask(() -> placement.pd().stores(), backoff);
   }
 
-  /** The region of a region key, if it is remembered. */
+  /** Returns the cached region that contains a region key, if any. */
   public Optional<Region> known(Bytes regionKey) {
     return cache.cached(regionKey);
   }
 
-  /** The region of a region key. */
+  /**
+   * Returns the region that contains a region key, querying the placement driver on a cache miss.
+   */
   public CompletableFuture<Region> locate(Bytes regionKey, Backoff backoff) {
     Optional<Region> known = cache.cached(regionKey);
     if (known.isPresent()) {
@@ -306,7 +328,7 @@ public final class RegionCalls {
   }
 
   /**
-   * The region of the keys just below a bound.
+   * Returns the region that contains the keys immediately below a bound.
    *
    * @param bound region key; empty for the end of the key space
    */
@@ -318,20 +340,29 @@ public final class RegionCalls {
             .thenCompose(region -> upTo(bound, region, backoff));
   }
 
-  /** Regions may begin between a bound and the key that was taken for the last one below it. */
+  /**
+   * Advances to the last region below {@code bound}. The lookup key only approximates the bound's
+   * predecessor, so further regions may start between the two.
+   */
   private CompletableFuture<Region> upTo(Bytes bound, Region region, Backoff backoff) {
     return region.endKey().isEmpty() || (!bound.isEmpty() && region.endKey().compareTo(bound) >= 0)
         ? CompletableFuture.completedFuture(region)
         : locate(region.endKey(), backoff).thenCompose(next -> upTo(bound, next, backoff));
   }
 
-  /** One attempt at a region that the caller has located. */
+  /**
+   * Sends a request to a region that the caller has located. Does not re-route if the region has
+   * changed.
+   */
   public <Q, R> CompletableFuture<RegionOutcome<R>> send(
       Region region, RegionRequest<Q, R> request, Backoff backoff) {
     return sender.send(region, request, backoff);
   }
 
-  /** The response of whichever region holds {@code key}. */
+  /**
+   * Sends a request to the region that contains {@code key}, re-routing it if the region has
+   * changed.
+   */
   public <Q, R> CompletableFuture<R> callByKey(
       KeySpace space, Bytes key, RegionRequest<Q, R> request, Backoff backoff) {
     Bytes regionKey = space.regionKey(key);
@@ -350,8 +381,8 @@ public final class RegionCalls {
   }
 
   /**
-   * Cuts {@code items}, which are in key order, into batches that each lie in one region as far as
-   * is known now.
+   * Groups {@code items}, which must be in key order, into single-region batches based on the
+   * cached routes.
    */
   public <T> CompletableFuture<List<RegionBatch<T>>> group(
       List<T> items, BatchShape<T> shape, Backoff backoff) {
@@ -394,32 +425,36 @@ public final class RegionCalls {
     return to;
   }
 
-  /** Runs a task over all items by region; see {@link RegionFanOut}. */
+  /** Runs a task over all items, grouped by region. See {@link RegionFanOut}. */
   public <T> CompletableFuture<Void> forEachRegion(
       List<T> items, BatchShape<T> shape, RegionTask<T> task, Backoff backoff) {
     return new RegionFanOut<>(this, shape, task, options.limits().requestsInFlightMax(), backoff)
         .run(items);
   }
 
-  /** For a stream to a region: whom to call. */
+  /** Returns the address of a store, for callers that open their own streams. */
   public CompletableFuture<Optional<String>> storeAddress(long storeId, Backoff backoff) {
     return sender.address(storeId, backoff);
   }
 
-  /** The labels of a store whose {@linkplain #storeAddress address} is known; else none. */
+  /**
+   * Returns the labels of a store, or an empty map if its {@linkplain #storeAddress address} is not
+   * cached.
+   */
   public Map<String, String> storeLabels(long storeId) {
     return sender.stores().labels(storeId);
   }
 
-  /** Looks a store up again when it is asked for next: it may have come back elsewhere. */
+  /** Invalidates the cached address of a store, which may have restarted at a different address. */
   public void forgetStore(long storeId) {
     sender.stores().invalidate(storeId);
   }
 
-  /** Remembers the regions that a split has made. */
+  /** Caches the regions created by a split. */
   void split(Region region, List<io.arrowraft.proto.metapb.Region> regions) {
     cache.invalidate(region);
-    // Each begins under the leader of the region that was split; its peers are listed in any order.
+    // Peers are listed in no particular order. Each new region starts with its leader on the
+    // original leader's store.
     for (io.arrowraft.proto.metapb.Region made : regions) {
       if (made.getPeersCount() > 0) {
         cache.add(Region.of(made, peerAt(made, region.leader().getStoreId())));
@@ -431,7 +466,7 @@ public final class RegionCalls {
     return region.getPeersList().stream().filter(peer -> peer.getStoreId() == storeId).findFirst();
   }
 
-  /** A back-off of its own time, for what outlasts one operation. */
+  /** Returns a backoff with a separate timeout, for work that spans multiple operations. */
   public Backoff backoffWithin(Duration timeout) {
     return retries.within(timeout);
   }
@@ -442,26 +477,33 @@ public final class RegionCalls {
   }
 
   /**
-   * Whether an operation may still be running beyond its usual timeout. Callable from any thread.
+   * Returns whether an operation may still be running beyond its usual timeout. May be called from
+   * any thread.
    */
   public boolean hasExtendedDeadline() {
     return retries.hasExtendedDeadline();
   }
 
   /**
-   * For streams, which are not sent again by themselves: brings the routes up to date with a region
-   * error and waits as its kind asks.
+   * Updates the cached routes after a region error and backs off according to the error type. Used
+   * for streams, which are not retried automatically.
    */
   public CompletableFuture<Void> afterRegionError(Region region, Error error, Backoff backoff) {
     return sender.afterRegionError(region, error, backoff);
   }
 
-  /** For streams: forgets who led a region whose store did not answer, and waits. */
+  /**
+   * Stops routing to a region's cached leader after its store failed to respond, and backs off.
+   * Used for streams.
+   */
   public CompletableFuture<Void> afterLostStore(Region region, String reason, Backoff backoff) {
     return sender.afterLostStore(region, reason, backoff);
   }
 
-  /** Has the placement driver spread the region of a region key, which it does in its own time. */
+  /**
+   * Requests that the placement driver scatter the region containing a region key. Scattering is
+   * asynchronous.
+   */
   public CompletableFuture<Void> scatter(Bytes regionKey, Backoff backoff) {
     return locate(regionKey, backoff)
         .thenCompose(
@@ -470,7 +512,7 @@ public final class RegionCalls {
                     () -> placement.pd().scatter(List.of(region.id()), SCATTER_GROUP), backoff));
   }
 
-  /** Looks the region's keys up again when they are asked for next. On the loop. */
+  /** Evicts a region from the cache. Must be called on the event loop. */
   public void forget(Region region) {
     cache.invalidate(region);
   }

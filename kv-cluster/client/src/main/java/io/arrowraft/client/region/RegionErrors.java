@@ -10,14 +10,14 @@ import io.arrowraft.proto.metapb.Peer;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Reactions of the client to region errors, by their kind. */
+/** Determines how the client handles each type of region error. */
 final class RegionErrors {
   /** The next step after a region error. */
   sealed interface Reaction {
-    /** What the error is called in metrics. */
+    /** Returns the error's label in metrics. */
     String kind();
 
-    /** Ask {@code peer}, at once: somebody who should know named it as the leader. */
+    /** Retry immediately on {@code peer}, which the responding replica reported as the leader. */
     record Follow(Peer peer) implements Reaction {
       @Override
       public String kind() {
@@ -25,16 +25,16 @@ final class RegionErrors {
       }
     }
 
-    /** Ask the next replica after a wait. */
+    /** Back off, then retry on the next replica. */
     record NextReplica(String kind) implements Reaction {}
 
-    /** Ask the same replica after a wait. */
+    /** Back off, then retry on the same replica. */
     record Wait(String kind, BackoffKind backoff, Duration least) implements Reaction {}
 
     /** Look up the region again. */
     record Refresh(String kind) implements Reaction {}
 
-    /** Give up. */
+    /** Fail the request without retrying. */
     record Refuse(InvalidRequestException failure) implements Reaction {
       @Override
       public String kind() {
@@ -51,7 +51,7 @@ final class RegionErrors {
     this.stores = stores;
   }
 
-  /** Brings the caches up to date with {@code error} and says how to go on. */
+  /** Updates the caches based on {@code error} and returns the next step. */
   Reaction react(Region region, Peer asked, Error error, Backoff backoff) {
     if (error.hasNotLeader()) {
       return notLeader(region, error);
@@ -123,7 +123,7 @@ final class RegionErrors {
     }
     Optional<Peer> leader = region.peer(error.getNotLeader().getLeader().getId());
     if (leader.isEmpty()) {
-      // A peer that joined after the client learned of the region.
+      // The leader is a peer that was added after the region was cached.
       return refresh(region, "not_leader");
     }
     cache.updateLeader(region, leader.get());
@@ -133,7 +133,8 @@ final class RegionErrors {
   private Reaction epochNotMatch(Region region, Error error) {
     for (io.arrowraft.proto.metapb.Region now : error.getEpochNotMatch().getCurrentRegionsList()) {
       if (now.getId() == region.id() && region.isNewerThan(now.getRegionEpoch())) {
-        // The replica lags behind what the client knows: it has to catch up, not the client.
+        // The replica's epoch is older than the cached one: keep the cache and wait for the replica
+        // to catch up.
         return waiting("epoch_not_match");
       }
     }

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs a task over items of many regions, a bounded number at a time. What a batch leaves over,
- * because its region has moved, is cut anew and goes on. After a failure no further batch starts,
- * and the failure is reported once nothing runs any more, so that whoever cleans up has the keys to
- * itself.
+ * Runs a task over items in many regions, with a limit on concurrent batches. Items that a batch
+ * could not process because its region changed are regrouped and retried. After a failure no new
+ * batch starts, and the failure is reported only when all running batches have finished, so that
+ * cleanup does not race with them.
  *
- * <p>If the back-off is throttled, its {@link WriteWindow} further limits the number and the size
- * of the batches.
+ * <p>If the backoff is throttled, its {@link WriteWindow} further limits the number and the size of
+ * the batches.
  */
 final class RegionFanOut<T> {
   private final RegionCalls calls;
@@ -65,7 +65,10 @@ final class RegionFanOut<T> {
             });
   }
 
-  /** Throttled retries go first, so that their growing pauses hold back the whole write. */
+  /**
+   * Queues batches. Throttled retries go to the front, so that their growing backoff slows the
+   * whole write.
+   */
   private void enqueue(List<RegionBatch<T>> batches, Backoff branch) {
     for (int i = 0; i < batches.size(); i++) {
       Pending<T> pending = new Pending<>(batches.get(i), i == 0 ? branch : branch.fork());

@@ -2,15 +2,15 @@ package io.arrowraft.client.region;
 
 import java.util.function.Function;
 
-/** Outcome of a request to one region, short of failure. */
+/** The outcome of a request to one region that did not fail: a response or a stale route. */
 public sealed interface RegionOutcome<R> {
-  /** The region answered. */
+  /** The region returned a response. */
   record Answer<R>(R response) implements RegionOutcome<R> {}
 
-  /** The region is no longer what the caller thought: look up its keys again. */
+  /** The caller's view of the region is stale; it must look up its keys again and retry. */
   record Moved<R>(String reason) implements RegionOutcome<R> {}
 
-  /** The same with what is made of the response, if there is one. */
+  /** Applies a function to the response, if there is one. */
   default <T> RegionOutcome<T> map(Function<? super R, ? extends T> change) {
     return this instanceof Answer<R> answer
         ? new Answer<>(change.apply(answer.response()))

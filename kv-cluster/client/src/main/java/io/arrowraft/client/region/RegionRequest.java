@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A request to one region, as often as it has to be sent.
+ * Describes a request to one region, which may be sent multiple times.
  *
- * @param build makes the message for an attempt from the context that fits it
- * @param regionError the region error of a response, if that is what it is
- * @param repeatable whether the request may be sent again when an answer was lost
- * @param anyReplica whether a replica that does not lead may serve the request, if the client
- *     prefers that
+ * @param build builds the message for an attempt from that attempt's context
+ * @param regionError extracts the region error from a response, if it has one
+ * @param repeatable whether the request may be resent after its response was lost
+ * @param anyReplica whether a non-leader replica may serve the request, subject to the client's
+ *     read preference
  */
 public record RegionRequest<Q, R>(
     RpcMethod<Q, R> method,
@@ -21,7 +21,7 @@ public record RegionRequest<Q, R>(
     Function<R, Optional<Error>> regionError,
     boolean repeatable,
     boolean anyReplica) {
-  /** A request that does no harm when it is carried out twice. */
+  /** Creates an idempotent request that only the leader may serve. */
   public RegionRequest(
       RpcMethod<Q, R> method,
       Function<Context, Q> build,
@@ -29,12 +29,12 @@ public record RegionRequest<Q, R>(
     this(method, build, regionError, true, false);
   }
 
-  /** The same, but never sent again once an answer was lost. */
+  /** Returns a copy that is never resent after its response was lost. */
   public RegionRequest<Q, R> notRepeatable() {
     return new RegionRequest<>(method, build, regionError, false, anyReplica);
   }
 
-  /** The same, which any replica may serve. */
+  /** Returns a copy that any replica may serve. */
   public RegionRequest<Q, R> ofAnyReplica() {
     return new RegionRequest<>(method, build, regionError, repeatable, true);
   }

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends requests to regions until one of their replicas answers or the region turns out to have
- * moved.
+ * Sends a request to a region, retrying until one of its replicas responds or the route proves to
+ * be stale.
  */
 final class RegionRequestSender {
   private final EventLoop loop;
@@ -55,8 +55,8 @@ final class RegionRequestSender {
   }
 
   /**
-   * @return fails if the deadline passes, or with what the store says of a request that it will
-   *     never take
+   * Sends a request. The future fails if the deadline passes or the store returns a non-retryable
+   * error.
    */
   <Q, R> CompletableFuture<RegionOutcome<R>> send(
       Region region, RegionRequest<Q, R> request, Backoff backoff) {
@@ -87,19 +87,21 @@ final class RegionRequestSender {
     return backoff.pause(BackoffKind.STORE_UNREACHABLE, reason);
   }
 
-  /** A replica did not answer: whoever asks next begins with another one. */
+  /**
+   * Records that a replica did not respond, so that the next request starts with a different one.
+   */
   void suspect(Region region, Peer silent) {
     stores.invalidate(silent.getStoreId());
     Region known = cache.cached(region.startKey()).orElse(region);
     if (region.isSameVersion(known) && known.leader().getId() != silent.getId()) {
-      // Another request has found somebody else meanwhile.
+      // Another request has already switched to a different leader.
       return;
     }
     List<Peer> peers = region.peers();
     int lost = peers.indexOf(silent);
     if (region.isSameVersion(known) && lost >= 0 && peers.size() > 1) {
-      // The next replica will serve, or name the leader, sooner than the placement driver may
-      // learn.
+      // The next replica can serve the request or report the leader, possibly before the placement
+      // driver learns of it.
       cache.updateLeader(region, peers.get((lost + 1) % peers.size()));
     } else {
       cache.invalidate(region);
@@ -111,20 +113,20 @@ final class RegionRequestSender {
   }
 
   /**
-   * How long one attempt may take.
+   * Returns the timeout for one attempt.
    *
-   * @param sure whether the store is known to be the right one to ask
+   * @param sure whether the store is known to be the correct target
    */
   Duration patience(String address, boolean sure) {
     return sure ? requestTimeout() : breakers.patience(address, requestTimeout());
   }
 
-  /** A store has done what it was asked, not just answered. */
+  /** Records that a store served a request, as opposed to responding with a region error. */
   void served(String address) {
     breakers.served(address);
   }
 
-  /** Cancelling the result cancels the call. */
+  /** Sends one RPC through the store's circuit breaker. Cancelling the result cancels the RPC. */
   <Q, R> CompletableFuture<R> call(
       String address, RegionRequest<Q, R> request, Q message, Duration timeout) {
     Optional<RpcException> refusal = breakers.refusal(address);
@@ -144,7 +146,7 @@ final class RegionRequestSender {
     return answer;
   }
 
-  /** The client's monotonic clock. */
+  /** Returns the time of the client's monotonic clock. */
   long nanos() {
     return time.nanos();
   }
@@ -169,7 +171,7 @@ final class RegionRequestSender {
     return placement.clusterId();
   }
 
-  /** Of all that this client asks. */
+  /** Returns the priority of all requests from this client. */
   CommandPri priority() {
     return Wire.of(options.priority());
   }

@@ -13,16 +13,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Scans on their way through the regions, up or down. Confined to the client's loop. */
+/**
+ * Scans a key range region by region, in ascending or descending order. Confined to the client's
+ * event loop.
+ */
 public final class RegionScan {
-  /** Reads one region. */
+  /** Reads a page from one region. */
   @FunctionalInterface
   public interface Page {
     /**
-     * The first pairs of a range, in its order.
+     * Returns the first pairs of a range, in scan order.
      *
-     * @param range an empty bound is that of the region
-     * @param rows fewer pairs mean that the range holds no more
+     * @param range the range to read; an empty bound stands for the region's boundary
+     * @param rows maximum number of pairs; a shorter result means that the range is exhausted
      */
     CompletableFuture<RegionOutcome<List<KeyValue>>> read(
         Region region, ScanRange range, int rows, Backoff backoff);
@@ -32,7 +35,7 @@ public final class RegionScan {
   private final KeySpace space;
   private final Page page;
 
-  /** Halved when an answer turns out too large for one message. */
+  /** Halved whenever a response exceeds the message size limit. */
   private int rowsPerRequest;
 
   public RegionScan(RegionCalls calls, KeySpace space, Page page) {
@@ -42,7 +45,7 @@ public final class RegionScan {
     this.rowsPerRequest = calls.options().limits().scanRowsPerRequest();
   }
 
-  /** The first pairs of a range. */
+  /** Returns up to {@code limit} pairs from the beginning of a range, in scan order. */
   public CompletableFuture<ScanPage> run(ScanRange range, int limit, Backoff backoff) {
     if (range.isEmpty()) {
       return CompletableFuture.completedFuture(ScanPage.EMPTY);
@@ -62,7 +65,10 @@ public final class RegionScan {
     }
 
     /**
-     * @param bound region key of where it goes on; a region's own bound may be no key at all
+     * Continues the scan.
+     *
+     * @param bound region key at which to continue; a region boundary need not be the encoding of
+     *     any key
      */
     CompletableFuture<ScanPage> from(ScanRange left, Bytes bound) {
       CompletableFuture<Region> next =
@@ -126,13 +132,19 @@ public final class RegionScan {
         : space.endsIn(region, range.end());
   }
 
-  /** Of a region between two bounds that no key falls between: a store would refuse the range. */
+  /**
+   * Returns whether the range starts at or after the region's end. This happens if no key falls
+   * between the region's boundaries, and the store would reject such a range.
+   */
   private boolean beginsBehind(Region region, ScanRange range) {
     return !region.endKey().isEmpty()
         && space.regionKey(range.start()).compareTo(region.endKey()) >= 0;
   }
 
-  /** A region's own bound is left out: it may be no key, and a store knows it. */
+  /**
+   * Clips a range to a region. A clipped bound is left empty, because a region boundary need not be
+   * the encoding of any key and the store applies it anyway.
+   */
   private ScanRange within(Region region, ScanRange range) {
     return new ScanRange(
         space.regionKey(range.start()).compareTo(region.startKey()) < 0

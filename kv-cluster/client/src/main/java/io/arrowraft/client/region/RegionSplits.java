@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Splits regions at keys of the caller's choice. */
+/** Splits regions at given keys. */
 public final class RegionSplits {
   private static final RpcMethod<SplitRegionRequest, SplitRegionResponse> SPLIT =
       RpcMethods.of(TikvGrpc.getSplitRegionMethod());
@@ -24,7 +24,10 @@ public final class RegionSplits {
     this.calls = calls;
   }
 
-  /** Makes each key the start of a region; a key that already is one is left out. */
+  /**
+   * Splits regions so that each key is the start key of a region. Keys that already are boundaries
+   * are skipped.
+   */
   public CompletableFuture<Void> split(KeySpace space, List<Bytes> keys) {
     List<Bytes> ordered = List.copyOf(new TreeSet<>(keys));
     BatchShape<Bytes> shape =

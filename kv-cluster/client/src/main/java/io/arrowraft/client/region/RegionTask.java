@@ -4,13 +4,15 @@ import io.arrowraft.client.retry.Backoff;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Work on the items of one region. */
+/** A task that processes a batch of items in one region. */
 @FunctionalInterface
 public interface RegionTask<T> {
   /**
-   * @param backoff this batch's own branch
-   * @return the items that are still to be done, in key order, after their regions have been looked
-   *     up again; empty when the batch is done
+   * Processes one batch.
+   *
+   * @param backoff the backoff branch for this batch
+   * @return the items to retry after their regions have been looked up again, in key order; empty
+   *     if the batch is complete
    */
   CompletableFuture<List<T>> run(RegionBatch<T> batch, Backoff backoff);
 }

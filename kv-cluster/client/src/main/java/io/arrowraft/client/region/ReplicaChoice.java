@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Chooses which replica of a region is asked for a read. Owned by the client's loop. */
+/** Chooses the replica of a region that a read is sent to. Confined to the client's event loop. */
 final class ReplicaChoice {
   private final ReadPreference preference;
   private final Map<String, String> own;
@@ -22,12 +22,15 @@ final class ReplicaChoice {
     this.stores = stores;
   }
 
-  /** Whether reads go to leaders alone. */
+  /** Returns whether reads are sent only to leaders. */
   boolean isLeaderOnly() {
     return preference.replica() == ReadPreference.Replica.LEADER;
   }
 
-  /** Never fails: a store of which nothing is known is not near. */
+  /**
+   * Chooses a replica. Never fails: a store whose lookup fails is treated as having no matching
+   * labels.
+   */
   CompletableFuture<Peer> choose(Region region) {
     return switch (preference.replica()) {
       case LEADER -> CompletableFuture.completedFuture(region.leader());
@@ -58,7 +61,7 @@ final class ReplicaChoice {
     int most = -1;
     for (Peer peer : region.peers()) {
       Map<String, String> labels = stores.labels(peer.getStoreId());
-      // A store for analytics is farther than any other.
+      // A columnar store ranks below every other store.
       int shared = ColumnarLabel.isIn(labels) ? -1 : shared(labels);
       if (shared > most) {
         best.clear();

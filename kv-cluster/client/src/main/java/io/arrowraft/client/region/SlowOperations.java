@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs where the time of slow operations went. When many are slow at once, only some are written,
- * and the next line says how many were left out. Confined to the client's loop.
+ * Logs slow operations with a breakdown of their time. The log is rate-limited, and each line
+ * reports how many were suppressed before it. Confined to the client's event loop.
  */
 final class SlowOperations {
   private static final Logger LOG = LoggerFactory.getLogger(SlowOperations.class);
@@ -33,7 +33,9 @@ final class SlowOperations {
   }
 
   /**
-   * @param failure null if it succeeded
+   * Logs a finished operation if it was slow.
+   *
+   * @param failure null if the operation succeeded
    */
   void ended(long begunNanos, OperationTrace trace, Throwable failure) {
     long took = time.nanos() - begunNanos;

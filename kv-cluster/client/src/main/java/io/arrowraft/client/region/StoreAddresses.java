@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Cache of the addresses at which stores listen; as many entries as the cluster has stores. */
+/** Cache of store addresses, with at most one entry per store in the cluster. */
 final class StoreAddresses {
   private final EventLoop loop;
   private final PdClient pd;
@@ -46,7 +46,7 @@ final class StoreAddresses {
     return lookup;
   }
 
-  /** What a store is labelled with; nothing if it has not been looked up. */
+  /** Returns the labels of a store, or an empty map if the store is not cached. */
   Map<String, String> labels(long storeId) {
     Known there = known.get(storeId);
     return there == null ? Map.of() : there.labels();
@@ -64,7 +64,7 @@ final class StoreAddresses {
     return labels;
   }
 
-  /** Asks again the next time: the store may have come back elsewhere. */
+  /** Evicts a store, which may have restarted at a different address. */
   void invalidate(long storeId) {
     known.remove(storeId);
   }

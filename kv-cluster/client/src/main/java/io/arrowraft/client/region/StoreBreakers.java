@@ -11,29 +11,34 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A circuit breaker for each store. A store that has left {@value #FAILURES_MAX} requests in a row
- * without an answer is asked nothing for a while, so that the many requests that still believe in
- * it try another replica at once instead of each waiting for its own time-out. After the pause one
- * request probes; if that fails too, the next pause is twice as long.
+ * Per-store circuit breakers. After {@value #FAILURES_MAX} consecutive requests to a store get no
+ * response, its breaker opens for a while. Requests still routed to that store then try another
+ * replica immediately instead of each waiting for a timeout. After the pause, one request probes
+ * the store; if the probe fails, the next pause is twice as long.
  *
- * <p>Before that, from the first silence on, a store gets less time to answer: it may have died, or
- * be starting again, and whoever tries it on the way to a region's next leader should not lose a
- * whole time-out with it. Confined to the client's loop.
+ * <p>Even before the breaker opens, a store gets a shorter timeout after its first missed response.
+ * It may be down or restarting, and a request that tries it while searching for a region's new
+ * leader should not lose a full timeout. Confined to the client's event loop.
  */
 final class StoreBreakers {
   static final int FAILURES_MAX = 8;
   private static final Duration PAUSE_FIRST = Duration.ofMillis(250);
   private static final Duration PAUSE_LONGEST = Duration.ofSeconds(2);
 
-  /** What a store gets that was silent lately; twice as much each time that it is late. */
+  /** Initial timeout for a store that recently failed to respond. Doubles each time it expires. */
   private static final Duration PATIENCE_LEAST = Duration.ofMillis(500);
 
-  /** How long a silence is remembered of a store that answers again but serves nothing yet. */
+  /**
+   * How long the reduced timeout applies to a store that responds again but has not yet served a
+   * request.
+   */
   private static final Duration MEMORY = Duration.ofSeconds(10);
 
   private static final int DOUBLINGS_MAX = 10;
 
-  /** Of all stores there ever were, as many as a cluster may have at a time. */
+  /**
+   * Maximum number of breakers retained; equals the largest expected number of stores in a cluster.
+   */
   private static final int STORES_MAX = 4096;
 
   private static final class Breaker {
@@ -72,8 +77,8 @@ final class StoreBreakers {
   }
 
   /**
-   * Why nothing is to be sent to a store now; empty if the request may go, whose end is then to be
-   * reported by {@link #ended}.
+   * Returns the error to fail a request with if the store's breaker is open. Returns empty if the
+   * request may be sent, in which case the caller must report its completion to {@link #ended}.
    */
   Optional<RpcException> refusal(String address) {
     Breaker breaker = breakers.get(address);
@@ -98,7 +103,10 @@ final class StoreBreakers {
             null));
   }
 
-  /** How long a store may take that nobody has named as a leader: {@code most} if it answers. */
+  /**
+   * Returns the timeout for a store that has not been reported as the leader: {@code most} if the
+   * store is responsive, otherwise a reduced timeout.
+   */
   Duration patience(String address, Duration most) {
     Breaker breaker = breakers.get(address);
     return breaker == null || isLongAgo(breaker)
@@ -107,10 +115,11 @@ final class StoreBreakers {
   }
 
   /**
-   * A request that was let through has ended.
+   * Records the completion of a request that the breaker allowed.
    *
-   * @param failure null if it was answered
-   * @param hadTime whether its time-out was long enough to tell silence from haste
+   * @param failure null if the store responded
+   * @param hadTime whether the timeout was long enough for its expiry to indicate an unresponsive
+   *     store
    */
   void ended(String address, Throwable failure, boolean hadTime) {
     if (isSilence(failure, hadTime)) {
@@ -126,7 +135,7 @@ final class StoreBreakers {
     }
   }
 
-  /** The store has done what a request asked, so it is well. */
+  /** Resets the breaker of a store that has served a request successfully. */
   void served(String address) {
     breakers.remove(address);
   }
@@ -178,7 +187,10 @@ final class StoreBreakers {
     return failure instanceof RpcException rpc && rpc.status() == RpcStatus.DEADLINE_EXCEEDED;
   }
 
-  /** Whether the end of a request tells nothing about the store: it was cut short on this side. */
+  /**
+   * Returns whether the request was aborted on the client side and so does not indicate the store's
+   * health.
+   */
   private static boolean saysNothing(Throwable failure) {
     return failure != null
         && (!(failure instanceof RpcException rpc)

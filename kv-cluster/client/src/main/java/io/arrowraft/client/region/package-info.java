@@ -1,24 +1,24 @@
 /**
- * From keys to stores: which region holds a key, which replica serves it, and what to do when the
- * answer is no longer true.
+ * Request routing: finds the region that contains a key and the replica that serves it, and
+ * recovers when the cached route is stale.
  *
  * <ol>
- *   <li>Regions are found by region key: memcomparable-encoded for transactional data, plain for
- *       raw data. Requests carry plain keys.
- *   <li>A region error means that the request had no effect. It is handled by kind: another
- *       replica, a wait, or a new look at the routes ({@link
- *       io.arrowraft.client.region.RegionOutcome.Moved}), after which the caller splits its keys by
- *       region again.
- *   <li>A request whose answer was lost is noted in its {@link io.arrowraft.client.retry.Backoff};
- *       who writes asks it before it reports a failure.
- *   <li>A store that leaves many requests in a row unanswered is given a pause ({@code
- *       StoreBreakers}), in which what would go to it counts as unreached.
- *   <li>The cache is bounded, and a key is looked up once however many wait for it.
+ *   <li>Regions are looked up by region key, which is memcomparable-encoded for transactional data
+ *       and unencoded for raw data. Requests carry unencoded keys.
+ *   <li>A region error means that the request had no effect. Depending on the error type, the
+ *       client tries another replica, backs off, or refreshes the routes ({@link
+ *       io.arrowraft.client.region.RegionOutcome.Moved}), after which the caller regroups its keys
+ *       by region.
+ *   <li>A lost response is recorded in the request's {@link io.arrowraft.client.retry.Backoff}.
+ *       Write operations check this before they report a failure.
+ *   <li>If a store fails to respond to many consecutive requests, its circuit breaker opens ({@code
+ *       StoreBreakers}), and requests to it temporarily fail as unreached.
+ *   <li>The region cache has a size limit. Concurrent lookups of the same key share one request.
  * </ol>
  *
  * <p>Reading order: {@code Placement}, {@code Region}, {@code RegionCache}, {@code
  * RegionRequestSender}, {@code RegionCalls}.
  *
- * <p>Threading: all state belongs to the client's loop; every future completes on it.
+ * <p>Threading: all state is confined to the client's event loop, and all futures complete on it.
  */
 package io.arrowraft.client.region;

@@ -16,8 +16,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The retries of one operation, or of one of its concurrent branches: when it must end, how often
- * it has waited and why, and whether an attempt went out whose outcome never became known.
+ * Retry state of one operation, or of one of its concurrent branches: the deadline, the number of
+ * backoffs by cause, and whether any attempt has an unknown outcome.
  */
 public final class Backoff {
   private final Retries retries;
@@ -40,7 +40,10 @@ public final class Backoff {
     this.cancellation = cancellation;
   }
 
-  /** A branch with the same deadline and past that counts for itself from here on. */
+  /**
+   * Returns a branch that shares the deadline and inherits any unknown outcome, but counts its
+   * retries separately.
+   */
   public Backoff fork() {
     Backoff branch = new Backoff(retries, budget, trace, cancellation);
     branch.lostRequest = lostRequest;
@@ -48,7 +51,10 @@ public final class Backoff {
     return branch;
   }
 
-  /** A branch whose writes follow the client's {@link WriteWindow}, if the operation is patient. */
+  /**
+   * Returns a branch whose writes are throttled by the client's {@link WriteWindow}, unless the
+   * operation's {@link Patience} is {@code NONE}.
+   */
   public Backoff forkThrottled() {
     Backoff branch = fork();
     branch.throttled = budget.patience() != Patience.NONE;
@@ -79,19 +85,19 @@ public final class Backoff {
   }
 
   /**
-   * One with the same deadline and no past, for a request that several operations share: it goes on
-   * when this operation is cancelled.
+   * Returns a backoff with the same deadline and no retry history, for a request shared by several
+   * operations. Cancelling this operation does not cancel it.
    */
   public Backoff afresh() {
     return new Backoff(retries, budget, trace, new Cancellation());
   }
 
-  /** What the operation has come to so far, in all its branches. */
+  /** Returns the trace of the operation so far, across all its branches. */
   public OperationTrace trace() {
     return trace;
   }
 
-  /** Nobody wants the result any more: what runs is cancelled, and nothing is begun. */
+  /** Cancels the operation: in-flight calls are cancelled and no new ones start. */
   public void cancel() {
     cancellation.lose();
   }
@@ -109,7 +115,10 @@ public final class Backoff {
     return budget.deadline();
   }
 
-  /** How long one attempt may take: {@code most}, or what is left if that is less. */
+  /**
+   * Returns the timeout for one attempt: {@code most} or the time until the deadline, whichever is
+   * less.
+   */
   public Duration attemptTimeout(Duration most) {
     Duration left = deadline().remaining(retries.time());
     Duration least = Duration.ofMillis(1);
@@ -117,7 +126,10 @@ public final class Backoff {
     return bounded.compareTo(least) < 0 ? least : bounded;
   }
 
-  /** Waits before another attempt, or fails if the deadline is nearer than the wait. */
+  /**
+   * Backs off before the next attempt. Fails immediately if the backoff would run past the
+   * deadline.
+   */
   public CompletableFuture<Void> pause(BackoffKind kind, String reason) {
     return pause(kind, reason, Duration.ZERO);
   }
@@ -148,8 +160,8 @@ public final class Backoff {
   }
 
   /**
-   * Fails if the deadline has passed or nobody wants the result: for repetitions that need no wait,
-   * so that they end.
+   * Fails if the deadline has passed or the operation is cancelled. Ensures that retry loops
+   * without a backoff terminate.
    */
   public CompletableFuture<Void> requireTimeLeft(BackoffKind kind, String reason) {
     if (cancellation.isLost()) {
@@ -161,12 +173,12 @@ public final class Backoff {
         : CompletableFuture.completedFuture(null);
   }
 
-  /** Remembers that a request may have been carried out although no answer came. */
+  /** Records that a request got no response and may have been executed. */
   public void noteLostRequest(String what) {
     lostRequest = what;
   }
 
-  /** Forgets it: a later answer has told the outcome. */
+  /** Clears the unknown outcome after a later response has established the result. */
   public void outcomeIsKnown() {
     lostRequest = null;
   }
@@ -176,8 +188,8 @@ public final class Backoff {
   }
 
   /**
-   * The failure to report for a write: {@code failure} itself, or {@link OutcomeUnknownException}
-   * if an earlier attempt may have been carried out.
+   * Returns the failure to report for a write: {@code failure} itself, or an {@link
+   * OutcomeUnknownException} if an earlier attempt may have been executed.
    */
   public Throwable writeFailure(Throwable failure) {
     if (lostRequest == null
@@ -195,7 +207,7 @@ public final class Backoff {
         failure);
   }
 
-  /** For who finds the operation cancelled before its next step. */
+  /** Returns the exception for a step that finds its operation cancelled. */
   public static CancellationException cancelled(String reason) {
     return new CancellationException("the operation was cancelled: " + reason);
   }

@@ -2,25 +2,25 @@ package io.arrowraft.client.retry;
 
 import java.time.Duration;
 
-/** Reason to repeat an attempt; waits grow from the first to the longest, doubling. */
+/** The cause of a retry. Each has an initial delay, which doubles per attempt up to a maximum. */
 public enum BackoffKind {
-  /** A replica is not the leader, or does not know who is: an election may be running. */
+  /** The replica is not the leader or has no leader information. An election may be in progress. */
   NOT_LEADER(5, 400),
   /** The region has split, moved or changed its peers. */
   REGION_MOVED(2, 400),
-  /** No connection, or no answer in time. */
+  /** The connection failed or the request timed out. */
   STORE_UNREACHABLE(10, 500),
   /** A store is up but not ready for this region or request. */
   NOT_READY(5, 500),
-  /** Only a columnar learner will do, and there is none, or it is down or behind. */
+  /** The read requires a columnar learner, but there is none, or it is down or lagging. */
   NO_LEARNER(5, 500),
   /** A store's queue is full. */
   SERVER_BUSY(50, 2000),
-  /** A lock of another transaction that is alive. */
+  /** A key is locked by another live transaction. */
   LOCK(5, 500),
-  /** A transaction lost against another one and runs again. */
+  /** The transaction lost a conflict and is being retried. */
   CONFLICT(2, 200),
-  /** The placement driver does not answer, or has no leader. */
+  /** The placement driver is not responding or has no leader. */
   PLACEMENT(20, 500);
 
   private final long firstMillis;
@@ -31,7 +31,7 @@ public enum BackoffKind {
     this.longestMillis = longestMillis;
   }
 
-  /** The longest wait before attempt {@code attempt}, which counts from 0. */
+  /** Returns the maximum delay before the zero-based attempt {@code attempt}. */
   Duration ceiling(int attempt) {
     return Duration.ofMillis(
         attempt > 20 ? longestMillis : Math.min(longestMillis, firstMillis << attempt));

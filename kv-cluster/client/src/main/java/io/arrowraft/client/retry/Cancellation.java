@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Cancellation of an operation: whether somebody still wants its result, and what is under way for
- * it. Confined to the client's loop.
+ * Cancellation state of an operation, together with its in-flight calls. Confined to the client's
+ * event loop.
  */
 final class Cancellation {
   private final Set<CompletableFuture<?>> underWay = new LinkedHashSet<>();
@@ -17,7 +17,7 @@ final class Cancellation {
     return lost;
   }
 
-  /** Nothing more is to be done; what runs is cancelled. */
+  /** Marks the operation as cancelled and cancels its in-flight calls. */
   void lose() {
     lost = true;
     List<CompletableFuture<?>> running = List.copyOf(underWay);

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * Trace of one operation of the user so far: requests by method, the slowest of them, waits by
- * reason. Small, since every operation has one. Confined to the client's loop.
+ * Trace of one user operation: request counts by method, the slowest request, and backoff counts by
+ * cause. Kept small because every operation has one. Confined to the client's event loop.
  */
 public final class OperationTrace {
   private final Map<String, Integer> requests = new LinkedHashMap<>(4);
@@ -20,7 +20,7 @@ public final class OperationTrace {
   private long slowestRegion;
   private String slowestAddress;
 
-  /** A request has ended, in whatever way. */
+  /** Records a completed request, whether it succeeded or failed. */
   public void requested(String method, long regionId, String address, Duration took) {
     requests.merge(method, 1, Integer::sum);
     if (took.toNanos() > slowestNanos) {
@@ -36,14 +36,17 @@ public final class OperationTrace {
     waitedNanos += wait.toNanos();
   }
 
-  /** Such as {@code KvPrewrite 3, KvCommit 1}. */
+  /** Returns the request counts, for example {@code KvPrewrite 3, KvCommit 1}. */
   public String requests() {
     StringJoiner joined = new StringJoiner(", ");
     requests.forEach((method, count) -> joined.add(method + " " + count));
     return joined.toString();
   }
 
-  /** Such as {@code KvPrewrite to region 4 at host:20160 in 812 ms}; empty if none was sent. */
+  /**
+   * Describes the slowest request, for example {@code KvPrewrite to region 4 at host:20160 in 812
+   * ms}. Returns an empty string if no request was sent.
+   */
   public String slowest() {
     return slowestMethod == null
         ? ""
@@ -51,7 +54,7 @@ public final class OperationTrace {
             .formatted(slowestMethod, slowestRegion, slowestAddress, slowestNanos / 1_000_000);
   }
 
-  /** Such as {@code lock 2, region_moved 1}. */
+  /** Returns the backoff counts, for example {@code lock 2, region_moved 1}. */
   public String waits() {
     StringJoiner joined = new StringJoiner(", ");
     waits.forEach((kind, count) -> joined.add(kind.name().toLowerCase(Locale.ROOT) + " " + count));

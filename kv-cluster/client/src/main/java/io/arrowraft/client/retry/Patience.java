@@ -1,11 +1,11 @@
 package io.arrowraft.client.retry;
 
-/** Which signs of overload extend the deadline of an operation. */
+/** Specifies which overload signals extend the deadline of an operation. */
 public enum Patience {
   /** None: the deadline is fixed. */
   NONE,
-  /** Stores that report that they are busy. */
+  /** Server-busy errors extend the deadline. */
   BUSY_STORES,
-  /** Busy stores, and requests that time out. For batch writes. */
+  /** Server-busy errors and request timeouts extend the deadline. Used for batch writes. */
   SLOW_STORES
 }

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** Makes the {@link Backoff} of each operation. */
+/** Creates the {@link Backoff} for each operation. */
 public final class Retries {
   private final EventLoop loop;
   private final TimeSource time;
@@ -22,10 +22,15 @@ public final class Retries {
   private final Duration stallTimeout;
   private final WriteWindow window;
 
-  /** The end of the latest overload that a patient operation saw; null if there was none. */
+  /**
+   * End time of the latest overload seen by an operation with an extensible deadline; null if there
+   * was none.
+   */
   private Long overloadedNanos;
 
-  /** The latest deadline of an operation that outlasts its timeout; null if there was none. */
+  /**
+   * The latest deadline that was extended beyond an operation's timeout; null if there was none.
+   */
   private volatile Deadline extended;
 
   public Retries(Environment environment, EventLoop loop, ClientOptions options) {
@@ -43,7 +48,7 @@ public final class Retries {
     }
   }
 
-  /** The back-off of an operation that may take {@code timeout}. */
+  /** Returns a backoff whose deadline is {@code timeout} from now. */
   public Backoff within(Duration timeout) {
     return within(timeout, Patience.NONE);
   }
@@ -54,7 +59,8 @@ public final class Retries {
   }
 
   /**
-   * Whether an operation may still be running on an extended deadline. Callable from any thread.
+   * Returns whether an operation may still be running on an extended deadline. May be called from
+   * any thread.
    */
   public boolean hasExtendedDeadline() {
     Deadline latest = extended;
@@ -65,7 +71,7 @@ public final class Retries {
     return overloadedNanos != null && time.nanos() - overloadedNanos <= period.toNanos();
   }
 
-  /** The overload is assumed to last for the pause that it causes. */
+  /** Records an overload, which is assumed to last as long as the backoff that it causes. */
   void onOverload(Duration pause) {
     long end = time.nanos() + pause.toNanos();
     if (overloadedNanos == null || end - overloadedNanos > 0) {
@@ -91,7 +97,10 @@ public final class Retries {
     return time;
   }
 
-  /** Between half of {@code ceiling} and all of it, so that callers do not return in step. */
+  /**
+   * Returns a random delay between half of {@code ceiling} and {@code ceiling}, to desynchronize
+   * retries.
+   */
   Duration jittered(Duration ceiling) {
     long half = ceiling.toNanos() / 2;
     return Duration.ofNanos(half + random.nextLong(half + 1));

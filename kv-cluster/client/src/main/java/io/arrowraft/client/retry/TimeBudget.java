@@ -47,7 +47,10 @@ final class TimeBudget {
     }
   }
 
-  /** Overload that another operation has seen counts too: it also delays locks and elections. */
+  /**
+   * Extends the deadline if the cluster is overloaded. Overload seen by another operation also
+   * counts, because it delays lock release and elections.
+   */
   void beforeRetry(Duration pause) {
     if (patience != Patience.NONE && retries.wasOverloadedWithin(timeout.dividedBy(2))) {
       overloaded = true;
@@ -66,7 +69,7 @@ final class TimeBudget {
     return new Deadline(progressNanos + stallTimeout.toNanos());
   }
 
-  /** Whether it is the stall timeout that ends the operation. */
+  /** Returns whether the current deadline is the stall timeout. */
   boolean isStalled() {
     return overloaded && deadline.equals(stallDeadline());
   }

@@ -13,7 +13,10 @@ public final class WriteWindow {
   private static final double MIN = 1.0 / 32;
   private static final double GROWTH_BELOW_ONE = 1.125;
 
-  /** Requests that were in flight together are rejected together, and count as one signal. */
+  /**
+   * Minimum time between decreases, so that concurrent requests rejected together count as one
+   * signal.
+   */
   private static final Duration DECREASE_INTERVAL = Duration.ofMillis(50);
 
   private final TimeSource time;
@@ -28,12 +31,12 @@ public final class WriteWindow {
     this.decreasedNanos = time.nanos() - DECREASE_INTERVAL.toNanos();
   }
 
-  /** How many requests a write may have in flight. */
+  /** Returns the number of requests that a write may have in flight. */
   public int requests() {
     return Math.max(1, (int) window);
   }
 
-  /** The current limit of a request whose normal limit, in bytes or in keys, is {@code full}. */
+  /** Scales the normal request limit {@code full}, in bytes or keys, to the current window. */
   public int scaled(int full) {
     return Math.max(1, (int) (full * Math.min(1, window)));
   }

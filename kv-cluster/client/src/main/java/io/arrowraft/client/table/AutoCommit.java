@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes to a table, each in a transaction of its own that is run again, reading again, as long as
- * it loses against others. Safe for use by any thread.
+ * Table writes that each run in a separate transaction. After a conflict the whole transaction,
+ * including its reads, is retried. Thread-safe.
  */
 public final class AutoCommit {
   private final TableHandle table;
@@ -17,32 +17,35 @@ public final class AutoCommit {
     this.transactions = transactions;
   }
 
-  /** Adds a row; see {@link TableHandle#insert}. */
+  /** Inserts a row. See {@link TableHandle#insert}. */
   public CompletableFuture<Row> insert(Row row) {
     return insertAll(List.of(row)).thenApply(added -> added.get(0));
   }
 
-  /** Adds rows, all or none; returns them with the keys that they were given. */
+  /** Inserts rows atomically and returns them with their generated keys. */
   public CompletableFuture<List<Row>> insertAll(List<Row> rows) {
     return transactions.retryingAlone(transaction -> table.insertReturning(transaction, rows));
   }
 
-  /** Adds a row unless its primary key or a unique index's key is taken; whether it was added. */
+  /**
+   * Inserts a row unless its primary key or a unique index key already exists. Returns whether it
+   * was inserted.
+   */
   public CompletableFuture<Boolean> insertIgnore(Row row) {
     return transactions.retryingAlone(transaction -> table.insertIgnore(transaction, row));
   }
 
-  /** Stores a row in place of whatever has its primary key. */
+  /** Inserts a row, replacing any existing row with the same primary key. */
   public CompletableFuture<Void> upsert(Row row) {
     return transactions.retryingAlone(transaction -> table.upsert(transaction, row));
   }
 
-  /** Changes some columns of a row; whether there is such a row. */
+  /** Updates the given columns of a row. Returns whether the row exists. */
   public CompletableFuture<Boolean> update(Row changes) {
     return transactions.retryingAlone(transaction -> table.update(transaction, changes));
   }
 
-  /** Removes a row; whether there was one. */
+  /** Deletes a row. Returns whether the row existed. */
   public CompletableFuture<Boolean> delete(Object... primaryKey) {
     return transactions.retryingAlone(transaction -> table.delete(transaction, primaryKey));
   }

@@ -19,9 +19,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongConsumer;
 
 /**
- * Adds many rows: takes them from the source a transaction's worth at a time, commits a bounded
- * number of transactions at once. Threads of the encoders' pool and the client's loop hand the
- * state on under this object's lock.
+ * Inserts many rows using multiple transactions. Reads one transaction's worth of rows from the
+ * source at a time and limits the number of concurrent commits. The encoder threads and the
+ * client's event loop share the state under this object's lock.
  */
 final class BulkLoad {
   private static final int ATTEMPTS_MAX = 16;
@@ -34,7 +34,7 @@ final class BulkLoad {
   private final LongConsumer progress;
   private final CommitShape shape;
 
-  /** The definition that the whole load goes by. */
+  /** The schema version used for the whole load. */
   private final TableView view;
 
   private final CompletableFuture<Long> done = new CompletableFuture<>();
@@ -66,7 +66,9 @@ final class BulkLoad {
     return done;
   }
 
-  /** Reads on if there is room, or ends the load if nothing is under way. */
+  /**
+   * Reads the next chunk if the in-flight limit allows it, or finishes the load if no work remains.
+   */
   private void advance() {
     boolean read = false;
     boolean end = false;
@@ -121,7 +123,7 @@ final class BulkLoad {
       }
     }
     if (!pairs.isEmpty()) {
-      // In a stage, so that whatever is thrown ends this chunk.
+      // Run inside a future stage so that any exception fails this chunk.
       CompletableFuture.completedFuture(pairs)
           .thenCompose(drafts -> keyed(rows, drafts))
           .thenCompose(ready -> commit(ready, 1))
@@ -130,14 +132,16 @@ final class BulkLoad {
     advance();
   }
 
-  /** Whether the rows as they come are all there is to store. */
+  /** Returns whether rows can be stored as they are, without generated ids or index entries. */
   private boolean isPlain() {
     return !view.hasHiddenRowId()
         && !view.hasEntries()
         && view.schema().autoId() instanceof AutoId.None;
   }
 
-  /** The pairs to store: keys that the table gives out are taken once, before any attempt. */
+  /**
+   * Returns the pairs to store. Generated keys are allocated once, before the first commit attempt.
+   */
   private CompletableFuture<List<KeyValue>> keyed(List<Row> rows, List<KeyValue> pairs) {
     if (isPlain()) {
       return CompletableFuture.completedFuture(pairs);
@@ -185,7 +189,10 @@ final class BulkLoad {
     return result;
   }
 
-  /** Whether the pairs are stored now; else none of them is, and none will be. */
+  /**
+   * Inserts the pairs and commits. Returns true if they were stored, or false if none was and none
+   * ever will be.
+   */
   private static CompletableFuture<Boolean> insert(Transaction transaction, List<KeyValue> pairs) {
     transaction.markAsBatchWrite();
     pairs.forEach(pair -> transaction.insert(pair.key(), pair.value()));

@@ -24,8 +24,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Rows by an index of their table. Calls fail with {@link ErrorCode#UNKNOWN_INDEX} where there is
- * no such index, or none that readers may use yet.
+ * Reads the rows of a table through an index. Calls fail with {@link ErrorCode#UNKNOWN_INDEX} if
+ * the index does not exist or is not yet readable.
  */
 public final class IndexHandle {
   private final TableHandle table;
@@ -41,9 +41,10 @@ public final class IndexHandle {
   }
 
   /**
-   * The row that a unique index has for these values, one for each of its columns, none NULL.
+   * Looks up a row in a unique index. Requires one non-NULL value for each index column.
    *
-   * @throws InvalidRequestException if the index is not unique or the values do not fit
+   * @throws InvalidRequestException if the index is not unique or the values do not match its
+   *     columns
    */
   public CompletableFuture<Optional<Row>> get(TransactionalReader reader, Object... values) {
     return table.reading(
@@ -63,8 +64,9 @@ public final class IndexHandle {
   }
 
   /**
-   * As {@link #get}, of a row that is locked together with its place in the index: as {@link
-   * TableHandle#getForUpdate}. Where there is none, nobody else may add one with these values.
+   * Same as {@link #get}, but locks the row and its index entry like {@link
+   * TableHandle#getForUpdate}. If no row exists, the lock prevents other transactions from
+   * inserting one with these values.
    */
   public CompletableFuture<Optional<Row>> getForUpdate(
       WritableTransaction transaction, Object... values) {
@@ -116,15 +118,15 @@ public final class IndexHandle {
     return Bytes.wrap(IndexEntries.distinctKey(view.schema(), index, wanted.toArray()));
   }
 
-  /** The first rows of a range, in the order of the index. */
+  /** Returns the first rows of a range, in index order. */
   public CompletableFuture<RowPage> scan(TransactionalReader reader, IndexRange range, int limit) {
     return scan(reader, range, limit, whole -> whole);
   }
 
   /**
-   * The rows of a range from {@code from} on.
+   * Continues an ascending scan of a range at {@code from}.
    *
-   * @param from the continuation of an earlier page of the same range
+   * @param from the continuation key of an earlier page of the same range
    */
   public CompletableFuture<RowPage> scan(
       TransactionalReader reader, IndexRange range, Bytes from, int limit) {
@@ -135,16 +137,16 @@ public final class IndexHandle {
         whole -> from.compareTo(whole.start()) > 0 ? whole.continuedAt(from) : whole);
   }
 
-  /** The last rows of a range, from the last one down. */
+  /** Returns the last rows of a range, in descending index order. */
   public CompletableFuture<RowPage> scanDown(
       TransactionalReader reader, IndexRange range, int limit) {
     return scan(reader, range, limit, ScanRange::downwards);
   }
 
   /**
-   * The rows of a range before {@code beyond}, downwards.
+   * Continues a descending scan of a range below {@code beyond}.
    *
-   * @param beyond the continuation of an earlier page of the same range
+   * @param beyond the continuation key of an earlier page of the same range
    */
   public CompletableFuture<RowPage> scanDown(
       TransactionalReader reader, IndexRange range, Bytes beyond, int limit) {

@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Range of an index: the entries whose first values are equal to some, and whose next one lies
- * within bounds. Immutable.
+ * A range of index entries, defined by equality on the leading columns and optional bounds on the
+ * next column. Immutable.
  *
- * @param equal values of the index's first columns; null for NULL
- * @param low null for no bound
- * @param high null for no bound
+ * @param equal values of the index's leading columns; a null element means NULL
+ * @param low lower bound, or null if unbounded
+ * @param high upper bound, or null if unbounded
  */
 public record IndexRange(List<Object> equal, End low, End high) {
-  /** A bound of the column after those that are equal; NULL lies within none. */
+  /** A bound on the first column after the equality prefix. NULL values never satisfy a bound. */
   public record End(Object value, boolean inclusive) {
     public End {
       if (value == null) {
@@ -22,36 +22,36 @@ public record IndexRange(List<Object> equal, End low, End high) {
   }
 
   public IndexRange {
-    // Not List.copyOf: values may be NULL.
+    // List.copyOf cannot be used because the values may be null.
     equal = java.util.Collections.unmodifiableList(new ArrayList<>(equal));
   }
 
-  /** Everything. */
+  /** Returns the range of all entries. */
   public static IndexRange all() {
     return new IndexRange(List.of(), null, null);
   }
 
-  /** Entries whose first values are these. */
+  /** Returns the range of entries whose leading columns equal the given values. */
   public static IndexRange equalTo(Object... values) {
     return new IndexRange(java.util.Arrays.asList(values), null, null);
   }
 
-  /** From a value of the next column on. */
+  /** Returns a copy with an inclusive lower bound on the next column. */
   public IndexRange from(Object value) {
     return new IndexRange(equal, new End(value, true), high);
   }
 
-  /** Beyond a value of the next column. */
+  /** Returns a copy with an exclusive lower bound on the next column. */
   public IndexRange above(Object value) {
     return new IndexRange(equal, new End(value, false), high);
   }
 
-  /** Up to a value of the next column, included. */
+  /** Returns a copy with an inclusive upper bound on the next column. */
   public IndexRange to(Object value) {
     return new IndexRange(equal, low, new End(value, true));
   }
 
-  /** Below a value of the next column. */
+  /** Returns a copy with an exclusive upper bound on the next column. */
   public IndexRange below(Object value) {
     return new IndexRange(equal, low, new End(value, false));
   }

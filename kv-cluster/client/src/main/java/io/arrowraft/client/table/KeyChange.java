@@ -4,19 +4,19 @@ import io.arrowraft.keys.Bytes;
 import java.util.Objects;
 
 /**
- * Change that a table's write makes to one key of the store.
+ * A mutation of one key that results from a table write.
  *
- * @param value what to store, or what must be there for the key to be removed; else empty
+ * @param value the value to store, or the expected value for a conditional delete; otherwise empty
  */
 record KeyChange(Kind kind, Bytes key, Bytes value) {
   enum Kind {
     PUT,
-    /** Put, and nothing may be there. */
+    /** A put that requires the key not to exist. */
     INSERT,
     DELETE,
-    /** Put; something is there, and another edit of the same statement must remove it. */
+    /** A put to an existing key that another edit of the same statement must delete. */
     INSERT_ONCE_DELETED,
-    /** Delete if the key holds just this value, else leave it alone. */
+    /** A delete that applies only if the key currently has the given value. */
     DELETE_SAME
   }
 

@@ -1,12 +1,12 @@
 package io.arrowraft.client.table;
 
 /**
- * Settings of a bulk load: how it cuts and sends its rows.
+ * Options that control how a bulk load divides and sends its rows.
  *
- * @param rowsPerTransaction at most
- * @param bytesPerTransaction about
- * @param transactionsInFlight how many commit at a time
- * @param batchBytes keys and values of one request
+ * @param rowsPerTransaction maximum number of rows in a transaction
+ * @param bytesPerTransaction approximate maximum size of a transaction
+ * @param transactionsInFlight maximum number of concurrent commits
+ * @param batchBytes maximum size of the keys and values in one request
  */
 public record LoadOptions(
     int rowsPerTransaction, int bytesPerTransaction, int transactionsInFlight, int batchBytes) {
@@ -27,7 +27,10 @@ public record LoadOptions(
     }
   }
 
-  /** 5,000 rows or 1 MiB per transaction, four at a time, requests of 256 KiB. */
+  /**
+   * Returns the defaults: 5,000 rows or 1 MiB per transaction, four concurrent commits, 256 KiB
+   * requests.
+   */
   public static LoadOptions defaults() {
     return new LoadOptions(5_000, 1 << 20, 4, 256 << 10);
   }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The namespaces of tables, and what is noted of them. */
+/** Manages table namespaces and their properties. */
 final class Namespaces {
   private static final int PAGE = 1000;
 
@@ -74,7 +74,7 @@ final class Namespaces {
                     }));
   }
 
-  /** What becomes of the tables of a namespace that is dropped. */
+  /** Callback that handles the tables of a namespace that is being dropped. */
   interface TableDrop {
     CompletableFuture<Void> drop(Transaction transaction, List<TableName> tables);
   }
@@ -85,23 +85,27 @@ final class Namespaces {
             require(transaction, namespace)
                 .thenCompose(found -> tables(transaction, namespace))
                 .thenCompose(tables -> contents.drop(transaction, tables))
-                // A table made meanwhile writes this key too, so one of the two fails.
+                // A concurrent table creation also writes this key, so one of the two transactions
+                // fails.
                 .thenAccept(dropped -> transaction.delete(MetaKeys.namespace(namespace))));
   }
 
-  /** Makes a namespace unless there is one, within the transaction that makes a table in it. */
+  /**
+   * Creates a namespace if it does not exist, as part of the transaction that creates a table in
+   * it.
+   */
   static CompletableFuture<Void> ensure(Transaction transaction, String namespace) {
     Bytes key = MetaKeys.namespace(namespace);
     return transaction
         .get(key)
         .thenAccept(
             present ->
-                // Written in any case, so that the namespace is not dropped meanwhile.
+                // Always write the key, so that a concurrent drop of the namespace conflicts.
                 transaction.put(
                     key, present.orElseGet(() -> NamespaceRecord.encode(namespace, Map.of()))));
   }
 
-  /** What is noted of a namespace; fails with {@link ErrorCode#UNKNOWN_NAMESPACE}. */
+  /** Returns the properties of a namespace, or fails with {@link ErrorCode#UNKNOWN_NAMESPACE}. */
   static CompletableFuture<Map<String, String>> require(
       TransactionalReader reader, String namespace) {
     return reader
@@ -121,7 +125,7 @@ final class Namespaces {
     return names(reader, MetaKeys.tables(namespace), MetaKeys::tableOf);
   }
 
-  /** What all keys of a prefix name. */
+  /** Scans all keys with a prefix and decodes a name from each. */
   static <T> CompletableFuture<List<T>> names(
       TransactionalReader reader, Bytes prefix, Function<Bytes, T> read) {
     return names(reader, prefix, prefix, read);

@@ -4,7 +4,7 @@ import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import java.util.List;
 
-/** Projection of rows to the columns that a reader wants. */
+/** Projects rows onto the columns that a reader requested. */
 final class Projection {
   static final Projection ALL = new Projection(null, null);
 

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Values by column name; names match in any case. The Java type of each column type is that of
- * {@code io.arrowraft.table.DataType}. Immutable as long as nobody writes to a {@code byte[]} in
- * it.
+ * A row of values, accessed by case-insensitive column name. {@code io.arrowraft.table.DataType}
+ * defines the Java type for each column type. Immutable, provided that {@code byte[]} values are
+ * not modified.
  */
 public final class Row {
   private final RowShape shape;
@@ -30,22 +30,22 @@ public final class Row {
     return new Builder();
   }
 
-  /** Names of the columns that the row has a value or NULL for. */
+  /** Returns the names of the columns in this row, including those set to NULL. */
   public List<String> columns() {
     return shape.columns();
   }
 
-  /** The values in the order of {@link #columns}, null for NULL. */
+  /** Returns the values in the order of {@link #columns}, with null for NULL. */
   public List<Object> values() {
     return java.util.Collections.unmodifiableList(new ArrayList<>(Arrays.asList(values)));
   }
 
-  /** Whether the row says something about a column. */
+  /** Returns whether the row contains the column, even if its value is NULL. */
   public boolean has(String column) {
     return shape.position(column) >= 0;
   }
 
-  /** The value of a column, null for NULL. */
+  /** Returns the value of a column, or null for NULL. */
   public Object get(String column) {
     int position = shape.position(column);
     if (position < 0) {
@@ -60,12 +60,12 @@ public final class Row {
     return get(column) == null;
   }
 
-  /** The value of an integer column, which must not be NULL. */
+  /** Returns the value of an integer column. The value must not be NULL. */
   public long getLong(String column) {
     return as(Number.class, column).longValue();
   }
 
-  /** The value of a FLOAT or DOUBLE column, which must not be NULL. */
+  /** Returns the value of a FLOAT or DOUBLE column. The value must not be NULL. */
   public double getDouble(String column) {
     return as(Number.class, column).doubleValue();
   }
@@ -144,13 +144,13 @@ public final class Row {
     return text.append('}').toString();
   }
 
-  /** Gathers a row. */
+  /** Builds a row column by column. */
   public static final class Builder {
     private final Map<String, Object> values = new LinkedHashMap<>();
 
     private Builder() {}
 
-    /** Sets a column; null for NULL. */
+    /** Sets the value of a column. Pass null for NULL. */
     public Builder set(String column, Object value) {
       values.put(column, value);
       return this;

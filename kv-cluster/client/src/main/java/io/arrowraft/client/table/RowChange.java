@@ -10,14 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Key changes that a change of one row makes in the store: the row and the index entries that its
- * indexes' states ask for.
+ * Computes the key mutations for a row change: the row itself and the index entries that each
+ * index's state requires.
  *
- * <p>An entry that stays as it is is not written again, also where the index is still being filled:
- * whoever fills it reads the row in the transaction that adds the entry.
+ * <p>An unchanged entry is not rewritten, even while the index is being backfilled, because the
+ * backfill reads the row in the same transaction that adds the entry.
  *
- * <p>While a unique index is on its way in or out, rows may share a key of it: only one of them has
- * the entry, and another one that lets go of the key must leave it.
+ * <p>While a unique index is being added or dropped, several rows may have the same index key. Only
+ * one of them owns the entry, so updating or deleting one of the other rows must not delete it.
  */
 final class RowChange {
   private final TableSchema schema;
@@ -33,21 +33,21 @@ final class RowChange {
     return changes;
   }
 
-  /** Adds a row where there is none. */
+  /** Inserts a row that must not exist yet. */
   RowChange insert(Bytes rowKey, Object[] values, boolean keyIsNew) {
     changes.add(new KeyChange(keyIsNew ? Kind.PUT : Kind.INSERT, rowKey, codec.encode(values)));
     addEntries(rowKey, null, values);
     return this;
   }
 
-  /** Puts a row in the place of another one. */
+  /** Replaces an existing row. */
   RowChange replace(Bytes rowKey, Object[] before, Object[] after) {
     changes.add(new KeyChange(Kind.PUT, rowKey, codec.encode(after)));
     addEntries(rowKey, before, after);
     return this;
   }
 
-  /** Removes a row. */
+  /** Deletes a row. */
   RowChange delete(Bytes rowKey, Object[] before) {
     changes.add(new KeyChange(Kind.DELETE, rowKey, Bytes.EMPTY));
     addEntries(rowKey, before, null);

@@ -18,10 +18,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Between rows as users see them and pairs as the store keeps them. Checks what it is given. Holds
- * reused buffers: one thread at a time.
+ * Validates rows and converts them to and from stored key-value pairs. Reuses buffers, so it is not
+ * thread-safe.
  *
- * <p>Arrays of values are in the order of the columns that writers fill, canonical or NULL.
+ * <p>Value arrays are in the order of the writable columns. Each element is in canonical form, or
+ * null for NULL.
  */
 final class RowCodec {
   private final TableSchema schema;
@@ -29,7 +30,7 @@ final class RowCodec {
   private final RowShape shape;
   private final List<Column> keyColumns;
 
-  /** Where a row's values have those of the primary key. */
+  /** Positions of the primary key columns in a value array. */
   private final int[] keyPositions;
 
   private final RowWriter writer = new RowWriter();
@@ -45,13 +46,16 @@ final class RowCodec {
     this.reader = new RowReader(written);
   }
 
-  /** The pair that stores {@code row}; {@code rowId} counts only where there is no primary key. */
+  /**
+   * Encodes {@code row} as a key-value pair. {@code rowId} is used only if the table has no primary
+   * key.
+   */
   KeyValue encode(Row row, long rowId) {
     Object[] values = values(row);
     return new KeyValue(key(values, rowId), encode(values));
   }
 
-  /** The value that stores a row. */
+  /** Encodes the stored value of a row. */
   Bytes encode(Object[] values) {
     try {
       return Bytes.wrap(writer.write(written, values));
@@ -60,7 +64,7 @@ final class RowCodec {
     }
   }
 
-  /** The key of a row; {@code rowId} counts only where there is no primary key. */
+  /** Encodes the key of a row. {@code rowId} is used only if the table has no primary key. */
   Bytes key(Object[] values, long rowId) {
     Object[] key = new Object[keyPositions.length];
     for (int i = 0; i < key.length; i++) {
@@ -69,7 +73,7 @@ final class RowCodec {
     return Bytes.wrap(TableKeys.rowKey(schema, keyColumns, key, rowId));
   }
 
-  /** The key of the row with the given primary key. */
+  /** Encodes the key of the row with the given primary key. */
   Bytes keyOf(Object... primaryKey) {
     if (keyColumns.isEmpty()) {
       throw new InvalidRequestException(
@@ -94,7 +98,7 @@ final class RowCodec {
     return Bytes.wrap(TableKeys.rowKey(schema, keyColumns, canonical, 0));
   }
 
-  /** The primary key's values in a row that has them all. */
+  /** Extracts the primary key values from a row, which must contain all of them. */
   Object[] primaryKeyOf(Row row) {
     Object[] key = new Object[keyPositions.length];
     for (int i = 0; i < key.length; i++) {
@@ -109,7 +113,7 @@ final class RowCodec {
     return key;
   }
 
-  /** Whether the row leaves its primary key to the table. */
+  /** Returns whether the row omits its primary key, so that the table must generate one. */
   boolean wantsId(Row row) {
     if (schema.autoId() instanceof AutoId.None) {
       return false;
@@ -118,15 +122,15 @@ final class RowCodec {
     return position < 0 || row.at(position) == null;
   }
 
-  /** The values of a row that says what its key is. */
+  /** Returns the value array of a row that specifies its own key. */
   Object[] values(Row row) {
     return values(row, null);
   }
 
   /**
-   * The values of a row.
+   * Returns the value array of a row.
    *
-   * @param id the primary key of one that leaves it to the table; null for others
+   * @param id the generated primary key, or null if the row specifies its own
    */
   Object[] values(Row row, Long id) {
     List<Column> columns = written.columns();
@@ -148,7 +152,7 @@ final class RowCodec {
     return values;
   }
 
-  /** {@code values} with the columns of {@code changes} in place of its own. */
+  /** Returns a copy of {@code values} with the columns of {@code changes} applied. */
   Object[] changed(Object[] values, Row changes) {
     requireKnownColumns(changes);
     Object[] changed = values.clone();
@@ -163,7 +167,8 @@ final class RowCodec {
   }
 
   /**
-   * {@code values} with those of {@code before}, if it is known, in columns that no reader sees.
+   * Returns {@code values} with the columns that are not visible to readers copied from {@code
+   * before}, if that is not null.
    */
   Object[] withHiddenOf(Object[] before, Object[] values) {
     int seen = schema.columns().size();
@@ -175,7 +180,7 @@ final class RowCodec {
     return kept;
   }
 
-  /** A stored row's values. */
+  /** Decodes a stored row into a value array. */
   Object[] decodeValues(Bytes key, Bytes value) {
     try {
       return reader.read(key.unsafeArray(), value.unsafeArray());
@@ -187,12 +192,12 @@ final class RowCodec {
     }
   }
 
-  /** A stored row as readers see it. */
+  /** Decodes a stored row, keeping only the columns that are visible to readers. */
   StoredRow decode(Bytes key, Bytes value) {
     return new StoredRow(key, row(decodeValues(key, value)));
   }
 
-  /** A row as readers see it. */
+  /** Converts a value array to a row of the columns that are visible to readers. */
   Row row(Object[] values) {
     return new Row(shape, Arrays.copyOf(values, schema.columns().size()));
   }
@@ -212,7 +217,7 @@ final class RowCodec {
       return null;
     }
     try {
-      // In the form of the column as it is, once it is known to take the value.
+      // Check that the column accepts the value, then convert it to the column's current type.
       Object taken = ColumnValue.canonical(column.name(), taking.declared(), value);
       return taking.declared().equals(column.declared())
           ? taken
@@ -222,7 +227,7 @@ final class RowCodec {
     }
   }
 
-  /** Canonical values for the first columns of an index. */
+  /** Converts values for the leading columns of an index to canonical form. */
   List<Object> canonical(List<Column> columns, List<?> values) {
     List<Object> canonical = new ArrayList<>();
     for (int i = 0; i < values.size(); i++) {

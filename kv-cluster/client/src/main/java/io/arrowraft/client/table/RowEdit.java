@@ -2,22 +2,22 @@ package io.arrowraft.client.table;
 
 import io.arrowraft.keys.Bytes;
 
-/** Change of one row by a statement that changes many: {@link TableHandle#edit}. */
+/** A change to one row within a multi-row statement. See {@link TableHandle#edit}. */
 public sealed interface RowEdit {
-  /** Adds a row. Its key may be that of a row which the statement deletes. */
+  /** Inserts a row. It may reuse the key of a row that the same statement deletes. */
   record Insert(Row row) implements RowEdit {}
 
-  /** Stores a row in place of whatever has its primary key. */
+  /** Inserts a row, replacing any existing row with the same primary key. */
   record Upsert(Row row) implements RowEdit {}
 
   /**
-   * Puts a row in the place of one that is there, whose primary key may change by that.
+   * Replaces an existing row. The primary key may change.
    *
-   * @param rowKey of the row as it was, from {@link TableHandle#rowKey}
-   * @param row a value for every column that is not to have its default
+   * @param rowKey key of the existing row, from {@link TableHandle#rowKey}
+   * @param row the new row; omitted columns are set to their defaults
    */
   record Update(Bytes rowKey, Row row) implements RowEdit {}
 
-  /** Removes a row that is there. */
+  /** Deletes an existing row. */
   record Delete(Bytes rowKey) implements RowEdit {}
 }

@@ -16,12 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Some of the edits that one statement makes to a table. The others may be made elsewhere at the
- * same time, so a key that is there, of a row or of an index entry, need not be taken: if another
- * edit of the statement removes it, it is free.
+ * Applies a subset of one statement's edits to a table. Other processes may apply the remaining
+ * edits concurrently, so an existing row key or index key is not necessarily a duplicate: another
+ * edit of the statement may delete it.
  *
- * <p>Rows are read as of the transaction's start, in batches, where their index entries depend on
- * what they were.
+ * <p>If index entries depend on the old values of rows, the rows are read in batches as of the
+ * transaction's start.
  */
 final class RowEdits {
   private final TableView view;
@@ -30,12 +30,12 @@ final class RowEdits {
   private final RowStore store;
   private final RowKeys keys;
 
-  /** What is about to happen at a row's key. */
+  /** A pending action on one row key. */
   private record Step(Action action, Bytes key, Object[] values, boolean keyIsNew) {}
 
   private enum Action {
     DELETE,
-    /** Of a row that is there. */
+    /** Replaces an existing row. */
     REPLACE,
     UPSERT,
     INSERT
@@ -55,7 +55,7 @@ final class RowEdits {
         .thenCompose(rows -> apply(steps(edits, rows), new RowChange(view, codec)));
   }
 
-  /** The row of an edit, if it says where it is stored, or is yet to be given a place. */
+  /** Returns the row of an edit if its storage key must be derived from the row or generated. */
   private Optional<Row> keyedRow(RowEdit edit) {
     if (edit instanceof RowEdit.Upsert upsert) {
       if (view.hasHiddenRowId()) {
@@ -73,7 +73,10 @@ final class RowEdits {
     return edit instanceof RowEdit.Insert insert ? Optional.of(insert.row()) : Optional.empty();
   }
 
-  /** First what makes room: a statement says nothing about the order of its rows. */
+  /**
+   * Converts edits to steps. A statement's rows are unordered, so inserts go last, after the steps
+   * that free keys.
+   */
   private List<Step> steps(List<RowEdit> edits, List<RowKeys.Keyed> keyed) {
     List<Step> steps = new ArrayList<>();
     List<Step> inserts = new ArrayList<>();
@@ -110,7 +113,7 @@ final class RowEdits {
     return new Step(Action.INSERT, row.key(), row.values(), row.keyIsNew());
   }
 
-  /** Of rows with one key the last one counts; the others never were. */
+  /** Keeps only the last upsert for each key. */
   private static List<Step> withLastUpserts(List<Step> steps) {
     Map<Bytes, Integer> places = new HashMap<>();
     List<Step> kept = new ArrayList<>(steps.size());
@@ -126,7 +129,7 @@ final class RowEdits {
     return kept;
   }
 
-  /** Whether it matters what is stored under the step's key. */
+  /** Returns whether the step depends on the row currently stored under its key. */
   private boolean looksAtRow(Step step) {
     return view.needsRowBefore()
         || step.action() == Action.INSERT
@@ -189,7 +192,10 @@ final class RowEdits {
         : store.current(wanted.stream().sorted().toList());
   }
 
-  /** What is to be stored under keys that are there waits until they are deleted. */
+  /**
+   * Converts writes to existing keys into {@code INSERT_ONCE_DELETED}, so that they depend on
+   * another edit deleting the key.
+   */
   private static List<KeyChange> settled(List<KeyChange> changes, Map<Bytes, Bytes> found) {
     return changes.stream()
         .map(

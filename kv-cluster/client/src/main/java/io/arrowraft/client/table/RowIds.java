@@ -7,8 +7,9 @@ import io.arrowraft.keys.Bytes;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Row ids of one table, hidden ones or primary keys, taken from its counter a batch at a time in
- * transactions of their own. Ids that a client does not come to use are never used.
+ * Allocates the hidden row ids or generated primary keys of one table. Ids are reserved from the
+ * table's counter in batches, each in a separate transaction. Reserved ids that the client does not
+ * use are never reused.
  */
 final class RowIds {
   private static final long BATCH = 10_000;
@@ -19,10 +20,12 @@ final class RowIds {
   private long next;
   private long left;
 
-  /** Users have chosen ids up to here: none of them is given out any more. */
+  /**
+   * The highest id specified explicitly by the user. Ids up to this value are no longer allocated.
+   */
   private long chosen;
 
-  /** The counter gives out none of the numbers up to here, as far as is known. */
+  /** The highest value that the shared counter is known to have passed. */
   private long spokenFor;
 
   RowIds(Transactions transactions, long tableId) {
@@ -30,9 +33,9 @@ final class RowIds {
     this.counter = MetaKeys.rowIds(tableId);
   }
 
-  /** The first of {@code count} ids in a row, which are the caller's from now on. */
+  /** Allocates {@code count} consecutive ids and returns the first. */
   synchronized CompletableFuture<Long> take(int count) {
-    // One after the other, so that a batch in the making is waited for and not taken twice.
+    // Serialize allocations, so that callers wait for a pending batch instead of reserving another.
     CompletableFuture<Long> first =
         lastTake.handle((before, failure) -> null).thenCompose(turn -> takeInTurn(count));
     lastTake = first.thenApply(taken -> null);
@@ -67,11 +70,11 @@ final class RowIds {
   }
 
   /**
-   * Makes sure that no id up to {@code id}, which a user has chosen, is given out from now on by
-   * this client, and by others once they have used up what they have taken.
+   * Ensures that no id up to the user-specified {@code id} is allocated from now on. This applies
+   * to this client immediately, and to other clients once they have used up their reserved batches.
    */
   synchronized CompletableFuture<Void> skip(long id) {
-    // Also of a batch that is on its way here.
+    // Also applies to a batch that is still being reserved.
     chosen = Math.max(chosen, id);
     if (id <= spokenFor) {
       return CompletableFuture.completedFuture(null);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Gives rows that are to be added their keys: their own, or ones that the table gives out. */
+/** Determines the keys of new rows, either from their primary key values or from generated ids. */
 final class RowKeys {
   private final TableView view;
   private final RowCodec codec;
@@ -26,20 +26,20 @@ final class RowKeys {
   /**
    * A row with its key.
    *
-   * @param keyIsNew whether no row can have it yet
+   * @param keyIsNew whether the key is guaranteed not to exist yet
    */
   record Keyed(Bytes key, Object[] values, boolean keyIsNew) {}
 
   /**
-   * The rows with their keys.
+   * Assigns keys to new rows.
    *
-   * @param startTs of the transaction that adds them; spreads random ids
+   * @param startTs start timestamp of the inserting transaction, used to spread random ids
    */
   CompletableFuture<List<Keyed>> of(List<Row> rows, long startTs) {
     return of(rows, startTs, this::requireChoice);
   }
 
-  /** The same for rows of which some may be there already: the caller judges their keys. */
+  /** Assigns keys to rows that may already exist. The caller validates explicit keys. */
   CompletableFuture<List<Keyed>> ofNewOrStored(List<Row> rows, long startTs) {
     return of(rows, startTs, values -> {});
   }
@@ -53,7 +53,7 @@ final class RowKeys {
       Object[] values = draft(row);
       drafts.add(values);
       if (view.hasHiddenRowId() || codec.wantsId(row)) {
-        codec.encode(values); // before ids are taken, so that a bad row is refused at once
+        codec.encode(values); // Rejects an invalid row before any ids are allocated.
         wanted++;
       } else {
         withOwnKey.accept(values);
@@ -66,7 +66,7 @@ final class RowKeys {
         .thenApply(first -> keyed(rows, drafts, first, startTs));
   }
 
-  /** Refuses the key of a new row if the table gives all of them out. */
+  /** Rejects an explicit key for a new row if the table always generates its keys. */
   void requireChoice(Object[] values) {
     if (view.schema().autoId().isAlways()) {
       Column column = view.schema().primaryKeyColumns().get(0);
@@ -81,7 +81,7 @@ final class RowKeys {
     }
   }
 
-  /** The values of a row, with any id where it is to be given one. */
+  /** Returns the values of a row, with a placeholder id if its key is to be generated. */
   Object[] draft(Row row) {
     return codec.values(row, codec.wantsId(row) ? 1L : null);
   }
@@ -116,7 +116,7 @@ final class RowKeys {
     }
   }
 
-  /** A counter must not give out later what a user has chosen now. */
+  /** Advances the counter past a user-specified key, so that the key is not generated later. */
   CompletableFuture<Void> chosen(Object[] values) {
     return noted(numberOf(values));
   }
@@ -125,7 +125,7 @@ final class RowKeys {
     return number > 0 ? rowIds.skip(number) : CompletableFuture.completedFuture(null);
   }
 
-  /** The number of the counter that a row's own key takes; 0 if it takes none. */
+  /** Returns the counter value that corresponds to a row's explicit key, or 0 if there is none. */
   long numberOf(Object[] values) {
     AutoId autoId = view.schema().autoId();
     if (autoId instanceof AutoId.None) {

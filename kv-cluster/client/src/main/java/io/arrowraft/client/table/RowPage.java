@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Result of a scan of a table.
+ * One page of a table scan.
  *
- * @param rows in the order of the scan
- * @param continuation where to go on if the limit was reached: the start of what is left, or its
- *     end if the scan goes down; empty once the range is exhausted
+ * @param rows the rows, in scan order
+ * @param continuation the key at which to resume if the limit was reached: the start of the
+ *     remaining range, or its end for a descending scan. Empty once the range is exhausted
  */
 public record RowPage(List<StoredRow> rows, Optional<Bytes> continuation) {
   public RowPage {

@@ -46,7 +46,9 @@ final class RowShape {
     return columns;
   }
 
-  /** Position of a column by its name, whose case does not matter; -1 if there is none. */
+  /**
+   * Returns the position of a column by case-insensitive name, or -1 if there is no such column.
+   */
   int position(String column) {
     Integer position = positions.get(column);
     if (position == null) {
@@ -55,7 +57,10 @@ final class RowShape {
     return position == null ? -1 : position;
   }
 
-  /** The position in this shape of the column at {@code index} of {@code other}; -1 if none. */
+  /**
+   * Returns the position in this shape of the column at {@code index} in {@code other}, or -1 if it
+   * is absent.
+   */
   int position(RowShape other, int index) {
     if (tableId == NO_TABLE || tableId != other.tableId) {
       return position(other.columns.get(index));

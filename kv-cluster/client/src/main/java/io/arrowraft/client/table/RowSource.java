@@ -17,7 +17,10 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Rows as pairs, each before its index entries, under hidden row ids where there is no key. */
+/**
+ * Encodes rows for an import. Emits each row's pair followed by its index entries, and assigns
+ * hidden row ids if the table has no primary key.
+ */
 final class RowSource implements PairSource {
   private static final int IDS_PER_TURN = 100_000;
 
@@ -29,7 +32,8 @@ final class RowSource implements PairSource {
   private final Bytes rowPrefix;
   private final ArrayDeque<KeyValue> entries = new ArrayDeque<>();
 
-  // Handed on from the client's loop to whoever reads, by the future of prepare.
+  // The future returned by prepare() publishes these fields from the event loop to the reading
+  // thread.
   private boolean checked;
   private long nextId;
   private int idsLeft;
@@ -123,7 +127,7 @@ final class RowSource implements PairSource {
     return Bytes.wrap(bytes.toByteArray());
   }
 
-  /** A counter must not give out later what a row has now. */
+  /** Tracks the highest id in the imported rows, so that the counter does not generate it later. */
   private void note(Object[] values) {
     AutoId autoId = view.schema().autoId();
     if (autoId instanceof AutoId.None) {

@@ -15,18 +15,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** A transaction as a table's writes see it. */
+/** Adapts optimistic and pessimistic transactions to the operations that table writes need. */
 sealed interface RowStore {
-  /** What a write decides by: nobody else changes it before this transaction commits. */
+  /**
+   * Reads the values that a write depends on. The write commits only if no other transaction
+   * changes them first.
+   */
   CompletableFuture<Map<Bytes, Bytes>> current(Collection<Bytes> keys);
 
   /**
-   * Reads keys, of which nobody else may change one before this transaction commits: an optimistic
-   * one finds out when it commits.
+   * Reads and locks keys so that no other transaction can change them before this one commits. An
+   * optimistic transaction detects the conflict at commit.
    */
   CompletableFuture<Map<Bytes, Bytes>> forUpdate(Collection<Bytes> keys);
 
-  /** All of the changes, or none if one is refused. */
+  /** Applies all changes, or none if one is rejected. */
   default CompletableFuture<Void> apply(List<KeyChange> changes) {
     List<Bytes> doubtful =
         changes.stream()
@@ -38,7 +41,7 @@ sealed interface RowStore {
         : current(doubtful).thenCompose(found -> write(settled(changes, found)));
   }
 
-  /** The changes without what is not to be removed after all. */
+  /** Resolves conditional deletes, dropping each one whose key does not have the expected value. */
   private static List<KeyChange> settled(List<KeyChange> changes, Map<Bytes, Bytes> found) {
     List<KeyChange> settled = new ArrayList<>(changes.size());
     for (KeyChange change : changes) {
@@ -51,7 +54,7 @@ sealed interface RowStore {
     return settled;
   }
 
-  /** Changes that look at nothing; all of them, or none if one is refused. */
+  /** Applies changes that need no prior read: all of them, or none if one is rejected. */
   CompletableFuture<Void> write(List<KeyChange> changes);
 
   static RowStore of(WritableTransaction transaction) {
@@ -60,7 +63,7 @@ sealed interface RowStore {
         : new Pessimistic((PessimisticTransaction) transaction);
   }
 
-  /** Reads as of its start; the commit finds out about others and about keys that exist. */
+  /** Reads as of the start timestamp. Conflicts and duplicate keys are detected at commit. */
   record Optimistic(Transaction transaction) implements RowStore {
     @Override
     public CompletableFuture<Map<Bytes, Bytes>> current(Collection<Bytes> keys) {
@@ -92,7 +95,7 @@ sealed interface RowStore {
     }
   }
 
-  /** Locks what it reads and what it changes; keys that exist are found out at once. */
+  /** Locks the keys that it reads or writes. Duplicate keys are detected immediately. */
   record Pessimistic(PessimisticTransaction transaction) implements RowStore {
     @Override
     public CompletableFuture<Map<Bytes, Bytes>> current(Collection<Bytes> keys) {

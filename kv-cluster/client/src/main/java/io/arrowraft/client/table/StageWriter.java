@@ -16,15 +16,20 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writer of rows, in any order, and their index entries into a {@link TableStage}. While the stores
- * take one run, the next is gathered. Rows are encoded and sorted on the caller's thread, which
- * waits for the future of each call before it makes the next.
+ * Writes rows, in any order, and their index entries to a {@link TableStage}. The next run is
+ * buffered while the previous one is being sent. Rows are encoded and sorted on the caller's
+ * thread. The caller must wait for each call's future before making the next call.
  */
 public final class StageWriter {
-  /** An object's headers and arrays, beside its bytes. */
+  /**
+   * Estimated heap overhead of a pair (object and array headers), in addition to its key and value.
+   */
   private static final int PAIR_OVERHEAD_BYTES = 96;
 
-  /** Nobody sees the gaps between hidden ids, and runs of consecutive ones do not overlap. */
+  /**
+   * Hidden ids are reserved in large blocks: gaps are not visible, and runs with consecutive ids do
+   * not overlap.
+   */
   private static final int HIDDEN_IDS_AT_ONCE = 1 << 30;
 
   private static final int KEYS_AT_ONCE_MAX = 1 << 20;
@@ -37,7 +42,10 @@ public final class StageWriter {
   private final RunWriter runs;
   private final long bufferBytes;
 
-  /** By the id of their index, 0 for rows: a run that had both would overlap all others. */
+  /**
+   * Buffered runs by index id, with 0 for rows. A run that mixed rows and index entries would
+   * overlap all others.
+   */
   private final Map<Long, Run> gathered = new TreeMap<>();
 
   private long gatheredBytes;
@@ -69,8 +77,9 @@ public final class StageWriter {
   /**
    * Adds a row.
    *
-   * @param values in the order of the table's columns; null for a key that the table gives out
-   * @return complete once there is room for the next, which mostly is at once
+   * @param values the values in table column order; null for a generated key
+   * @return a future that completes when the buffer has capacity for the next row, usually
+   *     immediately
    */
   public CompletableFuture<Void> add(Object... values) {
     if (gatheredBytes >= bufferBytes) {
@@ -88,7 +97,10 @@ public final class StageWriter {
         : takeIds().thenCompose(taken -> number(row));
   }
 
-  /** Twice as many keys each time they are used up, so that few rows leave small gaps. */
+  /**
+   * Reserves ids. The batch size for generated keys doubles each time a batch is used up, so that
+   * small loads leave small gaps.
+   */
   private CompletableFuture<Void> takeIds() {
     idsTaken =
         view.hasHiddenRowId()
@@ -105,7 +117,7 @@ public final class StageWriter {
   }
 
   private CompletableFuture<Void> number(Row row) {
-    // Random ids that were taken together have one shard.
+    // Random ids from the same batch share a shard.
     long batch = nextId + idsLeft--;
     long id = nextId++;
     Object[] values = codec.values(row, view.hasHiddenRowId() ? null : keys.idOf(id, batch));
@@ -141,7 +153,10 @@ public final class StageWriter {
     return sent.thenCompose(before -> runs.write(pairs));
   }
 
-  /** Sends what is left; the runs that {@link TableStage#seal} is given if this writer counts. */
+  /**
+   * Flushes the remaining rows and returns the run ids to pass to {@link TableStage#seal} if this
+   * writer's output is accepted.
+   */
   public CompletableFuture<List<Long>> finish() {
     while (!gathered.isEmpty()) {
       sent = sendLargest();
@@ -149,7 +164,7 @@ public final class StageWriter {
     return sent.thenCompose(all -> rowIds.skip(greatestChosen)).thenApply(skipped -> runs.runs());
   }
 
-  /** Size of the keys and values that were added. */
+  /** Returns the total size of the keys and values added so far. */
   public long bytesWritten() {
     return bytesWritten;
   }

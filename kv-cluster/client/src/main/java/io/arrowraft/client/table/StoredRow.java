@@ -3,8 +3,8 @@ package io.arrowraft.client.table;
 import io.arrowraft.keys.Bytes;
 
 /**
- * A row and where it is stored.
+ * A row and its storage key.
  *
- * @param rowKey addresses the row, also where the table has no primary key
+ * @param rowKey identifies the row, even if the table has no primary key
  */
 public record StoredRow(Bytes rowKey, Row row) {}

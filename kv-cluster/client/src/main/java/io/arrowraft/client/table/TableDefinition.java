@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A table to be made.
+ * Describes a table to create.
  *
- * @param primaryKey names of its columns in key order; empty: rows get a hidden id
- * @param autoId how primary keys that rows leave out come about
- * @param properties as {@link TableSchema#properties}
+ * @param primaryKey names of the primary key columns, in key order; if empty, rows get a hidden id
+ * @param autoId how primary keys are generated for rows that omit them
+ * @param properties see {@link TableSchema#properties}
  */
 public record TableDefinition(
     TableName name,
@@ -32,10 +32,10 @@ public record TableDefinition(
     AutoId autoId,
     Map<String, String> properties) {
   /**
-   * A column of a table to be made or changed.
+   * Describes a column for creating or altering a table.
    *
-   * @param defaultValue of rows that say nothing of the column; empty: NULL
-   * @param comment for people; empty for none
+   * @param defaultValue value for rows that omit the column; empty means NULL
+   * @param comment optional description of the column
    */
   public record ColumnDefinition(
       String name,
@@ -43,24 +43,24 @@ public record TableDefinition(
       boolean nullable,
       Optional<Object> defaultValue,
       Optional<String> comment) {
-    /** Without a comment. */
+    /** Creates a column definition without a comment. */
     public ColumnDefinition(
         String name, DataType type, boolean nullable, Optional<Object> defaultValue) {
       this(name, type, nullable, defaultValue, Optional.empty());
     }
 
-    /** Without a default and a comment. */
+    /** Creates a column definition without a default value or a comment. */
     public ColumnDefinition(String name, DataType type, boolean nullable) {
       this(name, type, nullable, Optional.empty());
     }
 
-    /** The column, once it has an id. */
+    /** Converts this definition to a column with the given id. */
     Column toColumn(long id) {
       return new Column(id, name, type, nullable, defaultValue).withComment(comment);
     }
   }
 
-  /** An index of a table to be made or changed. */
+  /** Describes an index for creating or altering a table. */
   public record IndexDefinition(String name, boolean unique, List<String> columns) {
     public IndexDefinition {
       columns = List.copyOf(columns);
@@ -75,7 +75,7 @@ public record TableDefinition(
     properties = Collections.unmodifiableMap(new TreeMap<>(properties));
   }
 
-  /** A table without properties. */
+  /** Creates a table definition without properties. */
   public TableDefinition(
       TableName name,
       List<ColumnDefinition> columns,
@@ -86,15 +86,18 @@ public record TableDefinition(
   }
 
   /**
-   * Begins a definition.
+   * Returns a builder for a table definition.
    *
-   * @param name {@code namespace.table}
+   * @param name table name in the form {@code namespace.table}
    */
   public static Builder named(String name) {
     return new Builder(TableNames.parse(name));
   }
 
-  /** The table's schema once it has an id. Refuses a definition that contradicts itself. */
+  /**
+   * Converts this definition to a schema with the given table id. Rejects an inconsistent
+   * definition.
+   */
   public TableSchema toSchema(long tableId) {
     try {
       TableSchema.Builder builder = TableSchema.builder(tableId, name);
@@ -117,7 +120,7 @@ public record TableDefinition(
     }
   }
 
-  /** Gathers a definition. */
+  /** Builds a table definition. */
   public static final class Builder {
     private final TableName name;
     private final List<ColumnDefinition> columns = new ArrayList<>();
@@ -130,25 +133,25 @@ public record TableDefinition(
       this.name = name;
     }
 
-    /** Adds a column that may hold NULL. */
+    /** Adds a nullable column. */
     public Builder column(String columnName, DataType type) {
       columns.add(new ColumnDefinition(columnName, type, true));
       return this;
     }
 
-    /** Adds a column that never holds NULL. */
+    /** Adds a NOT NULL column. */
     public Builder required(String columnName, DataType type) {
       columns.add(new ColumnDefinition(columnName, type, false));
       return this;
     }
 
-    /** Adds a column whose value, in rows that say nothing of it, is {@code defaultValue}. */
+    /** Adds a nullable column with a default value. */
     public Builder column(String columnName, DataType type, Object defaultValue) {
       columns.add(new ColumnDefinition(columnName, type, true, Optional.of(defaultValue)));
       return this;
     }
 
-    /** Adds a column that never holds NULL, with a value for rows that say nothing of it. */
+    /** Adds a NOT NULL column with a default value. */
     public Builder required(String columnName, DataType type, Object defaultValue) {
       columns.add(new ColumnDefinition(columnName, type, false, Optional.of(defaultValue)));
       return this;
@@ -160,31 +163,34 @@ public record TableDefinition(
       return this;
     }
 
-    /** Adds an index that has no two entries with the same values, those with NULL excepted. */
+    /** Adds a unique index. Entries that contain NULL are exempt from the uniqueness check. */
     public Builder uniqueIndex(String indexName, String... columnNames) {
       indexes.add(new IndexDefinition(indexName, true, List.of(columnNames)));
       return this;
     }
 
-    /** Gives rows that leave out the integer primary key the next number of a counter. */
+    /** Generates sequential values for the integer primary key of rows that omit it. */
     public Builder autoIncrement() {
       autoId = AutoId.INCREMENT;
       return this;
     }
 
-    /** Gives rows that leave out the BIGINT primary key one of its own, spread over the table. */
+    /**
+     * Generates values for the BIGINT primary key of rows that omit it, spread across the table's
+     * key range.
+     */
     public Builder autoRandom() {
       autoId = new AutoId.Random(AutoId.Random.SHARD_BITS_DEFAULT);
       return this;
     }
 
-    /** Says what is noted of the table, as {@link TableSchema#properties}. */
+    /** Sets the table properties. See {@link TableSchema#properties}. */
     public Builder properties(Map<String, String> newProperties) {
       properties = newProperties;
       return this;
     }
 
-    /** Names the columns of the primary key, which must be required ones. */
+    /** Sets the primary key columns, which must be NOT NULL. */
     public Builder primaryKey(String... columnNames) {
       primaryKey = List.of(columnNames);
       return this;

@@ -23,16 +23,16 @@ import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 
 /**
- * A table. Its definition may change while it is in use: each call goes by the definition that held
- * when its transaction or snapshot began, and a transaction whose definition is overtaken before it
- * commits is aborted with {@link ErrorCode#SCHEMA_CHANGED}.
+ * A handle for reading and writing a table. The schema may change while the handle is in use. Each
+ * call uses the schema that was current when its transaction or snapshot began, and a transaction
+ * whose schema is superseded before it commits is aborted with {@link ErrorCode#SCHEMA_CHANGED}.
  *
  * <p>A handle from {@link Tables#openPinned} uses one schema version only, and every call fails
  * with {@link ErrorCode#SCHEMA_CHANGED} if its transaction or snapshot has another one.
  *
- * <p>Rows that do not fit the definition are refused with {@link InvalidRequestException}, by the
- * call itself or by its future, before anything is buffered. A call's future must have ended before
- * the transaction commits.
+ * <p>Rows that do not match the schema are rejected with {@link InvalidRequestException} before
+ * anything is buffered. The exception is either thrown by the call or reported through its future.
+ * Each call's future must complete before the transaction commits.
  */
 public final class TableHandle {
   private final SchemaCache definitions;
@@ -64,7 +64,10 @@ public final class TableHandle {
     this.encoders = encoders;
   }
 
-  /** The newest schema that this client has seen, or the schema that the handle is pinned to. */
+  /**
+   * Returns the newest schema that this client has seen, or the schema that the handle is pinned
+   * to.
+   */
   public TableSchema schema() {
     return newest().schema();
   }
@@ -92,7 +95,7 @@ public final class TableHandle {
     return row;
   }
 
-  /** Writes that each are a transaction. */
+  /** Returns an API that runs each write in a separate transaction. */
   public AutoCommit autoCommit() {
     return new AutoCommit(this, transactions);
   }
@@ -100,52 +103,57 @@ public final class TableHandle {
   // Writing.
 
   /**
-   * Adds a row. Fails with {@link ErrorCode#KEY_EXISTS}, naming the table, the index and the key,
-   * if there is one with its primary key or with its key in a unique index: an optimistic
-   * transaction when it commits, a pessimistic one at once.
+   * Inserts a row. Fails with {@link ErrorCode#KEY_EXISTS} if a row with the same primary key or
+   * unique index key exists; the error names the table, the index and the key. An optimistic
+   * transaction fails at commit, and a pessimistic transaction fails immediately.
    */
   public CompletableFuture<Void> insert(WritableTransaction transaction, Row row) {
     return insertAll(transaction, List.of(row));
   }
 
-  /** As {@link #insert}, of many rows. */
+  /** Inserts multiple rows. See {@link #insert}. */
   public CompletableFuture<Void> insertAll(WritableTransaction transaction, List<Row> rows) {
     return insertReturning(transaction, rows).thenApply(added -> null);
   }
 
-  /** As {@link #insertAll}; returns the rows with the keys and defaults that they were given. */
+  /**
+   * Same as {@link #insertAll}, but returns the rows with their generated keys and default values.
+   */
   public CompletableFuture<List<Row>> insertReturning(
       WritableTransaction transaction, List<Row> rows) {
     return writing(transaction, writes -> writes.insertAll(rows));
   }
 
-  /** Adds a row unless its primary key or a unique index's key is taken; whether it was added. */
+  /**
+   * Inserts a row unless its primary key or a unique index key already exists. Returns whether it
+   * was inserted.
+   */
   public CompletableFuture<Boolean> insertIgnore(WritableTransaction transaction, Row row) {
     return writing(transaction, writes -> writes.insertIgnore(row));
   }
 
-  /** Stores a row in place of whatever has its primary key. */
+  /** Inserts a row, replacing any existing row with the same primary key. */
   public CompletableFuture<Void> upsert(WritableTransaction transaction, Row row) {
     return writing(transaction, writes -> writes.upsert(row));
   }
 
   /**
-   * Changes some columns of a row.
+   * Updates the given columns of a row.
    *
-   * @param changes the primary key's columns and those to change
-   * @return whether there is such a row
+   * @param changes the primary key columns and the columns to update
+   * @return whether the row exists
    */
   public CompletableFuture<Boolean> update(WritableTransaction transaction, Row changes) {
     return writing(transaction, writes -> writes.update(changes));
   }
 
-  /** As {@link #update}, by where the row is stored. */
+  /** Same as {@link #update}, but identifies the row by its row key. */
   public CompletableFuture<Boolean> updateAt(
       WritableTransaction transaction, Bytes rowKey, Row changes) {
     return writing(transaction, writes -> writes.updateAt(rowKey, changes));
   }
 
-  /** Removes the row with a primary key; whether there was one. */
+  /** Deletes the row with the given primary key. Returns whether the row existed. */
   public CompletableFuture<Boolean> delete(WritableTransaction transaction, Object... primaryKey) {
     return with(
         transaction,
@@ -153,16 +161,18 @@ public final class TableHandle {
             writing(transaction, view, writes -> writes.deleteAt(view.codec().keyOf(primaryKey))));
   }
 
-  /** As {@link #delete}, by where the row is stored. */
+  /** Same as {@link #delete}, but identifies the row by its row key. */
   public CompletableFuture<Boolean> deleteAt(WritableTransaction transaction, Bytes rowKey) {
     return writing(transaction, writes -> writes.deleteAt(rowKey));
   }
 
   /**
-   * Makes edits of one statement, whose others may be in other parts of a distributed transaction.
-   * They have no order among each other, but that the last one counts of rows that replace each
-   * other. Each row is named once, except that a new one may have the key of one that is deleted,
-   * or its key in a unique index; the commit finds out whether that has become free.
+   * Applies edits that belong to one statement. Other edits of the statement may be applied by
+   * other tasks of a distributed transaction.
+   *
+   * <p>The edits are unordered, except that the last of several upserts of the same key wins. Each
+   * row may be referenced only once, but a new row may reuse the primary key or a unique index key
+   * of a row that the statement deletes. The commit verifies that such a key was actually freed.
    */
   public CompletableFuture<Void> edit(Transaction transaction, List<RowEdit> edits) {
     return with(
@@ -178,9 +188,9 @@ public final class TableHandle {
   }
 
   /**
-   * Where a row is stored.
+   * Returns the storage key of a row.
    *
-   * @param rowId the values of its primary key; of a table without one, the row's hidden id
+   * @param rowId the primary key values, or the hidden row id if the table has no primary key
    */
   public Bytes rowKey(Object... rowId) {
     TableView view = newest();
@@ -190,11 +200,12 @@ public final class TableHandle {
   }
 
   /**
-   * Adds many rows, in many transactions.
+   * Inserts many rows, using multiple transactions.
    *
-   * @param rows asked by one thread at a time, on a thread of the client
-   * @param progress told how many rows are committed so far
-   * @return how many rows were added; on failure those of the transactions before stay
+   * @param rows the rows; the iterator is called on the client's threads, by one thread at a time
+   * @param progress receives the number of rows committed so far
+   * @return the number of rows inserted. On failure, rows that were already committed remain in the
+   *     table
    */
   public CompletableFuture<Long> load(
       Iterator<Row> rows, LoadOptions options, LongConsumer progress) {
@@ -202,19 +213,19 @@ public final class TableHandle {
   }
 
   /**
-   * Fills an empty table past transactions, its indexes as well; several times as fast as {@link
-   * #load}. Until it has ended nobody else may write to the table or change its definition, and
-   * readers may see any part of the rows: the page of {@code io.arrowraft.client.bulk} has the
-   * whole contract.
+   * Bulk-imports rows and their index entries into an empty table, bypassing transactions. This is
+   * several times faster than {@link #load}. Until the import finishes, no other client may write
+   * to the table or change its schema, and readers may see any subset of the rows. See the {@code
+   * io.arrowraft.client.bulk} package for the full contract.
    *
-   * @param rows asked by one thread at a time, on a thread of the client; of a table without
-   *     primary key in the order in which they are to be stored. Rows of a table that has indexes
-   *     are sorted first with their entries, whatever the options say
-   * @param progress told how many rows are in so far
-   * @return how many rows were brought in; cancelling it ends the import, and leaves what is in.
-   *     Fails with {@link ErrorCode#KEY_EXISTS} if the table has rows and the import is not
-   *     resumed, or two rows have one key, in the table or in a unique index; with {@link
-   *     ErrorCode#SCHEMA_CHANGED} if the definition has changed
+   * @param rows the rows; the iterator is called on the client's threads, by one thread at a time.
+   *     For a table without a primary key, rows are stored in iteration order. If the table has
+   *     indexes, rows and index entries are always sorted first, regardless of the options
+   * @param progress receives the number of rows imported so far
+   * @return the number of rows imported. Cancelling the future stops the import but does not remove
+   *     the data already imported. Fails with {@link ErrorCode#KEY_EXISTS} if the table is not
+   *     empty and the import is not resumed, or if two rows have the same primary key or unique
+   *     index key. Fails with {@link ErrorCode#SCHEMA_CHANGED} if the schema has changed
    */
   public CompletableFuture<Long> importRows(
       Iterator<Row> rows, ImportOptions options, LongConsumer progress) {
@@ -246,12 +257,15 @@ public final class TableHandle {
 
   // Reading.
 
-  /** An index by name, whose case does not matter; looked for when it is used. */
+  /**
+   * Returns a handle for the index with the given case-insensitive name. The name is resolved on
+   * each use.
+   */
   public IndexHandle index(String name) {
     return new IndexHandle(this, name);
   }
 
-  /** The row with a primary key. */
+  /** Returns the row with the given primary key, if it exists. */
   public CompletableFuture<Optional<Row>> get(TransactionalReader reader, Object... primaryKey) {
     return reading(
         reader,
@@ -264,9 +278,9 @@ public final class TableHandle {
   }
 
   /**
-   * The rows with the given primary keys that exist, in key order.
+   * Returns the rows with the given primary keys, in key order. Rows that do not exist are omitted.
    *
-   * @param primaryKeys the values of each
+   * @param primaryKeys one list of column values per primary key
    */
   public CompletableFuture<List<StoredRow>> getAll(
       TransactionalReader reader, List<? extends List<?>> primaryKeys) {
@@ -280,10 +294,11 @@ public final class TableHandle {
   }
 
   /**
-   * Locks a row and reads it, or finds that there is none and keeps others from adding it: as
-   * {@link io.arrowraft.client.txn.PessimisticTransaction#getForUpdate}. A pessimistic transaction
-   * waits for who holds it and reads what is newest; an optimistic one reads as of its start, and
-   * its commit fails if somebody else has written the row since.
+   * Locks and reads a row, like {@link
+   * io.arrowraft.client.txn.PessimisticTransaction#getForUpdate}. If the row does not exist, the
+   * lock prevents other transactions from inserting it. A pessimistic transaction waits for the
+   * current lock holder and reads the latest version. An optimistic transaction reads as of its
+   * start timestamp, and its commit fails if another transaction has written the row since.
    */
   public CompletableFuture<Optional<Row>> getForUpdate(
       WritableTransaction transaction, Object... primaryKey) {
@@ -299,7 +314,7 @@ public final class TableHandle {
   /** Locks a key of this table and reads its value. */
   CompletableFuture<Optional<Bytes>> forUpdate(
       WritableTransaction transaction, TableView view, Bytes key) {
-    // What is decided by a definition is committed by it.
+    // Fence the commit on this schema version, because the read depends on it.
     return definitions
         .fence(transaction)
         .writing(
@@ -310,22 +325,28 @@ public final class TableHandle {
                     .thenApply(found -> Optional.ofNullable(found.get(key))));
   }
 
-  /** The first rows of the table in key order. */
+  /** Returns the first rows of the table, in key order. */
   public CompletableFuture<RowPage> scan(TransactionalReader reader, int limit) {
     return reading(reader, view -> view.scan(reader, view.start(), limit, Projection.ALL));
   }
 
-  /** The rows from {@code from} on, a row key or the continuation of an earlier page. */
+  /**
+   * Returns the rows starting at {@code from}, which is a row key or the continuation key of an
+   * earlier page.
+   */
   public CompletableFuture<RowPage> scan(TransactionalReader reader, Bytes from, int limit) {
     return reading(reader, view -> view.scan(reader, from, limit, Projection.ALL));
   }
 
-  /** The last rows of the table, from the last one down. */
+  /** Returns the last rows of the table, in descending key order. */
   public CompletableFuture<RowPage> scanDown(TransactionalReader reader, int limit) {
     return reading(reader, view -> view.scanDown(reader, view.range(), limit));
   }
 
-  /** The rows below {@code beyond}, a row key or the continuation of an earlier page, downwards. */
+  /**
+   * Returns the rows below {@code beyond} in descending key order. {@code beyond} is a row key or
+   * the continuation key of an earlier page.
+   */
   public CompletableFuture<RowPage> scanDown(TransactionalReader reader, Bytes beyond, int limit) {
     return reading(
         reader,
@@ -334,9 +355,9 @@ public final class TableHandle {
   }
 
   /**
-   * Some columns of the first rows of the table.
+   * Returns the given columns of the first rows of the table.
    *
-   * @param columns names, in the order in which the rows shall have them
+   * @param columns column names, in the order in which the returned rows contain them
    */
   public CompletableFuture<RowPage> scan(
       TransactionalReader reader, List<String> columns, int limit) {
@@ -344,14 +365,15 @@ public final class TableHandle {
         reader, view -> view.scan(reader, view.start(), limit, Projection.of(view, columns)));
   }
 
-  /** Some columns of the rows from {@code from} on. */
+  /** Returns the given columns of the rows starting at {@code from}. */
   public CompletableFuture<RowPage> scan(
       TransactionalReader reader, List<String> columns, Bytes from, int limit) {
     return reading(reader, view -> view.scan(reader, from, limit, Projection.of(view, columns)));
   }
 
   /**
-   * The rows whose primary keys lie between {@code first} and {@code beyond}, which is excluded.
+   * Returns the rows with primary keys from {@code first} (inclusive) to {@code beyond}
+   * (exclusive).
    */
   public CompletableFuture<RowPage> scanBetween(
       TransactionalReader reader, List<?> first, List<?> beyond, int limit) {
@@ -365,14 +387,17 @@ public final class TableHandle {
         });
   }
 
-  /** The keys of all rows of the table. */
+  /** Returns the key range that contains all rows of the table. */
   public KeyRange range() {
     return TableKeys.tableRange(schema().tableId());
   }
 
-  // The definition that a call goes by.
+  // Schema resolution.
 
-  /** Runs {@code body} with the definition that holds for a reader, at once if it is at hand. */
+  /**
+   * Runs {@code body} with the schema that is valid for the reader; synchronously if the schema is
+   * cached.
+   */
   <T> CompletableFuture<T> reading(
       TransactionalReader reader, Function<TableView, CompletableFuture<T>> body) {
     return with(reader, body);
@@ -426,12 +451,12 @@ public final class TableHandle {
     }
   }
 
-  /** As this client has last heard. */
+  /** Returns the view of the newest schema that this client has seen, or of the pinned schema. */
   TableView newest() {
     return pinned ? latest : definitions.latest().map(this::viewOf).orElse(latest);
   }
 
-  /** The view of a definition; the last one is kept, since most calls go by it. */
+  /** Returns the view of a schema. The latest view is cached because most calls use it. */
   private TableView viewOf(TableSchema schema) {
     TableView known = latest;
     if (known.isOf(schema)) {
@@ -444,12 +469,13 @@ public final class TableHandle {
     return view;
   }
 
-  // What a bulk load needs.
+  // Bulk load support.
 
   /**
-   * Binds a transaction of rows that were encoded by one version of the definition to that version.
+   * Binds a transaction to the schema version that its rows were encoded with.
    *
-   * @return fails with {@link ErrorCode#SCHEMA_CHANGED} if another one is in force
+   * @return a future that fails with {@link ErrorCode#SCHEMA_CHANGED} if a different version is in
+   *     effect
    */
   CompletableFuture<Void> bind(WritableTransaction transaction, TableSchema encodedBy) {
     return with(

@@ -5,7 +5,7 @@ import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.table.SchemaException;
 import io.arrowraft.table.TableName;
 
-/** Names as users give them. */
+/** Parses and validates user-supplied table and namespace names. */
 final class TableNames {
   private TableNames() {}
 
@@ -18,7 +18,7 @@ final class TableNames {
     }
   }
 
-  /** Checks a namespace by the rules of a table's name. */
+  /** Validates a namespace using the rules for table names. */
   static String namespace(String text) {
     return parse(text + ".t").namespace();
   }

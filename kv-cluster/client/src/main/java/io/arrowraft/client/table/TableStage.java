@@ -27,21 +27,24 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Table that is being filled under an id which no name leads to yet. Any process writes to it; the
- * one that began it seals it and gives it its name, so that readers see all rows at one moment.
+ * A staging table that is loaded under a table id that has no name yet. Any process can write to
+ * it. The process that created it seals it and publishes it under its name, so that all rows become
+ * visible atomically.
  *
  * <pre>{@code
  * TableStage stage = await(tables.stage(definition));
- * StageWriter writer = tables.stageWriter(stage.state(), 32 << 20);   // anywhere, any number
+ * // Any number of writers, in any process:
+ * StageWriter writer = tables.stageWriter(stage.state(), 32 << 20);
  * await(writer.add(values));
- * await(stage.seal(await(writer.finish())));                          // the runs of all that count
+ * // Seal with the runs of all accepted writers:
+ * await(stage.seal(await(writer.finish())));
  * await(stage.create());
  * await(stage.release());
  * }</pre>
  *
- * <p>Its keys are noted as dropped from the start, and garbage collection is held back while this
- * object is in use: what is released without a name, or whose process dies, goes as a dropped table
- * does. For one thread at a time.
+ * <p>The stage's key range is registered for deletion from the start, and this object holds back
+ * garbage collection while it is in use. If the stage is released without being published, or its
+ * process dies, its data is reclaimed like that of a dropped table. Not thread-safe.
  */
 public final class TableStage {
   private static final int PAGE = 1024;
@@ -57,8 +60,10 @@ public final class TableStage {
   private volatile boolean sealed;
 
   /**
-   * @param counter id of the table whose counter gives out row ids
-   * @param reclaim number of the record that notes its keys as dropped
+   * Creates a stage.
+   *
+   * @param counter id of the table whose counter allocates the row ids
+   * @param reclaim id of the delete-range task that covers the stage's keys
    */
   TableStage(
       Tables tables,
@@ -84,7 +89,9 @@ public final class TableStage {
     return schema;
   }
 
-  /** What {@link Tables#stageWriter} needs, in another process too. */
+  /**
+   * Returns the serialized state to pass to {@link Tables#stageWriter}, in this or another process.
+   */
   public byte[] state() {
     byte[] definition = TableSchemaCodec.encode(schema);
     return ByteBuffer.allocate(Long.BYTES + definition.length)
@@ -104,10 +111,11 @@ public final class TableStage {
   }
 
   /**
-   * Ends the writing; once. The stage then has the rows of these runs, and none of other writers.
+   * Finishes writing. Afterwards the stage contains the rows of the given runs and no rows from
+   * other writers. May be called only once.
    *
-   * @return fails with {@link ErrorCode#KEY_EXISTS} if two rows have one key, in the table or in a
-   *     unique index
+   * @return a future that fails with {@link ErrorCode#KEY_EXISTS} if two rows have the same primary
+   *     key or unique index key
    */
   public CompletableFuture<Void> seal(Collection<Long> runs) {
     require(!sealing, "is sealed already");
@@ -118,7 +126,10 @@ public final class TableStage {
         .thenRun(() -> sealed = true);
   }
 
-  /** Hidden ids never repeat, and other entries than unique ones only together with their rows. */
+  /**
+   * Returns whether a key needs a duplicate check. Hidden row ids are never duplicated, and entries
+   * of non-unique indexes are duplicated only if their rows are.
+   */
   private boolean mayRepeat(Bytes key) {
     return TableKeys.isRowKey(schema.tableId(), key.unsafeArray())
         ? !schema.primaryKeyColumns().isEmpty()
@@ -135,7 +146,10 @@ public final class TableStage {
             last -> MetaCounter.skip(transaction, MetaKeys.rowIds(schema.tableId()), last));
   }
 
-  /** Makes it a new table; fails with {@link ErrorCode#TABLE_EXISTS} if the name is taken. */
+  /**
+   * Publishes the stage as a new table. Fails with {@link ErrorCode#TABLE_EXISTS} if the name is in
+   * use.
+   */
   public CompletableFuture<TableSchema> create() {
     requireSealed();
     return tables.create(
@@ -146,11 +160,12 @@ public final class TableStage {
   }
 
   /**
-   * Puts it in the place of the table that has its name, which takes no writes for a lease.
+   * Replaces the existing table of the same name with this stage. The table rejects writes for one
+   * schema lease.
    *
-   * @return fails with {@link ErrorCode#UNKNOWN_TABLE} if there is none, and with {@link
-   *     ErrorCode#SCHEMA_CHANGED} if the stage was made like a table that has been altered,
-   *     truncated, replaced or re-created since
+   * @return a future that fails with {@link ErrorCode#UNKNOWN_TABLE} if there is no such table, or
+   *     with {@link ErrorCode#SCHEMA_CHANGED} if the stage copied the schema of a table that has
+   *     since been altered, truncated, replaced or re-created
    */
   public CompletableFuture<Void> replace() {
     return swap(false, modelId(), Optional.empty())
@@ -162,7 +177,10 @@ public final class TableStage {
             });
   }
 
-  /** As {@link #replace}, if that table has no rows and is defined as it was; whether it did. */
+  /**
+   * Same as {@link #replace}, but only if the table is empty and its schema is unchanged. Returns
+   * whether the table was replaced.
+   */
   public CompletableFuture<Boolean> replaceIfEmpty() {
     return swap(true, modelId(), Optional.empty()).thenApply(Optional::isEmpty);
   }
@@ -188,8 +206,8 @@ public final class TableStage {
   }
 
   /**
-   * Whether {@code table}, as read at {@code timestamp}, is still the table that this stage was
-   * made like, with the same columns.
+   * Returns whether {@code table}, as read at {@code timestamp}, is still the table whose schema
+   * this stage copied, with the same columns.
    */
   public CompletableFuture<Boolean> isOf(TableSchema table, Timestamp timestamp) {
     if (!table.columns().equals(schema.columns())) {
@@ -203,12 +221,12 @@ public final class TableStage {
             .thenApply(id -> id == table.tableId());
   }
 
-  /** The id of the table whose schema this stage has copied; 0 if it has copied none. */
+  /** Returns the id of the table whose schema this stage copied, or 0 if it copied none. */
   private long modelId() {
     return counter == schema.tableId() ? 0 : counter;
   }
 
-  /** Why it was not made, if it was not. */
+  /** Runs the swap. Returns the reason if it was rejected, or empty if it succeeded. */
   private CompletableFuture<Optional<String>> swap(
       boolean onlyIfEmpty, long replacedTableId, Optional<Timestamp> unchangedSince) {
     requireSealed();
@@ -235,7 +253,10 @@ public final class TableStage {
             || refused.code() == ErrorCode.INVALID_SCHEMA);
   }
 
-  /** A change that is recorded may be carried out by any client. */
+  /**
+   * Reports any failure other than a rejection as an unknown outcome, because any client may still
+   * complete a recorded schema change.
+   */
   private CompletableFuture<Void> undecided(SchemaJob job, Throwable cause) {
     return CompletableFuture.failedFuture(
         isRefusal(cause)
@@ -252,9 +273,9 @@ public final class TableStage {
   }
 
   /**
-   * Some rows of a stage that has got no name, to be put elsewhere.
+   * Reads a page of rows from a sealed but unpublished stage, so that they can be copied elsewhere.
    *
-   * @param from the continuation of an earlier page; empty for the first
+   * @param from the continuation key of the previous page; empty for the first page
    */
   public CompletableFuture<RowPage> rows(Optional<Bytes> from) {
     requireSealed();
@@ -275,7 +296,7 @@ public final class TableStage {
                     .thenApply(whole -> ifWhole(whole, page)));
   }
 
-  /** Lets go of it, and of its rows unless they have got a name. Idempotent. */
+  /** Releases the stage. Its rows are discarded unless it has been published. Idempotent. */
   public CompletableFuture<Void> release() {
     hold.close();
     if (sealing) {

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** One version of a table's definition, ready for use. Immutable. */
+/**
+ * One version of a table's schema, with the derived structures needed to read and write rows.
+ * Immutable.
+ */
 final class TableView {
   private final TableSchema schema;
   private final TableSchema written;
@@ -28,17 +31,20 @@ final class TableView {
     this.shape = new RowShape(schema.tableId(), schema.columns());
   }
 
-  /** As readers see it. */
+  /** Returns the schema that is visible to readers. */
   TableSchema schema() {
     return schema;
   }
 
-  /** As writers fill it: with columns behind the others that readers do not see. */
+  /**
+   * Returns the schema for writers, which has additional trailing columns that are not visible to
+   * readers.
+   */
   TableSchema written() {
     return written;
   }
 
-  /** Of the rows that readers see. */
+  /** Returns the shape of the rows returned to readers. */
   RowShape shape() {
     return shape;
   }
@@ -47,12 +53,12 @@ final class TableView {
     return schema.primaryKey() instanceof PrimaryKey.HiddenRowId;
   }
 
-  /** Whether rows have entries that must go with them. */
+  /** Returns whether writes must maintain any index entries. */
   boolean hasEntries() {
     return schema.indexes().stream().anyMatch(index -> index.state().removes());
   }
 
-  /** Whether a row can be replaced or removed only by who knows what it was. */
+  /** Returns whether replacing or deleting a row requires reading its old value. */
   boolean needsRowBefore() {
     return hasEntries() || written.columns().size() > schema.columns().size();
   }
@@ -61,7 +67,7 @@ final class TableView {
     return new RowCodec(this);
   }
 
-  /** A row from values in the order of the columns, which it keeps. */
+  /** Creates a row from values in column order. The array is not copied. */
   Row row(Object[] values) {
     if (values.length != shape.columns().size()) {
       throw new InvalidRequestException(
@@ -77,7 +83,7 @@ final class TableView {
     return new Row(shape, values);
   }
 
-  /** Whether this is the given version of the given table. */
+  /** Returns whether {@code other} has the same table id and schema version as this view. */
   boolean isOf(TableSchema other) {
     return schema.tableId() == other.tableId() && schema.schemaVersion() == other.schemaVersion();
   }
@@ -97,7 +103,7 @@ final class TableView {
     return key;
   }
 
-  /** The keys of all rows. */
+  /** Returns the key range of all rows. */
   ScanRange range() {
     KeyRange range = TableKeys.tableRange(schema.tableId());
     return ScanRange.of(range.start(), range.end());

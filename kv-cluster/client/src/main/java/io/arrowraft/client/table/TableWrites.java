@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The writes of one call to one table in one transaction. */
+/** Executes the writes of one API call on one table in one transaction. */
 final class TableWrites {
   private final TableView view;
   private final RowCodec codec;
@@ -28,7 +28,7 @@ final class TableWrites {
     this.keys = new RowKeys(view, codec, rowIds);
   }
 
-  /** The rows as they were added, with the keys that they were given. */
+  /** Inserts rows and returns them with their generated keys. */
   CompletableFuture<List<Row>> insertAll(List<Row> rows) {
     return keys.of(rows, transaction.timestamp().value())
         .thenCompose(
@@ -43,7 +43,10 @@ final class TableWrites {
             });
   }
 
-  /** Whether the row was added: nothing had its primary key or a unique index's key. */
+  /**
+   * Inserts a row unless its primary key or a unique index key already exists. Returns whether it
+   * was inserted.
+   */
   CompletableFuture<Boolean> insertIgnore(Row row) {
     return keys.of(List.of(row), transaction.timestamp().value())
         .thenCompose(

@@ -41,7 +41,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
-/** The cluster's tables. Names are {@code namespace.table}; safe for use by any thread. */
+/** The cluster's table catalog. Table names have the form {@code namespace.table}. Thread-safe. */
 public final class Tables {
   private final Transactions transactions;
   private final Imports imports;
@@ -55,8 +55,10 @@ public final class Tables {
   private final Namespaces namespaces;
 
   /**
-   * @param encoders runs what takes processor time: turning rows into bytes
-   * @param estimate guesses how long a change of a table will take
+   * Creates the table API.
+   *
+   * @param encoders executor for the CPU-intensive encoding of rows
+   * @param estimate estimates row counts, for reporting the progress of schema changes
    */
   public Tables(
       Transactions transactions, Imports imports, Executor encoders, RowEstimate estimate) {
@@ -70,10 +72,11 @@ public final class Tables {
   }
 
   /**
-   * Makes a table, and its namespace if there is none. Where a table of that name was dropped just
-   * before, that takes as long as others may still write to the old one: {@code SchemaLease}.
+   * Creates a table, and its namespace if necessary. If a table with the same name was dropped
+   * recently, the call waits until other clients can no longer write to the old table; see {@code
+   * SchemaLease}.
    *
-   * @return its schema; fails with {@link ErrorCode#TABLE_EXISTS} if the name is taken
+   * @return the new table's schema; fails with {@link ErrorCode#TABLE_EXISTS} if the name is in use
    */
   public CompletableFuture<TableSchema> createTable(TableDefinition definition) {
     definition.toSchema(1);
@@ -82,7 +85,10 @@ public final class Tables {
         transaction -> MetaCounter.takeTableId(transaction).thenApply(definition::toSchema));
   }
 
-  /** As {@link #createTable}, unless the name is taken, by whatever table; whether it was free. */
+  /**
+   * Same as {@link #createTable}, but does nothing if a table with that name exists, regardless of
+   * its schema. Returns whether the table was created.
+   */
   public CompletableFuture<Boolean> createTableIfAbsent(TableDefinition definition) {
     return createTable(definition)
         .thenApply(made -> true)
@@ -94,7 +100,9 @@ public final class Tables {
                     : CompletableFuture.failedFuture(failure));
   }
 
-  /** Gives a name that is free to the table that {@code made} yields in the same transaction. */
+  /**
+   * Registers the table that {@code made} returns under an unused name, in the same transaction.
+   */
   CompletableFuture<TableSchema> create(
       TableName name, Function<Transaction, CompletableFuture<TableSchema>> made) {
     return naming(name, transactions.retrying(transaction -> create(transaction, name, made)));
@@ -123,7 +131,10 @@ public final class Tables {
             });
   }
 
-  /** A commit that met an existing key means that somebody else has made the table meanwhile. */
+  /**
+   * Maps a duplicate key error to {@code TABLE_EXISTS}: another client created the table
+   * concurrently.
+   */
   private static CompletableFuture<TableSchema> naming(
       TableName name, CompletableFuture<TableSchema> created) {
     return created
@@ -143,10 +154,10 @@ public final class Tables {
   }
 
   /**
-   * Removes a table. Its space is given back once garbage collection has passed this moment, so
-   * that snapshots of before find its rows until then: {@link SchemaChanges#reclaims} shows what
-   * waits. Nobody finds rows that writers who had not heard of it still add: they may commit for as
-   * long as {@code SchemaLease} says.
+   * Drops a table. Its space is reclaimed once the GC safe point has passed the drop, so earlier
+   * snapshots can read its rows until then. {@link SchemaChanges#reclaims} lists the pending
+   * ranges. Writers that have not yet seen the drop may still commit until their {@code
+   * SchemaLease} expires, but their rows are never visible.
    */
   public CompletableFuture<Void> dropTable(String name) {
     TableName parsed = TableNames.parse(name);
@@ -166,9 +177,10 @@ public final class Tables {
             });
   }
 
-  // Changes while the table is in use: docs/decisions/0003. Each returns as soon as it is recorded.
+  // Online schema changes (docs/decisions/0003). Each method returns as soon as its job is
+  // recorded.
 
-  /** Builds an index; its job's {@code done} tells when it can be read. */
+  /** Adds an index. The index is readable once the job's {@code done} future completes. */
   public CompletableFuture<SchemaJob> addIndex(
       String table, TableDefinition.IndexDefinition index) {
     return changes.submit(
@@ -180,13 +192,13 @@ public final class Tables {
     return changes.submit(TableNames.parse(table), new SchemaChange.DropIndex(index));
   }
 
-  /** Adds a column, which rows that are there read as its default or NULL. */
+  /** Adds a column. Existing rows return its default value, or NULL if it has none. */
   public CompletableFuture<SchemaJob> addColumn(
       String table, TableDefinition.ColumnDefinition column) {
     return addColumns(table, List.of(column));
   }
 
-  /** Adds columns, all at once. */
+  /** Adds multiple columns atomically. */
   public CompletableFuture<SchemaJob> addColumns(
       String table, List<TableDefinition.ColumnDefinition> columns) {
     TableName parsed = TableNames.parse(table);
@@ -199,12 +211,15 @@ public final class Tables {
     return changes.submit(parsed, new SchemaChange.AddColumns(added));
   }
 
-  /** Drops a column that is part of no key. Its values go with the next write of each row. */
+  /**
+   * Drops a column that is not part of any key. Its value is removed from each row when that row is
+   * next written.
+   */
   public CompletableFuture<SchemaJob> dropColumn(String table, String column) {
     return dropColumns(table, List.of(column));
   }
 
-  /** Drops columns, all at once. */
+  /** Drops multiple columns atomically. */
   public CompletableFuture<SchemaJob> dropColumns(String table, List<String> columns) {
     return changes.submit(TableNames.parse(table), new SchemaChange.DropColumns(columns));
   }
@@ -213,16 +228,16 @@ public final class Tables {
     return edit(table, List.of(new DefinitionEdit.RenameColumn(from, to)));
   }
 
-  /** Changes names, defaults, comments, properties and types, all at once. */
+  /** Atomically changes names, defaults, comments, properties and types. */
   public CompletableFuture<SchemaJob> edit(String table, List<DefinitionEdit> edits) {
     return changes.submit(TableNames.parse(table), new SchemaChange.Edit(edits));
   }
 
   /**
-   * Gives a table another name, under which its rows stay where they are.
+   * Renames a table without moving its rows.
    *
-   * @return fails with {@link ErrorCode#TABLE_EXISTS} or {@link ErrorCode#UNKNOWN_NAMESPACE} if the
-   *     name cannot be had
+   * @return the job; fails with {@link ErrorCode#TABLE_EXISTS} if the new name is in use, or with
+   *     {@link ErrorCode#UNKNOWN_NAMESPACE} if its namespace does not exist
    */
   public CompletableFuture<SchemaJob> renameTable(String from, String to) {
     TableName renamed = TableNames.parse(from);
@@ -242,28 +257,32 @@ public final class Tables {
   }
 
   /**
-   * Removes all rows at once. While that goes on, for a lease or two, the table takes no writes.
+   * Removes all rows atomically. The table rejects writes during the change, which takes one or two
+   * schema leases.
    */
   public CompletableFuture<SchemaJob> truncate(String table) {
     return changes.submit(TableNames.parse(table), new SchemaChange.Truncate());
   }
 
   /**
-   * Puts an empty table of this definition in the place of the one that has its name. Readers find
-   * one or the other at every moment; as with {@link #truncate}, there are no writes for a lease or
-   * two.
+   * Atomically replaces the table of the same name with an empty table that has the given
+   * definition. Readers always see either the old table or the new one. As with {@link #truncate},
+   * writes are rejected for one or two schema leases.
    */
   public CompletableFuture<SchemaJob> replaceTable(TableDefinition definition) {
     return changes.submit(definition.name(), new SchemaChange.Replace(definition.toSchema(1)));
   }
 
-  /** Begins a table that gets its name once it is filled. */
+  /** Creates a staging table that is published under its name after it has been loaded. */
   public CompletableFuture<TableStage> stage(TableDefinition definition) {
     definition.toSchema(1);
     return stage(definition::toSchema, OptionalLong.empty());
   }
 
-  /** Begins other rows for a table, which keeps its definition and goes on with its row ids. */
+  /**
+   * Creates a staging table for replacing the rows of an existing table. It has the same schema and
+   * continues the table's row id sequence.
+   */
   public CompletableFuture<TableStage> stageLike(TableSchema table) {
     return stage(id -> SchemaStep.emptied(table, id), OptionalLong.of(table.tableId()));
   }
@@ -295,10 +314,11 @@ public final class Tables {
   }
 
   /**
-   * A writer to a stage.
+   * Creates a writer for a staging table.
    *
-   * @param state from {@link TableStage#state}
-   * @param bufferBytes of memory in which it gathers rows; as much again is on its way
+   * @param state the result of {@link TableStage#state}
+   * @param bufferBytes size of the row buffer; the same amount of memory may additionally be in
+   *     flight
    */
   public StageWriter stageWriter(byte[] state, long bufferBytes) {
     return TableStage.writer(this, state, Math.max(1, bufferBytes));
@@ -308,19 +328,25 @@ public final class Tables {
     return imports.staged(Bytes.wrap(TableKeys.importLogPrefix(schema.tableId())));
   }
 
-  /** The changes of all tables: to look at, to cancel, and to take over from clients that died. */
+  /**
+   * Returns the API for inspecting and cancelling schema changes, and for taking over those of
+   * failed clients.
+   */
   public SchemaChanges changes() {
     return changes;
   }
 
-  /** The table, as it is defined now; fails with {@link ErrorCode#UNKNOWN_TABLE}. */
+  /**
+   * Opens a table with its current schema. Fails with {@link ErrorCode#UNKNOWN_TABLE} if it does
+   * not exist.
+   */
   public CompletableFuture<TableHandle> open(String name) {
     TableName parsed = TableNames.parse(name);
     reclaims.watch();
     return definitionsOf(parsed).reload().thenApply(loaded -> handle(loaded.schema()));
   }
 
-  /** A table whose schema the caller has read. */
+  /** Returns a handle for a table whose schema the caller has already read. */
   public TableHandle handle(TableSchema schema) {
     return handle(schema, false);
   }
@@ -346,7 +372,10 @@ public final class Tables {
             });
   }
 
-  /** For an operation that is in progress, a missing table is a concurrent change. */
+  /**
+   * Reports a missing table as a concurrent schema change, since the operation is already in
+   * progress.
+   */
   private static Throwable asChange(TableName table, Throwable failure) {
     return Async.cause(failure) instanceof InvalidRequestException rejected
             && rejected.code() == ErrorCode.UNKNOWN_TABLE
@@ -367,20 +396,24 @@ public final class Tables {
   }
 
   /**
-   * A table's schema exactly as of a snapshot or transaction, while a {@link TableHandle} may go by
-   * one whose lease still runs. Fails with {@link ErrorCode#UNKNOWN_TABLE} if there was none then.
+   * Returns a table's schema exactly as of a snapshot or transaction. In contrast, a {@link
+   * TableHandle} may use a cached schema whose lease is still valid. Fails with {@link
+   * ErrorCode#UNKNOWN_TABLE} if the table did not exist at that timestamp.
    */
   public CompletableFuture<TableSchema> schema(TransactionalReader reader, TableName name) {
     return SchemaRecords.get(reader, name);
   }
 
-  /** All tables, by name. */
+  /** Lists all tables, sorted by name. */
   public CompletableFuture<List<TableName>> tables() {
     return now()
         .thenCompose(snapshot -> Namespaces.names(snapshot, MetaKeys.tables(), MetaKeys::tableOf));
   }
 
-  /** The tables of a namespace, by name; fails with {@link ErrorCode#UNKNOWN_NAMESPACE}. */
+  /**
+   * Lists the tables of a namespace, sorted by name. Fails with {@link ErrorCode#UNKNOWN_NAMESPACE}
+   * if the namespace does not exist.
+   */
   public CompletableFuture<List<TableName>> tables(String namespace) {
     String checked = TableNames.namespace(namespace);
     return now()
@@ -390,38 +423,41 @@ public final class Tables {
                     .thenCompose(found -> Namespaces.tables(snapshot, checked)));
   }
 
-  /** All namespaces, by name. */
+  /** Lists all namespaces, sorted by name. */
   public CompletableFuture<List<String>> namespaces() {
     return namespaces.all();
   }
 
-  /** What is noted of a namespace; fails with {@link ErrorCode#UNKNOWN_NAMESPACE}. */
+  /**
+   * Returns the properties of a namespace. Fails with {@link ErrorCode#UNKNOWN_NAMESPACE} if it
+   * does not exist.
+   */
   public CompletableFuture<Map<String, String>> namespace(String namespace) {
     return namespaces.properties(TableNames.namespace(namespace));
   }
 
-  /** Makes a namespace; whether there was none. */
+  /** Creates a namespace. Returns false if it already exists. */
   public CompletableFuture<Boolean> createNamespace(String namespace) {
     return createNamespace(namespace, Map.of());
   }
 
-  /** As {@link #createNamespace(String)}, and notes something of it, by name. */
+  /** Same as {@link #createNamespace(String)}, with initial properties. */
   public CompletableFuture<Boolean> createNamespace(
       String namespace, Map<String, String> properties) {
     return namespaces.create(TableNames.namespace(namespace), properties);
   }
 
   /**
-   * Changes what is noted of a namespace.
+   * Updates the properties of a namespace.
    *
-   * @param properties by name; an empty value removes one
+   * @param properties new values by property name; an empty value removes the property
    */
   public CompletableFuture<Void> alterNamespace(
       String namespace, Map<String, Optional<String>> properties) {
     return namespaces.alter(TableNames.namespace(namespace), properties);
   }
 
-  /** Removes a namespace, which must have no tables. */
+  /** Drops a namespace, which must not contain any tables. */
   public CompletableFuture<Void> dropNamespace(String namespace) {
     return namespaces.drop(
         TableNames.namespace(namespace),
@@ -434,7 +470,7 @@ public final class Tables {
         });
   }
 
-  /** Removes a namespace with its tables, all at once. */
+  /** Drops a namespace and all its tables atomically. */
   public CompletableFuture<Void> dropNamespaceWithTables(String namespace) {
     return namespaces
         .drop(

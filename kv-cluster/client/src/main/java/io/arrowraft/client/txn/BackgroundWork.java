@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Work that goes on after its transaction has returned: committing secondary keys, rolling back. If
- * it fails nothing is lost, since whoever meets the locks resolves them. Confined to the client's
- * loop.
+ * Tracks work that continues after a transaction has returned, such as committing secondary keys or
+ * rolling back. A failure is harmless, because other transactions resolve the locks when they
+ * encounter them. Confined to the client's event loop.
  */
 final class BackgroundWork {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundWork.class);
@@ -29,9 +29,10 @@ final class BackgroundWork {
   }
 
   /**
-   * Starts work of its own deadline.
+   * Starts background work with a separate deadline.
    *
-   * @return complete at once, or, when too much runs already, once this work has ended; never fails
+   * @return a future that is already complete or, if the concurrency limit is exceeded, completes
+   *     when this work finishes; never fails
    */
   CompletableFuture<Void> start(
       String what, long startTs, Function<Backoff, CompletableFuture<Void>> work) {
@@ -58,7 +59,7 @@ final class BackgroundWork {
     return running > runningMax ? ended : CompletableFuture.completedFuture(null);
   }
 
-  /** Complete when nothing runs. */
+  /** Returns a future that completes when no background work is running. */
   CompletableFuture<Void> idle() {
     CompletableFuture<Void> idle = new CompletableFuture<>();
     if (running == 0) {

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads of a transaction: at its start, and through what it has written itself. */
+/**
+ * Serves a transaction's reads by overlaying its buffered writes on the snapshot at its start
+ * timestamp.
+ */
 record BufferedReads(
     RegionCalls calls, SnapshotReads snapshot, KeyRules rules, MutationBuffer buffer) {
 
@@ -45,7 +48,10 @@ record BufferedReads(
             backoff -> snapshot.batchGet(toAsk, found, backoff).thenApply(done -> found));
   }
 
-  /** Adds what the transaction has written, and returns the keys that it has not, in order. */
+  /**
+   * Adds the buffered values of {@code keys} to {@code found}, and returns the keys that the
+   * transaction has not written, in order.
+   */
   List<Bytes> ownValues(Collection<Bytes> keys, Map<Bytes, Bytes> found) {
     List<Bytes> others = new ArrayList<>();
     for (Bytes key : new TreeSet<>(keys)) {

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Has the calls of one transaction take effect in the order in which they were made, also where
- * their caller does not wait in between. Writes come one after the other; reads begin after the
- * writes that were called for before them, and hold up nobody.
+ * Makes the calls on one transaction take effect in call order, even if the caller does not wait
+ * between them. Writes run sequentially. A read starts after all earlier writes and does not block
+ * later calls.
  */
 final class CallOrder {
   private record Waiting(boolean writes, Runnable start) {}
@@ -17,7 +17,7 @@ final class CallOrder {
   private final Queue<Waiting> waiting = new ArrayDeque<>();
   private boolean writing;
 
-  /** Begins a write once those before it have ended, well or not: at once if they have. */
+  /** Starts a write as soon as all earlier writes have completed, successfully or not. */
   <T> CompletableFuture<T> write(Supplier<CompletableFuture<T>> call) {
     return inOrder(
         true,
@@ -26,7 +26,8 @@ final class CallOrder {
           call.get()
               .whenComplete(
                   (value, failure) -> {
-                    // The next one may begin before the caller hears of it, who may call again.
+                    // Release the next call before notifying the caller, which may immediately
+                    // issue another call.
                     next();
                     Async.settle(result, value, failure);
                   });
@@ -34,12 +35,12 @@ final class CallOrder {
         });
   }
 
-  /** Begins a read likewise. */
+  /** Starts a read as soon as all earlier writes have completed. */
   <T> CompletableFuture<T> afterWrites(Supplier<CompletableFuture<T>> call) {
     return inOrder(false, call);
   }
 
-  /** Whether no write is under way. */
+  /** Returns whether no write is in progress. */
   synchronized boolean isIdle() {
     return !writing;
   }
@@ -77,7 +78,7 @@ final class CallOrder {
     }
   }
 
-  /** A write has ended: begins the reads that wait for it, and the write after them. */
+  /** Starts the reads that were waiting for the completed write, and the next write after them. */
   private void next() {
     Waiting next;
     do {

@@ -31,15 +31,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads the changes of one page on their way through the regions. Locks that may yet commit in the
- * time that is read are in the way, as they are of a read at its end. Confined to the client's
- * loop.
+ * Reads one page of committed changes, region by region. Locks that may still commit within the
+ * timestamp interval block the read, as they would block a snapshot read at the end of the
+ * interval. Confined to the client's event loop.
  */
 final class ChangeReads {
   private static final RpcMethod<ScanChangesRequest, ScanChangesResponse> SCAN_CHANGES =
       RpcMethods.of(HistoryGrpc.getScanChangesMethod());
 
-  /** Where little has changed, a page takes in so many regions and then comes back empty. */
+  /**
+   * Maximum number of requests per page. If they find no changes, the page is returned empty with a
+   * continuation.
+   */
   private static final int REQUESTS_MAX = 32;
 
   private final RegionCalls calls;
@@ -94,7 +97,8 @@ final class ChangeReads {
 
   private RegionRequest<ScanChangesRequest, ScanChangesResponse> request(
       Region region, ChangeRange range) {
-    // A region's own bound may be no key, and its store knows it.
+    // Leave the end key empty beyond the region: its boundary need not be a valid key, and the
+    // store applies it anyway.
     Bytes end = KeySpace.TRANSACTIONAL.endsIn(region, range.end()) ? range.end() : Bytes.EMPTY;
     return new RegionRequest<ScanChangesRequest, ScanChangesResponse>(
             SCAN_CHANGES,

@@ -6,31 +6,36 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Until when a transaction may commit, beyond what the stores check: what it was built on, a
- * table's schema for one, may not hold for ever. The primary is committed at a timestamp that every
- * fence permits, or not at all; the stores are told the bound where they choose the timestamp
- * themselves.
+ * An upper limit on a transaction's commit timestamp, in addition to the checks that the stores
+ * perform. It protects state that the transaction depends on and that may expire, such as a table
+ * schema. The primary key is committed only at a timestamp that every fence allows. When the stores
+ * choose the commit timestamp, the client sends them the limit.
  */
 public interface CommitFence {
-  /** The newest permitted commit timestamp, as far as is known without asking. */
+  /**
+   * Returns the highest allowed commit timestamp that is currently known, without a remote call.
+   */
   long newestCommitTs();
 
   /**
-   * Makes sure that what the transaction was built on holds now.
+   * Verifies that the state that the transaction depends on is still valid, and extends the limit.
    *
-   * @return complete once {@link #newestCommitTs} has moved on; fails with {@link
-   *     io.arrowraft.client.error.TransactionAbortedException} if it holds no longer
+   * @return a future that completes once {@link #newestCommitTs} has advanced; fails with {@link
+   *     io.arrowraft.client.error.TransactionAbortedException} if the state is no longer valid
    */
   CompletableFuture<Void> extend();
 
   /**
-   * Called as the commit begins.
+   * Called when the commit starts.
    *
-   * @throws InvalidRequestException if the transaction is not ready for it
+   * @throws InvalidRequestException if the transaction is not ready to commit
    */
   void beforeCommit();
 
-  /** The failure to report in place of one that names a key which exists. */
+  /**
+   * Returns the exception to report for a duplicate key error, possibly with a more descriptive
+   * message.
+   */
   InvalidRequestException explain(InvalidRequestException keyExists);
 
   /**

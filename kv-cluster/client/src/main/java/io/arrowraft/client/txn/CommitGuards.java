@@ -16,7 +16,7 @@ import java.util.function.Function;
  * own records, so it needs no cleanup. Confined to the client's loop.
  */
 record CommitGuards(FlushedWrites writes) {
-  /** Idempotent: all tasks use the same generation. */
+  /** Records guards. Idempotent, because all tasks use the same generation. */
   CompletableFuture<Void> record(List<Bytes> guards, Backoff backoff) {
     return writes.flush(
         guards.stream()
@@ -36,7 +36,7 @@ record CommitGuards(FlushedWrites writes) {
             .array());
   }
 
-  /** The fences of all recorded guards. */
+  /** Loads all recorded guards and converts them to fences. */
   CompletableFuture<Fences> load(Function<Bytes, CommitFence> decode, Backoff backoff) {
     KeyRange range = writes.state().guards();
     Fences fences = new Fences();

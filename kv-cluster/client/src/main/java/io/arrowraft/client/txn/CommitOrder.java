@@ -1,11 +1,12 @@
 package io.arrowraft.client.txn;
 
 /**
- * Choice of the commits that a commit is timed after, beyond those that its transaction has seen.
+ * Specifies which other commits a commit timestamp must follow, in addition to those that the
+ * transaction has read.
  */
 enum CommitOrder {
-  /** Those that were acknowledged before the transaction began. */
+  /** Follows all commits that were acknowledged before the transaction began. */
   AFTER_BEGIN,
-  /** Those that were acknowledged before the commit was called, too. */
+  /** Follows all commits that were acknowledged before {@code commit} was called. */
   AFTER_CALL
 }

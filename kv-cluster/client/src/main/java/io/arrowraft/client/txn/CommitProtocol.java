@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * State of a one-phase or asynchronous commit: what it asks the stores for beyond two phases, and
- * what came of it. From the moment a prewrite has left, the transaction may be committed without
- * another word from the client: a lost answer leaves the outcome open. Confined to the client's
- * loop.
+ * State of a one-phase or async commit: the extra fields sent with the prewrites, and the results
+ * that the stores returned. Once a prewrite has been sent, the transaction may commit without any
+ * further request from the client, so a lost response makes the outcome unknown. Confined to the
+ * client's event loop.
  */
 final class CommitProtocol {
   private final boolean onePhase;
@@ -35,13 +35,16 @@ final class CommitProtocol {
   private long minCommitTs;
 
   /**
-   * @param latest a timestamp above all commits that this one is to follow
-   * @param newest the newest commit timestamp that the fences permit
+   * Creates the protocol state for one commit.
+   *
+   * @param latest a timestamp greater than all commits that this commit must follow
+   * @param newest the highest commit timestamp that the fences allow
    */
   CommitProtocol(CommitModes modes, Writes writes, List<Bytes> locked, long latest, long newest) {
     long keyBytes = locked.stream().mapToLong(Bytes::length).sum();
     this.onePhase = modes.onePhase();
-    // A key that is only checked leaves no lock, so nobody could tell whether its check held.
+    // A check-only mutation leaves no lock, so async commit recovery could not determine whether
+    // the check passed.
     this.async =
         modes.async()
             && locked.size() == writes.mutations().size()
@@ -58,12 +61,12 @@ final class CommitProtocol {
                 .value());
   }
 
-  /** Whether it is worth asking. */
+  /** Returns whether a one-phase or async commit should be attempted. */
   static boolean isWanted(CommitModes modes, List<Bytes> locked) {
     return (modes.onePhase() || modes.async()) && !locked.isEmpty();
   }
 
-  /** Adds the wish to a prewrite. */
+  /** Adds the one-phase and async commit fields to a prewrite request. */
   void addTo(PrewriteRequest.Builder request, List<Mutation> batch) {
     request.setMinCommitTs(leastCommitTs).setMaxCommitTs(maxCommitTs);
     request.setTryOnePc(isOnePhase(batch));
@@ -77,12 +80,15 @@ final class CommitProtocol {
     }
   }
 
-  /** Regions may split between attempts: one phase is right only for all keys in one request. */
+  /**
+   * Returns whether a batch can use one-phase commit, which requires all keys in one request.
+   * Checked per attempt because regions may split.
+   */
   private boolean isOnePhase(List<Mutation> batch) {
     return onePhase && batch.size() == mutations;
   }
 
-  /** Takes note of the answer to a prewrite that locked its keys. */
+  /** Records the response to a successful prewrite. */
   void answered(List<Mutation> batch, PrewriteResponse response) {
     batch.forEach(mutation -> unanswered.remove(mutation.key()));
     if (response.getOnePcCommitTs() != 0) {
@@ -105,7 +111,10 @@ final class CommitProtocol {
     }
   }
 
-  /** When all prewrites have succeeded: whether they committed the transaction in one phase. */
+  /**
+   * Returns whether the prewrites committed the transaction in one phase. Valid after all prewrites
+   * have succeeded.
+   */
   boolean isCommitted() {
     return onePhaseTs != 0;
   }
@@ -119,15 +128,16 @@ final class CommitProtocol {
     return onePhaseTs != 0 ? onePhaseTs : minCommitTs;
   }
 
-  /** Whether a one-phase commit was asked for whose answer was lost. */
+  /** Returns whether the response to a one-phase commit request was lost. */
   boolean hasLostOnePhase() {
     return lostOnePhase;
   }
 
   /**
-   * Whether the transaction may have committed although a prewrite has failed. A repetition is
-   * refused for a key that the transaction writes only if no earlier attempt has got through: else
-   * the store finds the commit. Of a key that is merely checked nothing is left to find.
+   * Returns whether the transaction may have committed even though a prewrite failed. A store
+   * rejects a retry for a written key only if no earlier attempt succeeded, since it would
+   * otherwise find the commit record. A check-only key leaves no such record, so its rejection
+   * proves nothing.
    */
   boolean leavesOpen(Throwable failure) {
     Optional<Bytes> refused = Optional.empty();

@@ -1,10 +1,10 @@
 package io.arrowraft.client.txn;
 
 /**
- * Shape of the requests in which a transaction's writes travel.
+ * Size limits for the requests that carry a transaction's writes.
  *
- * @param batchBytesMax keys and values of one request
- * @param batchKeysMax keys of one request
+ * @param batchBytesMax maximum size of the keys and values in one request
+ * @param batchKeysMax maximum number of keys in one request
  */
 public record CommitShape(int batchBytesMax, int batchKeysMax) {
   public CommitShape {

@@ -12,17 +12,23 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Queue of this client's transactions that have lost a key to somebody else: running again all at
- * once, one of them would win and the others lose once more, some of them for as long as they have
- * time. A turn is a courtesy and no lock: who waited too long goes on without, and a turn that
- * lasts too long is over, since the caller's part of a run may never end. On the client's loop.
+ * Serializes the retries of this client's transactions that conflicted on the same key. If they all
+ * retried concurrently, one would win and the rest would conflict again, some of them until their
+ * deadline.
+ *
+ * <p>A turn is advisory and is not a lock. A transaction that waits too long proceeds without one,
+ * and a turn expires after a time limit because the caller's transaction body may never return.
+ * Confined to the client's event loop.
  */
 final class ContentionQueue {
   static final Duration LONGEST = Duration.ofSeconds(2);
 
   private final EventLoop loop;
 
-  /** Who waits behind the one whose turn it is, in order; keys without a turn are not in it. */
+  /**
+   * Waiters for each key, in arrival order. A key is present only while a transaction holds its
+   * turn.
+   */
   private final Map<Bytes, Deque<Waiter>> queues = new HashMap<>();
 
   ContentionQueue(EventLoop loop) {
@@ -31,7 +37,7 @@ final class ContentionQueue {
 
   private record Waiter(CompletableFuture<Optional<Turn>> turn, Timer patience) {}
 
-  /** One transaction's turn, until it is over. */
+  /** One transaction's turn to retry on a key. */
   final class Turn {
     private final Bytes key;
     private final Timer limit;
@@ -42,12 +48,12 @@ final class ContentionQueue {
       this.limit = loop.schedule(LONGEST, this::end);
     }
 
-    /** Whether it is for {@code other}, and goes on. */
+    /** Returns whether this turn is still active and is for the key {@code other}. */
     boolean isFor(Bytes other) {
       return !over && key.equals(other);
     }
 
-    /** Lets the next one run; of no effect when it is over. */
+    /** Passes the turn to the next waiter. Has no effect if the turn has already ended. */
     void end() {
       if (over) {
         return;
@@ -60,13 +66,14 @@ final class ContentionQueue {
         queues.remove(key);
       } else {
         next.patience.cancel();
-        // As a task: of many that have given up meanwhile, each ends its turn as soon as it has it.
+        // Use a task to avoid deep recursion: each cancelled waiter ends its turn as soon as it
+        // receives it.
         loop.execute(() -> next.turn.complete(Optional.of(new Turn(key))));
       }
     }
   }
 
-  /** The turn for a key, if nobody has it. */
+  /** Acquires the turn for a key if it is free. */
   Optional<Turn> takeFree(Bytes key) {
     return queues.putIfAbsent(key, new ArrayDeque<>()) == null
         ? Optional.of(new Turn(key))
@@ -74,9 +81,9 @@ final class ContentionQueue {
   }
 
   /**
-   * Waits for the turn of a key that somebody has.
+   * Waits for the turn of a key that another transaction holds.
    *
-   * @return nothing if it did not come within {@code patience}
+   * @return the turn, or empty if it was not granted within {@code patience}
    */
   CompletableFuture<Optional<Turn>> await(Bytes key, Duration patience) {
     Deque<Waiter> queue = queues.get(key);

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Removes all versions in a range, region by region, each through its region's log. Confined to the
- * client's loop.
+ * Deletes all versions in a range, one region at a time, through each region's Raft log. Confined
+ * to the client's event loop.
  */
 final class DestroyRange {
   private final RegionCalls calls;
@@ -31,9 +31,9 @@ final class DestroyRange {
   }
 
   /**
-   * Empties the first regions of what is left.
+   * Deletes the range in up to {@code regionsMax} regions, beginning at {@code start}.
    *
-   * @return where the next region begins; empty if the range is done
+   * @return the start key of the next region; empty if the whole range has been deleted
    */
   CompletableFuture<Optional<Bytes>> from(Bytes start, int regionsMax) {
     return calls
@@ -67,7 +67,10 @@ final class DestroyRange {
             });
   }
 
-  /** Regions that no key falls into, between bounds of raw data, are passed by. */
+  /**
+   * Continues after a region. Skips regions between raw key boundaries that contain no
+   * transactional key.
+   */
   private CompletableFuture<Optional<Bytes>> beyond(Region region, int regionsLeft) {
     Bytes next = KeySpace.TRANSACTIONAL.keyAt(region.endKey());
     if (!end.isEmpty() && next.compareTo(end) >= 0) {

@@ -20,13 +20,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * One attempt at a share of a distributed transaction's writes, in whichever process. Its writes
- * leave this client part by part, so the share may be larger than memory. What it has written
- * counts once {@link #finish} has succeeded; until then a later attempt may take the share over,
- * and after that every other attempt finds it done. Belongs to one thread at a time.
+ * One attempt to write a share (the write set of one task) of a distributed transaction. It may run
+ * in any process. Writes are sent one part at a time, so a share may be larger than memory. They
+ * become part of the transaction when {@link #finish} succeeds. Until then a later attempt may take
+ * over the share; afterwards all other attempts find it complete. Not thread-safe.
  */
 public final class DistributedShare {
-  /** So many bytes of keys are announced at a time. */
+  /** Maximum total size of the keys in one log entry. */
   private static final int KEY_BYTES_MAX = 1 << 20;
 
   private final Transactions transactions;
@@ -34,7 +34,7 @@ public final class DistributedShare {
   private final ShareLog log;
   private final long attempt;
 
-  // Of the loop.
+  // Accessed only on the event loop.
   private int next;
   private boolean finished;
   private final Set<Bytes> recordedGuards = new HashSet<>();
@@ -80,8 +80,8 @@ public final class DistributedShare {
   }
 
   /**
-   * Turns the writes of earlier attempts into none. Those that have not arrived yet will not take
-   * effect either: their keys are locked by then, in a greater generation.
+   * Undoes the writes of earlier attempts by overwriting them with locks. Their delayed writes also
+   * have no effect, because the keys are then locked with a higher generation.
    */
   private CompletableFuture<Void> undo(int index, int end) {
     if (index == end) {
@@ -102,7 +102,7 @@ public final class DistributedShare {
         .thenCompose(undone -> undo(index + 1, end));
   }
 
-  /** Later entries of the log write over earlier ones. */
+  /** Returns the generation for a log entry's writes. Later entries overwrite earlier ones. */
   private long generation(int index) {
     return DistributedState.generation(log.share(), index + 1);
   }
@@ -112,16 +112,17 @@ public final class DistributedShare {
   }
 
   /**
-   * Whether this share is whole already, so that nothing need be written: an earlier attempt had
-   * finished it.
+   * Returns whether the share is already complete, for example through an earlier attempt, so that
+   * nothing needs to be written.
    */
   public boolean isFinished() {
     return finished;
   }
 
   /**
-   * A buffer for some of the share's writes. It reads at the start timestamp of the transaction and
-   * sees its own writes, not those of other parts; tables write to it as to any transaction.
+   * Creates a buffer for some of the share's writes. It reads at the transaction's start timestamp
+   * and sees its own writes, but not those of other parts. Table operations accept it like any
+   * other transaction.
    */
   public Transaction part() {
     return Transaction.part(
@@ -129,13 +130,14 @@ public final class DistributedShare {
   }
 
   /**
-   * Sends the writes of a part to the stores, where nobody sees them before the transaction has
-   * committed. Parts go one after the other.
+   * Sends the writes of a part to the stores, where they remain invisible until the transaction
+   * commits. Parts are sent sequentially.
    *
-   * @param part one of {@link #part()}, which ends by this; its keys belong to no other part
-   * @return fails with {@link ErrorCode#SHARE_TAKEN_OVER} if a later attempt has begun, with {@link
-   *     io.arrowraft.client.error.TransactionAbortedException} if the transaction lost against
-   *     another one or was rolled back; then this attempt is over
+   * @param part a buffer from {@link #part()}, which cannot be used afterwards; its keys must not
+   *     be written by any other part
+   * @return a future that fails with {@link ErrorCode#SHARE_TAKEN_OVER} if a later attempt has
+   *     begun, or with {@link io.arrowraft.client.error.TransactionAbortedException} if the
+   *     transaction lost a conflict or was rolled back. In both cases this attempt cannot continue
    */
   public CompletableFuture<Void> prewrite(Transaction part) {
     List<Mutation> handedOver = part.handOver(new Timestamp(writes.state().startTs()));
@@ -150,7 +152,9 @@ public final class DistributedShare {
                     failure -> unlessOver(part.fences().explain(Async.cause(failure)))));
   }
 
-  /** Keys that other shares delete are left to the commit. */
+  /**
+   * Moves writes to keys that other shares delete into separate records, which the commit applies.
+   */
   private synchronized List<Mutation> withTakenKeysApart(List<Mutation> mutations) {
     List<Mutation> taken = mutations.stream().filter(each -> each.kind() == Kind.TAKE).toList();
     if (taken.isEmpty()) {
@@ -166,7 +170,10 @@ public final class DistributedShare {
     return apart;
   }
 
-  /** A key that exists may be one that a later attempt has written: then that is the failure. */
+  /**
+   * Checks whether a duplicate key error was caused by a later attempt's write, and if so reports
+   * the takeover instead.
+   */
   private CompletableFuture<Void> unlessOver(Throwable failure) {
     return isKeyExists(failure)
         ? step(0, backoff -> append(new ShareEntry(ShareEntry.Kind.KEYS, attempt), backoff))
@@ -218,8 +225,9 @@ public final class DistributedShare {
   }
 
   /**
-   * In its own generation a lock would undo what an earlier part wrote to the key. Locks therefore
-   * use the generation of the first log entry, which is lower than that of any change.
+   * Flushes a batch. A lock-only mutation in the batch's generation would undo what an earlier part
+   * wrote to the key. Locks therefore use the generation of the first log entry, which is lower
+   * than that of any change.
    */
   private CompletableFuture<Void> flush(List<Mutation> batch, int index, Backoff backoff) {
     Map<Boolean, List<Mutation>> byIsLock =
@@ -229,7 +237,10 @@ public final class DistributedShare {
         .thenCompose(changed -> writes.flush(byIsLock.get(true), generation(0), backoff));
   }
 
-  /** Where the entry lies; of no meaning if another attempt has finished. */
+  /**
+   * Appends a log entry and returns its index. The index is meaningless if another attempt has
+   * finished.
+   */
   private CompletableFuture<Integer> append(ShareEntry entry, Backoff backoff) {
     int here = next;
     return log.append(here, entry, backoff)
@@ -247,8 +258,8 @@ public final class DistributedShare {
   }
 
   /**
-   * Asked after the locks are in place: whoever changes a table's definition from now on waits for
-   * them to end.
+   * Validates the fences. Called after the locks are in place, so any later schema change waits for
+   * those locks to be resolved.
    */
   private CompletableFuture<Void> requireFences(Fences fences) {
     return fences.newestCommitTs() == Long.MAX_VALUE
@@ -264,9 +275,9 @@ public final class DistributedShare {
   }
 
   /**
-   * Says that the share is whole. From then on no other attempt changes it.
+   * Marks the share as complete. No other attempt can change it afterwards.
    *
-   * @return as {@link #prewrite}
+   * @return a future that fails in the same cases as {@link #prewrite}
    */
   public CompletableFuture<Void> finish() {
     return finish(List.of());
@@ -320,8 +331,8 @@ public final class DistributedShare {
    * because the next attempt undoes them too. Until then, however, they would make another task
    * fail with {@link ErrorCode#KEY_EXISTS} if the same rows have moved to it.
    *
-   * @return does nothing if the attempt has finished, was taken over, or failed for a reason that
-   *     would probably make the undo fail as well
+   * @return a future for the undo. Nothing is undone if the attempt has finished, was taken over,
+   *     or failed for a reason that would probably make the undo fail as well
    */
   public synchronized CompletableFuture<Void> abandon() {
     CompletableFuture<Void> undone =

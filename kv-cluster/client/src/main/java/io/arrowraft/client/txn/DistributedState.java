@@ -16,22 +16,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All that a process must know to take part in a distributed transaction, and the keys of the
- * transaction's own records.
+ * The state that a process needs to join a distributed transaction. Also defines the keys of the
+ * transaction's internal records.
  *
- * <p>Its bytes: a version byte, then the fields in order.
+ * <p>Encoded as a version byte followed by the fields in order.
  *
- * @param shares how many there are, numbered from 0
- * @param ranges in which the transaction writes
+ * @param shares number of shares (task write sets), which are numbered from 0
+ * @param ranges the key ranges that the transaction may write to
  */
 record DistributedState(long startTs, int shares, List<KeyRange> ranges) {
   private static final int VERSION = 1;
   private static final int RANGES_MAX = 1 << 16;
 
-  /** Greater numbers are those of writers that come when all shares have finished. */
+  /** Higher share numbers are reserved for writes made after all shares have finished. */
   private static final int SHARES_MAX = 1 << 30;
 
-  /** Beside the definitions of tables, where no table has its rows. */
+  /**
+   * Prefix of the internal records. It is in the metadata key range, so it cannot collide with
+   * table rows.
+   */
   private static final byte[] ROOT = "m/arrowraft/write/".getBytes(StandardCharsets.UTF_8);
 
   private static final byte PRIMARY = 'a';
@@ -57,39 +60,45 @@ record DistributedState(long startTs, int shares, List<KeyRange> ranges) {
     }
   }
 
-  /** The key whose commit decides. */
+  /** Returns the primary key, whose commit decides the transaction's outcome. */
   Bytes primary() {
     return key(PRIMARY, 0, 0);
   }
 
-  /** Is written, as a deletion, once a share is whole. */
+  /** Returns the marker key that is written, as a delete, when a share is complete. */
   Bytes finished(int share) {
     return key(FINISHED, share, 0);
   }
 
-  /** Is written, as a deletion, for the attempt that finished with an input of this digest. */
+  /**
+   * Returns the marker key that is written, as a delete, by the attempt that finished with this
+   * input digest.
+   */
   Bytes digest(int share, long digest) {
     byte[] prefix = key(DIGEST, share, 0).unsafeArray();
     return Bytes.wrap(
         ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(digest).array());
   }
 
-  /** An entry of a share's log. */
+  /** Returns the key of an entry in a share's log. */
   Bytes entry(int share, int index) {
     return key(LOG, share, index);
   }
 
-  /** Some of the {@link TakenKeys} of a share, of which there are as many records as are there. */
+  /**
+   * Returns the key of one of a share's {@link TakenKeys} records. Records are numbered
+   * consecutively; their count is not stored.
+   */
   Bytes taken(int share, int index) {
     return key(TAKEN, share, index);
   }
 
-  /** The keys of the {@link CommitGuards}. */
+  /** Returns the key range of the {@link CommitGuards}. */
   KeyRange guards() {
     return KeyRange.prefix(key(GUARD, 0, 0).unsafeArray());
   }
 
-  /** The transaction's own records. */
+  /** Returns the key range of all the transaction's internal records. */
   KeyRange records() {
     return KeyRange.prefix(
         ByteBuffer.allocate(ROOT.length + Long.BYTES).put(ROOT).putLong(startTs).array());
@@ -114,7 +123,7 @@ record DistributedState(long startTs, int shares, List<KeyRange> ranges) {
     return ((long) share << Integer.SIZE) | number;
   }
 
-  /** Of a write on behalf of a share after all have finished. */
+  /** Returns the generation of a write made on behalf of a share after all shares have finished. */
   static long closingGeneration(int share, int number) {
     return generation(SHARES_MAX + share, number);
   }

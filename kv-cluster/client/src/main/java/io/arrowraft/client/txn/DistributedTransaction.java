@@ -19,27 +19,30 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A transaction whose writes come from many processes and take effect at once: each process
- * prewrites shares of them, one process commits. The package's page says how it holds together.
+ * A transaction whose writes come from many processes and commit atomically. Each process prewrites
+ * one or more shares (task write sets), and one process commits. The package documentation
+ * describes the protocol.
  *
  * <pre>{@code
- * // the driver
- * DistributedTransaction all =
- *     client.await(client.beginDistributed(client.await(client.timestamp()), 2, ranges));
+ * // On the driver:
+ * Timestamp start = client.await(client.timestamp());
+ * DistributedTransaction all = client.await(client.beginDistributed(start, 2, ranges));
  * all.keepAlive();
  * send(all.state());
- * // a task, for share 0 or 1
+ *
+ * // In the task for share 0 (and likewise for share 1):
  * DistributedTransaction here = client.await(client.joinDistributed(state));
  * DistributedShare share = client.await(here.share(0, attempt));
  * Transaction part = share.part();
  * client.await(table.insertAll(part, rows));
  * client.await(share.prewrite(part));
  * client.await(share.finish());
- * // the driver, once all tasks have ended
+ *
+ * // On the driver, after all tasks have finished:
  * Timestamp committed = client.await(all.commit());
  * }</pre>
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class DistributedTransaction implements AutoCloseable {
   private final Transactions transactions;
@@ -49,7 +52,7 @@ public final class DistributedTransaction implements AutoCloseable {
   private final FlushedWrites writes;
   private final SecondPhase ends;
 
-  /** Of the loop; null while this process does not keep the transaction alive. */
+  /** Null unless this process is keeping the transaction alive. Accessed only on the event loop. */
   private LockHeartbeat heartbeat;
 
   private DistributedTransaction(
@@ -62,7 +65,10 @@ public final class DistributedTransaction implements AutoCloseable {
     this.ends = new SecondPhase(calls, shape, state.startTs());
   }
 
-  /** Locks the primary key, so that from the first share on others can tell how it stands. */
+  /**
+   * Begins the transaction by locking its primary key, so that its status can be checked as soon as
+   * any share writes.
+   */
   static CompletableFuture<DistributedTransaction> begin(
       Transactions transactions, CommitShape shape, DistributedState state) {
     return join(transactions, shape, state)
@@ -92,22 +98,23 @@ public final class DistributedTransaction implements AutoCloseable {
     return writes.flush(List.of(new Mutation(Kind.LOCK, state.primary(), Bytes.EMPTY)), 1, backoff);
   }
 
-  /** The start timestamp, at which it reads. */
+  /** Returns the start timestamp, at which the transaction reads. */
   public Timestamp timestamp() {
     return new Timestamp(state.startTs());
   }
 
-  /** What another process needs to take part, by {@code joinDistributed}. */
+  /** Returns the serialized state that other processes pass to {@code joinDistributed}. */
   public byte[] state() {
     return state.encode();
   }
 
   /**
-   * Begins an attempt at a share. It takes the place of all earlier ones that have not finished:
-   * what they wrote will not take effect.
+   * Begins an attempt to write a share. It supersedes all earlier unfinished attempts, whose writes
+   * will not take effect.
    *
-   * @param share from 0 on, below the number that the transaction was begun with
-   * @param attempt a number that no other attempt at the share has
+   * @param share zero-based share number, less than the share count that the transaction was begun
+   *     with
+   * @param attempt attempt number, unique among the attempts for this share
    */
   public CompletableFuture<DistributedShare> share(int share, long attempt) {
     state.requireShare(share);
@@ -139,9 +146,10 @@ public final class DistributedTransaction implements AutoCloseable {
   }
 
   /**
-   * Keeps the transaction's locks from expiring until this process commits it, rolls it back or
-   * closes it; one process must do so. If that one dies, the transaction is rolled back by whoever
-   * meets a lock after {@code LockTimes.managedTtl}.
+   * Starts heartbeats that keep the transaction's locks from expiring until this process commits,
+   * rolls back or closes it. One process must call this. If that process dies, the locks expire
+   * after {@code LockTimes.managedTtl}, and the next transaction that encounters one rolls this
+   * transaction back.
    */
   public void keepAlive() {
     calls
@@ -165,23 +173,32 @@ public final class DistributedTransaction implements AutoCloseable {
   }
 
   /**
-   * Makes the writes of all shares visible, all at once. Any process may call it, also again after
-   * a failure or the death of another one that has: if the transaction has committed, that is the
-   * result.
+   * Atomically makes the writes of all shares visible. Any process may call this, and the call may
+   * be repeated after a failure or after the committing process has died. If the transaction has
+   * already committed, the call returns its commit timestamp.
    *
-   * @return the commit timestamp. Fails with {@link ErrorCode#INVALID_ARGUMENT}, and has changed
-   *     nothing, while a share has not finished; with {@link ErrorCode#KEY_EXISTS} if a key is
-   *     there that was to be deleted ({@link Transaction#insertOnceDeleted}); with {@link
-   *     TransactionAbortedException} if the transaction was rolled back, or if a table that it
-   *     wrote to was dropped or replaced ({@link ErrorCode#SCHEMA_CHANGED}); with {@link
-   *     OutcomeUnknownException} if the answer to the deciding request was lost: call it again to
-   *     find out
+   * <p>The returned future fails with:
+   *
+   * <ul>
+   *   <li>{@link ErrorCode#INVALID_ARGUMENT} if a share has not finished; nothing is changed.
+   *   <li>{@link ErrorCode#KEY_EXISTS} if a key that was expected to be deleted still exists
+   *       ({@link Transaction#insertOnceDeleted}).
+   *   <li>{@link TransactionAbortedException} if the transaction was rolled back, or if a table
+   *       that it wrote to was dropped or replaced ({@link ErrorCode#SCHEMA_CHANGED}).
+   *   <li>{@link OutcomeUnknownException} if the response to the primary key's commit was lost.
+   *       Call this method again to learn the outcome.
+   * </ul>
+   *
+   * @return the commit timestamp
    */
   public CompletableFuture<Timestamp> commit() {
     return settleAndCommit().whenComplete((committed, failure) -> ended(Async.cause(failure)));
   }
 
-  /** Keys that change hands between shares may take longer than one operation. */
+  /**
+   * Writes the keys that move between shares, then commits. These are separate operations because
+   * the writes may exceed one operation timeout.
+   */
   private CompletableFuture<Timestamp> settleAndCommit() {
     List<Integer> unsettled = new ArrayList<>();
     return calls
@@ -196,7 +213,9 @@ public final class DistributedTransaction implements AutoCloseable {
                         .thenCompose(settled -> settleAndCommit()));
   }
 
-  /** Unless the transaction is over it stays alive: a commit may be tried again. */
+  /**
+   * Stops the heartbeat only if the outcome is final. Otherwise the commit may still be retried.
+   */
   private void ended(Throwable failure) {
     if (failure == null || failure instanceof TransactionAbortedException) {
       close();
@@ -207,9 +226,9 @@ public final class DistributedTransaction implements AutoCloseable {
   }
 
   /**
-   * Commits, or finds that some shares are to be settled before.
+   * Commits, or returns empty if the {@link TakenKeys} of some shares must be written first.
    *
-   * @param unsettled is told which
+   * @param unsettled receives the numbers of those shares
    */
   private CompletableFuture<Optional<Timestamp>> commit(
       TransactionStatus status, List<Integer> unsettled, Backoff backoff) {
@@ -246,7 +265,10 @@ public final class DistributedTransaction implements AutoCloseable {
                     : CompletableFuture.failedFuture(failure));
   }
 
-  /** An earlier commit call may still be in flight, so only a rollback makes the failure final. */
+  /**
+   * Rolls the transaction back. An earlier commit call may still be in flight, so only a rollback
+   * makes the failure final.
+   */
   private CompletableFuture<Timestamp> abort(TransactionAbortedException reason, Backoff backoff) {
     return ends.rollBackAll(List.of(state.primary()), backoff)
         .thenCompose(rolledBack -> sweep(0))
@@ -261,7 +283,7 @@ public final class DistributedTransaction implements AutoCloseable {
                                 : CompletableFuture.failedFuture(failure)));
   }
 
-  /** The shares that have {@link TakenKeys}, once all have finished. */
+  /** Verifies that all shares have finished, and returns those that have {@link TakenKeys}. */
   private CompletableFuture<List<Integer>> requireFinished(Backoff backoff) {
     List<Bytes> wanted = new ArrayList<>();
     for (int share = 0; share < state.shares(); share++) {
@@ -293,7 +315,10 @@ public final class DistributedTransaction implements AutoCloseable {
             });
   }
 
-  /** Ends the locks in the background; whoever meets one before that does so himself. */
+  /**
+   * Resolves the locks in the background. A transaction that encounters one earlier resolves it
+   * itself.
+   */
   private CompletableFuture<Timestamp> sweep(long commitTs) {
     List<KeyRange> ranges = new ArrayList<>(state.ranges());
     ranges.add(state.records());
@@ -307,9 +332,11 @@ public final class DistributedTransaction implements AutoCloseable {
   }
 
   /**
-   * Makes sure that none of the writes ever takes effect, whoever still sends some.
+   * Rolls back the transaction. None of its writes will take effect, including those still being
+   * sent.
    *
-   * @return fails with {@link TransactionAbortedException} if the transaction has committed
+   * @return a future that fails with {@link TransactionAbortedException} if the transaction has
+   *     already committed
    */
   public CompletableFuture<Void> rollback() {
     close();
@@ -321,13 +348,13 @@ public final class DistributedTransaction implements AutoCloseable {
                 .thenApply(started -> null));
   }
 
-  /** Keeps the transaction alive no longer. It neither commits nor rolls back. Idempotent. */
+  /** Stops keeping the transaction alive, without committing it or rolling it back. Idempotent. */
   @Override
   public void close() {
     calls.loop().run(this::stop);
   }
 
-  /** On the loop. */
+  /** Stops the heartbeat. Must be called on the event loop. */
   void stop() {
     if (heartbeat != null) {
       heartbeat.stop();

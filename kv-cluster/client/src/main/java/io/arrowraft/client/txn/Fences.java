@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The fences of one transaction, in the order in which it met their subjects. */
+/** The commit fences of one transaction, keyed by subject, in the order of first use. */
 final class Fences {
   private final Map<Object, CommitFence> bySubject = new LinkedHashMap<>();
 
@@ -17,7 +17,7 @@ final class Fences {
     return type.cast(bySubject.computeIfAbsent(subject, absent -> make.get()));
   }
 
-  /** The newest commit timestamp that all permit. */
+  /** Returns the highest commit timestamp that all fences allow. */
   synchronized long newestCommitTs() {
     long newest = Long.MAX_VALUE;
     for (CommitFence fence : bySubject.values()) {
@@ -30,12 +30,15 @@ final class Fences {
     bySubject.values().forEach(CommitFence::beforeCommit);
   }
 
-  /** Makes sure that all hold at {@code ts}; fails if one does not. */
+  /**
+   * Ensures that all fences allow {@code ts}, extending them if necessary. Fails if one cannot be
+   * extended.
+   */
   CompletableFuture<Void> permit(long ts) {
     return ts <= newestCommitTs() ? CompletableFuture.completedFuture(null) : extend(ts);
   }
 
-  /** Asks all that do not permit {@code commitTs}. */
+  /** Extends every fence that does not yet allow {@code commitTs}. */
   synchronized CompletableFuture<Void> extend(long commitTs) {
     return CompletableFuture.allOf(
         bySubject.values().stream()
@@ -44,7 +47,7 @@ final class Fences {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** The failure to report for one of a commit. */
+  /** Lets the fences add detail to a duplicate key error. Other failures are returned unchanged. */
   synchronized Throwable explain(Throwable failure) {
     Throwable explained = failure;
     if (failure instanceof InvalidRequestException refused

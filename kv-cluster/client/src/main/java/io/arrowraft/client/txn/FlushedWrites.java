@@ -17,9 +17,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes of a distributed transaction that lie in the stores under its locks. They carry a
- * generation: of two writes to a key the one of the greater generation stays, whichever arrives
- * last, and of two that are equal the first. Confined to the client's loop.
+ * Sends and reads the uncommitted writes of a distributed transaction, which the stores keep in its
+ * locks. Each write has a generation. Of two writes to the same key, the higher generation wins
+ * regardless of arrival order; with equal generations, the first to arrive wins. Confined to the
+ * client's event loop.
  */
 record FlushedWrites(
     RegionCalls calls,
@@ -29,8 +30,10 @@ record FlushedWrites(
     TransactionAge age) {
 
   /**
-   * @param mutations in key order
-   * @param generation from 1 on
+   * Prewrites mutations with the given generation.
+   *
+   * @param mutations the mutations, in key order
+   * @param generation at least 1
    */
   CompletableFuture<Void> flush(List<Mutation> mutations, long generation, Backoff backoff) {
     return new PrewritePhase(
@@ -64,7 +67,10 @@ record FlushedWrites(
         .thenApply(outcome -> outcome.map(FlushResponse::getErrorsList));
   }
 
-  /** What lies under the keys that are locked: a value, or an empty one for a deletion. */
+  /**
+   * Reads the uncommitted values of those keys that the transaction has locked. A delete yields an
+   * empty value.
+   */
   CompletableFuture<Map<Bytes, Bytes>> read(List<Bytes> keys, Backoff backoff) {
     Map<Bytes, Bytes> found = new TreeMap<>();
     return calls

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the versions that reads at a timestamp need from being collected, as long as it is open and
- * the placement driver is reached: for reads that take longer than versions live. If its process
- * dies, the claim expires by itself.
+ * A service safe point that protects the versions visible at a timestamp from garbage collection,
+ * for reads that outlast the GC lifetime. It is effective while it is open and the placement driver
+ * is reachable. If its process dies, it expires automatically.
  */
 public final class GcBarrier implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GcBarrier.class);
@@ -28,7 +28,7 @@ public final class GcBarrier implements AutoCloseable {
   private final Duration timeToLive;
   private volatile boolean lost;
 
-  // Of the loop.
+  // Accessed only on the event loop.
   private Timer next = () -> {};
   private Timer last = () -> {};
   private boolean closed;
@@ -43,14 +43,14 @@ public final class GcBarrier implements AutoCloseable {
   }
 
   /**
-   * Takes a hold.
+   * Registers a service safe point and starts renewing it.
    *
-   * @param loop on which it is renewed
-   * @param service names the claim; one of the same name takes its place
-   * @param timeToLive of the claim, if it is not renewed; at least some seconds
-   * @param atMost when it is let go of if nobody closes it
-   * @return fails with {@link ErrorCode#TIMESTAMP_TOO_OLD} if garbage collection has begun to pass
-   *     the timestamp
+   * @param loop the event loop that runs the renewals
+   * @param service name of the service safe point; a later one with the same name replaces it
+   * @param timeToLive how long the service safe point lasts without renewal; at least 3 seconds
+   * @param atMost time after which the barrier is released even if it has not been closed
+   * @return the barrier; fails with {@link ErrorCode#TIMESTAMP_TOO_OLD} if garbage collection has
+   *     already started to pass the timestamp
    */
   public static CompletableFuture<GcBarrier> take(
       PdClient pd,
@@ -84,12 +84,15 @@ public final class GcBarrier implements AutoCloseable {
             });
   }
 
-  /** The timestamp that may be read at. */
+  /** Returns the protected read timestamp. */
   public Timestamp timestamp() {
     return at;
   }
 
-  /** Whether garbage collection may have passed, because the claim was not renewed. */
+  /**
+   * Returns whether garbage collection may have passed the timestamp because the service safe point
+   * was not renewed.
+   */
   public boolean isLost() {
     return lost;
   }
@@ -132,7 +135,7 @@ public final class GcBarrier implements AutoCloseable {
             });
   }
 
-  /** Lets go. */
+  /** Releases the service safe point. */
   @Override
   public void close() {
     loop.execute(

@@ -13,11 +13,14 @@ import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.proto.kvrpcpb.WriteConflict;
 import java.util.stream.Collectors;
 
-/** Translation of a key's error into what it means for its transaction. */
+/** Translates the key errors returned by stores into client exceptions. */
 final class KeyErrors {
   private KeyErrors() {}
 
-  /** The failure to report for an error that is not resolved by waiting or by a new timestamp. */
+  /**
+   * Returns the exception for a key error that cannot be resolved by waiting or by using a new
+   * timestamp.
+   */
   static ArrowraftException failure(KeyError error, long startTs) {
     if (error.hasConflict()) {
       WriteConflict conflict = error.getConflict();
@@ -77,7 +80,10 @@ final class KeyErrors {
         "transaction " + startTs + " cannot commit: " + describe(error));
   }
 
-  /** The failure of a transaction that meets the lock of one that began after it. */
+  /**
+   * Returns the write conflict reported when a transaction encounters the lock of a newer
+   * transaction.
+   */
   static TransactionAbortedException lostTo(LockInfo lock, long startTs) {
     return new TransactionAbortedException(
         ErrorCode.WRITE_CONFLICT,

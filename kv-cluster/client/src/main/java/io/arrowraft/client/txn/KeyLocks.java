@@ -28,14 +28,15 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The locks that a pessimistic transaction holds. A statement locks all its keys as of one
- * timestamp, or none; where it meets a newer version it takes a newer timestamp and locks all of
- * them once more.
+ * Acquires and tracks the locks of a pessimistic transaction. A statement locks either all its keys
+ * at one timestamp or none. If it encounters a newer version, it fetches a new timestamp and locks
+ * all its keys again.
  *
- * <p>A key is locked once. To lock it again would hide that the lock was lost in between, and with
- * it that others have changed what was read under it: a missing lock makes the commit fail.
+ * <p>A key that is already held is never locked again. Relocking would hide that the lock was lost
+ * in between and that another transaction may have changed the value read under it. Instead, a lost
+ * lock makes the commit fail.
  *
- * <p>Confined to the client's loop.
+ * <p>Confined to the client's event loop.
  */
 final class KeyLocks {
   private final Transactions transactions;
@@ -50,10 +51,16 @@ final class KeyLocks {
   private long forUpdateTs;
   private int statements;
 
-  /** Nobody wants locks any more: a statement that still gets some gives them up. */
+  /**
+   * Set once the locks have been released. A statement that acquires locks afterwards releases them
+   * again.
+   */
   private boolean over;
 
-  /** What a statement wants of its keys. */
+  /**
+   * What a statement does with its keys: lock them, lock and read them, or lock them and require
+   * that they do not exist.
+   */
   enum Wish {
     LOCK,
     LOCK_AND_READ,
@@ -68,39 +75,42 @@ final class KeyLocks {
     this.startTs = startTs;
   }
 
-  /** Keys that are locked, in order. */
+  /** Returns the locked keys, in order. */
   SortedSet<Bytes> held() {
     return held;
   }
 
-  /** The key that the locks name; null while there are none. */
+  /** Returns the primary key that the locks refer to, or null if no key has been locked. */
   Bytes primary() {
     return primary;
   }
 
-  /** How many statements have locked keys, each as of a moment of its own. */
+  /** Returns the number of statements that have locked keys, each at a different timestamp. */
   int statements() {
     return statements;
   }
 
-  /** The newest timestamp at which a key was locked. */
+  /** Returns the highest timestamp at which a key was locked. */
   long forUpdateTs() {
     return forUpdateTs;
   }
 
   /**
-   * Locks keys, waiting for those who hold them. Statements come one after the other: the first one
-   * decides the primary.
+   * Locks keys, waiting for their current holders. Statements run sequentially, and the first one
+   * determines the primary key.
    *
-   * @return the values as of the lock, where they exist and were asked for; fails, with nothing
-   *     locked anew, like a commit that loses
+   * @return the values at the time of locking, if they were requested and exist. On failure, no new
+   *     locks are retained and the errors are the same as for a conflicting commit
    */
   CompletableFuture<SortedMap<Bytes, Bytes>> lock(
       SortedSet<Bytes> keys, Wish wish, Backoff backoff) {
     return new Statement(keys, wish, backoff).run();
   }
 
-  /** No heartbeats any more: the locks are given up, or the commit looks after them. */
+  /**
+   * Stops the heartbeat, because the locks are being released or the commit takes over renewing
+   * them.
+   */
   void stopHeartbeat() {
     if (heartbeat != null) {
       heartbeat.stop();
@@ -108,7 +118,10 @@ final class KeyLocks {
     }
   }
 
-  /** Gives up all locks, in the background, and those that a statement still gets, later. */
+  /**
+   * Releases all locks in the background. Locks that a running statement still acquires are
+   * released when it completes.
+   */
   CompletableFuture<Void> releaseAll() {
     stopHeartbeat();
     if (held.isEmpty() || over) {
@@ -119,7 +132,10 @@ final class KeyLocks {
     return release(new TreeSet<>(held), forUpdateTs);
   }
 
-  /** A later statement may have locked the keys by the time this arrives: those locks stay. */
+  /**
+   * Releases locks taken up to {@code upTo}. A later statement may relock the keys before the
+   * request arrives; its locks are kept.
+   */
   private CompletableFuture<Void> release(SortedSet<Bytes> keys, long upTo) {
     return transactions
         .background()
@@ -138,7 +154,10 @@ final class KeyLocks {
     transactions.keptAlive().add(this);
   }
 
-  /** Keys that are locked as of one timestamp, beside those that are locked already. */
+  /**
+   * One statement, which locks a set of keys at a single timestamp. Keys that are already held are
+   * handled separately.
+   */
   private final class Statement {
     private final SortedSet<Bytes> keys = new TreeSet<>();
     private final SortedSet<Bytes> again = new TreeSet<>();
@@ -169,13 +188,16 @@ final class KeyLocks {
                               }));
     }
 
-    /** What is newest under a lock is what was newest when it was taken. */
+    /**
+     * Reads the keys that are already locked. Their latest values cannot have changed since they
+     * were locked.
+     */
     private CompletableFuture<SortedMap<Bytes, Bytes>> readAgain() {
       SortedMap<Bytes, Bytes> known = new TreeMap<>();
       if (again.isEmpty() || wish == Wish.LOCK) {
         return CompletableFuture.completedFuture(known);
       }
-      // As much of a statement as any other: only the commit tells whether the locks still held.
+      // Count this as a statement too: only the commit verifies that the locks were still held.
       statements++;
       return calls
           .timestamp(backoff)
@@ -223,7 +245,7 @@ final class KeyLocks {
       }
     }
 
-    /** Some of the keys may be locked; those of earlier statements stay so. */
+    /** Releases any locks that this statement acquired. Locks from earlier statements are kept. */
     private void giveUp() {
       if (readTs != 0) {
         release(keys, readTs);
@@ -267,7 +289,7 @@ final class KeyLocks {
         return CompletableFuture.failedFuture(finished());
       }
       if (conflict != null) {
-        return CompletableFuture.completedFuture(List.of()); // all of it comes again
+        return CompletableFuture.completedFuture(List.of()); // the whole statement is retried
       }
       return calls
           .send(

@@ -21,14 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits or rolls back locks that were met, all of one transaction whose fate is known. Confined
- * to the client's loop.
+ * Commits or rolls back encountered locks that belong to one transaction with a known outcome.
+ * Confined to the client's event loop.
  */
 final class LockCleanup {
-  /** From so many keys on, all locks of a transaction in a region are resolved at once. */
+  /**
+   * Transaction size, in keys, from which all its locks in a region are resolved with one request.
+   */
   private static final long WHOLE_REGION_KEYS = 16;
 
-  /** Beyond so many regions in the background, locks are left to the next who meets them. */
+  /**
+   * Maximum number of regions cleaned in the background. Further locks are left for later
+   * transactions to resolve.
+   */
   private static final int BACKGROUND_REGIONS_MAX = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger(LockCleanup.class);
@@ -42,12 +47,15 @@ final class LockCleanup {
     this.calls = calls;
   }
 
-  /** Complete when the locks are gone. */
+  /** Resolves the locks. The future completes when they have been removed. */
   CompletableFuture<Void> now(List<LockInfo> locks, TransactionStatus.Final fate, Backoff backoff) {
     return byRegion(locks, (batch, branch) -> resolve(batch, fate, branch), backoff);
   }
 
-  /** Sees to the locks while the caller goes on. If it fails, the next who meets them does. */
+  /**
+   * Resolves the locks in the background. If this fails, the next transaction that encounters them
+   * resolves them.
+   */
   void later(List<LockInfo> locks, TransactionStatus.Final fate) {
     calls
         .background(

@@ -9,9 +9,12 @@ import io.arrowraft.proto.kvrpcpb.TxnHeartBeatRequest;
 import io.arrowraft.runtime.Timer;
 import java.time.Duration;
 
-/** Keeps the primary lock from expiring while the commit goes on. Confined to the client's loop. */
+/**
+ * Periodically extends the TTL of a transaction's primary lock. Confined to the client's event
+ * loop.
+ */
 final class LockHeartbeat {
-  /** A commit ends by its own deadline. */
+  /** No age limit; a commit is limited by its own deadline. */
   private static final Duration FOR_EVER = Duration.ofSeconds(Long.MAX_VALUE);
 
   /** After a failed heartbeat the lock is about to expire, so the next one follows sooner. */
@@ -28,8 +31,10 @@ final class LockHeartbeat {
   private boolean stopped;
 
   /**
-   * @param interval between beats
-   * @param ttl how long the lock shall live from each beat on
+   * Creates a heartbeat.
+   *
+   * @param interval time between heartbeats
+   * @param ttl lifetime of the lock, measured from each heartbeat
    */
   LockHeartbeat(
       RegionCalls calls,
@@ -51,7 +56,9 @@ final class LockHeartbeat {
   }
 
   /**
-   * @param ageMax the transaction's age from which on it is no longer kept alive
+   * Starts sending heartbeats.
+   *
+   * @param ageMax transaction age after which heartbeats stop
    */
   void start(Duration ageMax) {
     this.ageMax = ageMax;
@@ -76,8 +83,8 @@ final class LockHeartbeat {
                     TxnRequests.heartbeat(
                         context ->
                             TxnHeartBeatRequest.newBuilder()
-                                // Overloaded stores still admit it, so the locks outlive the
-                                // overload.
+                                // Overloaded stores still admit high-priority requests, so the
+                                // locks survive an overload.
                                 .setContext(context.toBuilder().setPriority(CommandPri.High))
                                 .setPrimaryLock(Wire.of(primary))
                                 .setStartVersion(startTs)
@@ -88,8 +95,9 @@ final class LockHeartbeat {
   }
 
   /**
-   * A lock that is not there does not end the beats: its prewrite may be on its way to a slow store
-   * while others hold the transaction's locks already. The commit's own end does.
+   * Schedules the next heartbeat, even if the lock was not found: the primary's prewrite may still
+   * be in flight to a slow store while other stores already hold the transaction's locks.
+   * Heartbeats stop when the commit finishes.
    */
   private void beaten(boolean answered) {
     if (!stopped) {

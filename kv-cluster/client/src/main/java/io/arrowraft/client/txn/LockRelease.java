@@ -15,12 +15,14 @@ import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Gives up pessimistic locks, of this client or of one that has ended. */
+/** Releases pessimistic locks, either this client's or those left by a finished transaction. */
 final class LockRelease {
   private LockRelease() {}
 
   /**
-   * @param forUpdateTs locks taken later stay
+   * Releases a transaction's pessimistic locks on the given keys.
+   *
+   * @param forUpdateTs locks acquired after this timestamp are kept
    */
   static CompletableFuture<Void> release(
       RegionCalls calls, SortedSet<Bytes> keys, long startTs, long forUpdateTs, Backoff backoff) {
@@ -54,7 +56,7 @@ final class LockRelease {
         backoff);
   }
 
-  /** How keys alone are cut into batches. */
+  /** Returns the batch shape for requests that carry only keys. */
   static BatchShape<Bytes> shape(Limits limits) {
     return new BatchShape<>(
         KeySpace.TRANSACTIONAL,

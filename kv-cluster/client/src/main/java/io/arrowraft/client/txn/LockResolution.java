@@ -1,10 +1,11 @@
 package io.arrowraft.client.txn;
 
 /**
- * Result of resolving the locks that stood in the way.
+ * The result of resolving the locks that blocked a request.
  *
- * @param passable whose locks are still there and do not stop a read at the caller's timestamp
- * @param alive the owners that must be waited for, described; empty if there is none
+ * @param passable transactions whose locks remain but do not block a read at the caller's timestamp
+ * @param alive description of the live lock owners that the caller must wait for; empty if there
+ *     are none
  */
 record LockResolution(PassableLocks passable, String alive) {
   static final LockResolution CLEARED = passing(PassableLocks.NONE);

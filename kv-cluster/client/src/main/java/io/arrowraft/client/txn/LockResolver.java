@@ -22,14 +22,16 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Clears locks that other transactions have left: asks their primary keys how they ended and ends
- * the locks likewise. A transaction whose lock has not expired is left alone, but a reader pushes
- * it past its own timestamp. Nor does a reader wait for the many locks of a large transaction that
- * has ended: it passes them, and they are cleared behind it. Confined to the client's loop.
+ * Resolves locks left by other transactions: checks the status of each transaction's primary key
+ * and commits or rolls back its locks accordingly. A transaction whose lock has not expired is not
+ * rolled back, but a reader pushes its minimum commit timestamp above the read timestamp. A reader
+ * also does not wait for the locks of a large finished transaction; it bypasses them while they are
+ * resolved in the background. Confined to the client's event loop.
  */
 public final class LockResolver {
   /**
-   * From so many keys on, to clear a transaction's locks takes longer than a reader should wait.
+   * Transaction size, in keys, from which resolving its locks takes longer than a reader should
+   * wait.
    */
   private static final long LARGE_TRANSACTION_KEYS = 1024;
 
@@ -56,10 +58,11 @@ public final class LockResolver {
   }
 
   /**
-   * For a reader: clears or pushes what can be, waits if an owner must be waited for.
+   * Resolves or pushes the locks that blocked a read, and backs off if it must wait for a live
+   * transaction.
    *
-   * @param passed what the request that met the locks was to pass
-   * @return what else the reader may pass from now on
+   * @param passed the locks that the blocked request was already allowed to bypass
+   * @return the additional locks that the reader may bypass from now on
    */
   public CompletableFuture<PassableLocks> clearForRead(
       List<LockInfo> locks, long readTs, PassableLocks passed, Backoff backoff) {
@@ -75,7 +78,9 @@ public final class LockResolver {
             });
   }
 
-  /** For a writer: clears what can be, waits if an owner must be waited for. */
+  /**
+   * Resolves the locks that blocked a write, and backs off if it must wait for a live transaction.
+   */
   CompletableFuture<Void> clearForWrite(List<LockInfo> locks, Backoff backoff) {
     return resolve(locks, 0, PassableLocks.NONE, backoff)
         .thenCompose(
@@ -86,7 +91,9 @@ public final class LockResolver {
   }
 
   /**
-   * @param callerTs 0 for a writer
+   * Resolves locks, one owning transaction at a time.
+   *
+   * @param callerTs the read timestamp, or 0 for a writer
    */
   private CompletableFuture<LockResolution> resolve(
       List<LockInfo> locks, long callerTs, PassableLocks passed, Backoff backoff) {
@@ -103,7 +110,7 @@ public final class LockResolver {
     return all;
   }
 
-  /** Locks of one transaction and kind. */
+  /** Groups locks by transaction and lock type. */
   private record Owned(long startTs, boolean pessimistic) {
     static Owned of(LockInfo lock) {
       return new Owned(lock.getLockVersion(), isPessimistic(lock));
@@ -122,7 +129,7 @@ public final class LockResolver {
             status -> {
               boolean over = status instanceof TransactionStatus.Final;
               if (isPessimistic(lock) && (over || status instanceof TransactionStatus.Unlocked)) {
-                // It was never prewritten here.
+                // The key was never prewritten, so only the pessimistic lock needs to be released.
                 return unlock(locks, backoff).thenApply(gone -> LockResolution.CLEARED);
               }
               if (status instanceof TransactionStatus.Final fate) {
@@ -143,7 +150,8 @@ public final class LockResolver {
       Backoff backoff) {
     long startTs = locks.get(0).getLockVersion();
     boolean large = locks.get(0).getTxnSize() >= LARGE_TRANSACTION_KEYS;
-    // A store reads through no lock for who asks when a version was committed.
+    // If an already passable lock blocks again, resolve it now: stores do not read through locks
+    // for requests that need commit timestamps.
     if (callerTs == 0 || !large || passed.contains(startTs)) {
       return cleanup.now(locks, fate, backoff).thenApply(gone -> LockResolution.CLEARED);
     }
@@ -174,19 +182,22 @@ public final class LockResolver {
   }
 
   /**
-   * How a transaction stands; ends it if its primary key holds no lock of it that lives. Only for
-   * who knows that it takes no locks any more.
+   * Returns a transaction's status, rolling it back if its primary key has no live lock. The caller
+   * must know that the transaction will acquire no more locks.
    */
   CompletableFuture<TransactionStatus> endOf(Bytes primary, long startTs, Backoff backoff) {
     return status(primaryLock(primary, startTs, 0), 0, backoff);
   }
 
-  /** How a transaction stands, without ending it for want of a lock. */
+  /** Returns a transaction's status, without rolling it back if its primary lock is missing. */
   CompletableFuture<TransactionStatus> statusOf(Bytes primary, long startTs, Backoff backoff) {
     return status(primaryLock(primary, startTs, Long.MAX_VALUE), 0, backoff);
   }
 
-  /** How a transaction stands, as its primary key says, whose lock stays however old it is. */
+  /**
+   * Returns a transaction's status from its primary key, without rolling back the primary lock even
+   * if it has expired.
+   */
   CompletableFuture<TransactionStatus> look(Bytes primary, long startTs, Backoff backoff) {
     LockInfo lock = primaryLock(primary, startTs, Long.MAX_VALUE);
     return ask(lock, 0, startTs, false, backoff).thenApply(response -> interpret(lock, response));
@@ -223,7 +234,10 @@ public final class LockResolver {
             });
   }
 
-  /** What the primary's answer means; if its commit is asynchronous, its secondaries may know. */
+  /**
+   * Interprets the status of the primary key. For an expired async commit, the secondary locks
+   * determine the outcome.
+   */
   private CompletableFuture<TransactionStatus> settle(
       LockInfo lock, long callerTs, long now, CheckTxnStatusResponse response, Backoff backoff) {
     LockInfo primary = response.getLockInfo();
@@ -232,7 +246,8 @@ public final class LockResolver {
       return CompletableFuture.completedFuture(interpret(lock, response));
     }
     if (!expired) {
-      // The store does not push such a lock, but it may be late enough as it is.
+      // Stores do not push async commit locks, but the minimum commit timestamp may already exceed
+      // the read timestamp.
       boolean later = callerTs != 0 && Long.compareUnsigned(primary.getMinCommitTs(), callerTs) > 0;
       return CompletableFuture.completedFuture(new TransactionStatus.Alive(later));
     }
@@ -262,7 +277,8 @@ public final class LockResolver {
                     .setLockTs(lock.getLockVersion())
                     .setCallerStartTs(callerTs)
                     .setCurrentTs(now)
-                    // Before this lock has expired its primary may merely not have arrived yet.
+                    // Until this lock expires, a missing primary lock may just mean that its
+                    // prewrite has not arrived yet.
                     .setRollbackIfNotExist(
                         Timestamps.isExpired(lock.getLockVersion(), lock.getLockTtl(), now))
                     .setVerifyIsPrimary(true)
@@ -273,12 +289,14 @@ public final class LockResolver {
   }
 
   /**
-   * @param lock that was met
-   * @param response of its primary
+   * Converts a status response into a transaction status.
+   *
+   * @param lock the lock that was encountered
+   * @param response the status of its primary key
    */
   static TransactionStatus interpret(LockInfo lock, CheckTxnStatusResponse response) {
     if (response.getError().hasPrimaryMismatch() && isPessimistic(lock)) {
-      // The transaction has chosen another primary since and will not look at this lock again.
+      // The transaction has since chosen another primary key and has abandoned this lock.
       return new TransactionStatus.Unlocked();
     }
     if (response.hasError()) {
@@ -297,7 +315,7 @@ public final class LockResolver {
     };
   }
 
-  /** For tests: how a transaction ended, if that is remembered. */
+  /** Returns the cached outcome of a transaction, if any. For tests. */
   Optional<TransactionStatus.Final> remembered(long startTs) {
     return Optional.ofNullable(ended.get(startTs));
   }

@@ -17,10 +17,10 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Ends all locks of a transaction whose fate is known, some regions at a time and without a list of
- * their keys. Confined to the client's loop.
+ * Resolves all locks of a transaction with a known outcome, several regions at a time and without a
+ * list of its keys. Confined to the client's event loop.
  *
- * @param commitTs 0 if it was rolled back
+ * @param commitTs the commit timestamp, or 0 if the transaction was rolled back
  */
 record LockSweep(RegionCalls calls, long startTs, long commitTs) {
   private static final int REGIONS_AT_A_TIME = 16;
@@ -41,7 +41,10 @@ record LockSweep(RegionCalls calls, long startTs, long commitTs) {
         });
   }
 
-  /** Cuts a range where regions begin now; they may have split by the time it is their turn. */
+  /**
+   * Splits a range at the current region boundaries. A region may split again before its part is
+   * processed.
+   */
   private CompletableFuture<Void> divide(KeyRange range, Queue<KeyRange> waiting) {
     return calls
         .regionStarts(KeySpace.TRANSACTIONAL, range.start(), range.end(), newBackoff())
@@ -63,7 +66,7 @@ record LockSweep(RegionCalls calls, long startTs, long commitTs) {
         : from(range.start(), range.end()).thenCompose(done -> next(waiting));
   }
 
-  /** Each region has the time of an operation to itself. */
+  /** Returns a new backoff, so that each region gets a full operation timeout. */
   private Backoff newBackoff() {
     return calls.batchBackoff(calls.options().timeouts().operation());
   }

@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** A scan of the snapshot with the transaction's own writes laid over it. */
+/** Scans a snapshot and overlays the transaction's buffered writes on the result. */
 final class MergedScan {
   private final SnapshotReads reads;
   private final TreeMap<Bytes, Mutation> own;
@@ -22,7 +22,9 @@ final class MergedScan {
   private final List<KeyValue> merged = new ArrayList<>();
 
   /**
-   * @param own writes within the range
+   * Creates a scan.
+   *
+   * @param own the buffered writes within the scan range
    */
   MergedScan(SnapshotReads reads, SortedMap<Bytes, Mutation> own, int limit, Backoff backoff) {
     this.reads = reads;
@@ -48,7 +50,10 @@ final class MergedScan {
             });
   }
 
-  /** Adds a page and what the transaction wrote in its range; says where it had to stop. */
+  /**
+   * Merges a page with the buffered writes in its key range. Returns the continuation key if the
+   * limit was reached.
+   */
   private Optional<Bytes> merge(ScanRange range, ScanPage page) {
     TreeMap<Bytes, Bytes> rows = new TreeMap<>();
     page.pairs().forEach(pair -> rows.put(pair.key(), pair.value()));
@@ -61,7 +66,8 @@ final class MergedScan {
     }
     for (var row : (range.descending() ? rows.descendingMap() : rows).entrySet()) {
       if (merged.size() >= limit) {
-        // What is left begins at this row, or ends after it, at the one before.
+        // An ascending scan resumes at this row; a descending scan resumes below the last row
+        // returned.
         return Optional.of(range.descending() ? merged.get(merged.size() - 1).key() : row.getKey());
       }
       merged.add(new KeyValue(row.getKey(), row.getValue()));
@@ -69,7 +75,7 @@ final class MergedScan {
     return Optional.empty();
   }
 
-  /** The own writes in what a page has covered of a range. */
+  /** Returns the buffered writes in the part of the range that the page covers. */
   private NavigableMap<Bytes, Mutation> over(ScanRange range, ScanPage page) {
     if (range.descending()) {
       NavigableMap<Bytes, Mutation> below =

@@ -5,21 +5,26 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.kvrpcpb.Op;
 
 /**
- * Mutation of a key by a transaction.
+ * A transaction's mutation of one key.
  *
- * @param value empty unless something is stored
+ * @param value the value to store; empty if the mutation stores nothing
  */
 record Mutation(Kind kind, Bytes key, Bytes value) {
   enum Kind {
     PUT(Op.Put),
-    /** Put that fails if the key exists. */
+    /** A put that fails if the key exists. */
     INSERT(Op.Insert),
     DELETE(Op.Del),
-    /** No change, but a conflict with whoever writes the key. */
+    /** Leaves the value unchanged, but conflicts with any concurrent write to the key. */
     LOCK(Op.Lock),
-    /** Inserted and deleted again: nothing to store, but the key must not have existed. */
+    /**
+     * The key was inserted and then deleted. Nothing is stored, but the key must not have existed.
+     */
     CHECK_NOT_EXISTS(Op.CheckNotExists),
-    /** Put under a key that exists, once another write of the same transaction has deleted it. */
+    /**
+     * A put to an existing key that requires another write of the same transaction to delete the
+     * key.
+     */
     TAKE(Op.Insert);
 
     private final Op op;
@@ -29,12 +34,14 @@ record Mutation(Kind kind, Bytes key, Bytes value) {
     }
   }
 
-  /** Whether the store keeps a lock for it until the transaction ends. */
+  /** Returns whether the store keeps a lock for this mutation until the transaction finishes. */
   boolean leavesLock() {
     return kind != Kind.CHECK_NOT_EXISTS;
   }
 
-  /** Whether a read of the key within the transaction is answered by it. */
+  /**
+   * Returns whether this mutation determines the result of reading the key within the transaction.
+   */
   boolean decidesReads() {
     return kind != Kind.LOCK && kind != Kind.TAKE;
   }

@@ -11,16 +11,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The writes of a transaction before it commits, one per key, in key order. */
+/** Buffers a transaction's writes until commit: one mutation per key, in key order. */
 final class MutationBuffer {
   private final KeyRules rules;
   private final long bytesMax;
   private TreeMap<Bytes, Mutation> byKey = new TreeMap<>();
   private long bytes;
 
-  /**
-   * What the keys held before a set of writes that takes effect as a whole; null outside of one.
-   */
+  /** Undo log of the current atomic group of writes; null outside such a group. */
   private List<Runnable> undo;
 
   MutationBuffer(KeyRules rules, long bytesMax) {
@@ -41,11 +39,14 @@ final class MutationBuffer {
     if (before != null && before.storesValue()) {
       throw writtenBefore(key);
     }
-    // After a delete of its own the key is free whatever the store holds.
+    // If this transaction has deleted the key, no existence check is needed.
     add(before != null && before.kind() == Kind.DELETE ? Kind.PUT : Kind.INSERT, key, value);
   }
 
-  /** Stores a value under a key that exists, once it is deleted, before or afterwards. */
+  /**
+   * Stores a value under an existing key that the transaction must also delete, either before or
+   * after this call.
+   */
   void take(Bytes key, Bytes value) {
     Mutation before = byKey.get(key);
     if (before != null && before.storesValue()) {
@@ -92,7 +93,7 @@ final class MutationBuffer {
     }
   }
 
-  /** Runs writes, none of which takes effect if one of them is refused. */
+  /** Runs a group of writes atomically: if one is rejected, all are undone. */
   void together(Runnable writes) {
     long bytesBefore = bytes;
     undo = new ArrayList<>();
@@ -109,12 +110,15 @@ final class MutationBuffer {
     }
   }
 
-  /** What a read of the key finds here: a value, nothing (a delete), or no word on it. */
+  /**
+   * Returns the buffered put or delete that determines a read of the key, or empty if the store
+   * must be read.
+   */
   Optional<Mutation> decisive(Bytes key) {
     return Optional.ofNullable(byKey.get(key)).filter(Mutation::decidesReads);
   }
 
-  /** A copy of what lies in a range. */
+  /** Returns a copy of the mutations in a range. */
   SortedMap<Bytes, Mutation> copyOf(Bytes start, Bytes end) {
     return new TreeMap<>(
         end.isEmpty() ? byKey.tailMap(start) : byKey.subMap(start, true, end, false));
@@ -133,12 +137,12 @@ final class MutationBuffer {
     bytes = savepoint.bytes();
   }
 
-  /** All of it, in key order. */
+  /** Returns all mutations, in key order. */
   List<Mutation> mutations() {
     return List.copyOf(byKey.values());
   }
 
-  /** A key that was to be deleted and is not; empty if there is none. */
+  /** Returns a key passed to {@link #take} that has not been deleted, or empty if there is none. */
   Optional<Bytes> notDeleted() {
     return byKey.values().stream()
         .filter(mutation -> mutation.kind() == Kind.TAKE)

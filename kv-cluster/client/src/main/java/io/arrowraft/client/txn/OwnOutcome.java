@@ -10,19 +10,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lookup of what became of a transaction of this client whose answers were lost: its primary key
- * knows.
+ * Determines the outcome of one of this client's transactions after a lost response, by checking
+ * its primary key.
  *
- * @param primary the key whose commit decides
+ * @param primary the key whose commit decides the outcome
  */
 record OwnOutcome(RegionCalls calls, LockResolver resolver, Bytes primary, long startTs) {
 
   /**
-   * Finds out and, if the transaction has not committed, makes sure that it never will: a request
-   * that is still on its way is refused from then on.
+   * Determines the outcome, and rolls the transaction back if it has not committed. Any of its
+   * requests still in flight are then rejected.
    *
-   * @return the commit timestamp; empty if it was rolled back. Fails with {@link
-   *     OutcomeUnknownException} if garbage collection may have taken the record of a commit
+   * @return the commit timestamp, or empty if the transaction was rolled back. Fails with {@link
+   *     OutcomeUnknownException} if garbage collection may have removed the commit record
    */
   CompletableFuture<Optional<Long>> settle(Backoff backoff) {
     return resolver
@@ -40,7 +40,10 @@ record OwnOutcome(RegionCalls calls, LockResolver resolver, Bytes primary, long 
             });
   }
 
-  /** A deletion leaves nothing behind once it is collected, so its commit looks like none. */
+  /**
+   * Confirms a rollback only if garbage collection has not reached the transaction. A collected
+   * delete leaves no record, so its commit would look like a rollback.
+   */
   private CompletableFuture<Optional<Long>> ifRecordsAreThere(Backoff backoff) {
     return calls
         .safePoint(backoff)
@@ -55,7 +58,10 @@ record OwnOutcome(RegionCalls calls, LockResolver resolver, Bytes primary, long 
             });
   }
 
-  /** When it has committed, if it has by now; else it goes on as it was. */
+  /**
+   * Returns the commit timestamp if the transaction has already committed. Otherwise returns empty
+   * and lets it continue.
+   */
   CompletableFuture<Optional<Long>> committedBefore(Backoff backoff) {
     return resolver
         .statusOf(primary, startTs, backoff)

@@ -6,11 +6,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The transactions whose locks do not stop a read at one timestamp, by start timestamp. Its
- * requests carry them, as TiKV's {@code resolved_locks} and {@code committed_locks}.
+ * The start timestamps of the transactions whose locks do not block a read at a given timestamp.
+ * The read's requests carry them as TiKV's {@code resolved_locks} and {@code committed_locks}.
  *
- * @param resolved rolled back, or committing after the read: their locks are ignored
- * @param committed committed at or before the read: the values of their locks are read
+ * @param resolved transactions that were rolled back or will commit after the read timestamp; their
+ *     locks are ignored
+ * @param committed transactions that committed at or before the read timestamp; values are read
+ *     from their locks
  */
 public record PassableLocks(Set<Long> resolved, Set<Long> committed) {
   public static final PassableLocks NONE = new PassableLocks(Set.of(), Set.of());
@@ -32,7 +34,7 @@ public record PassableLocks(Set<Long> resolved, Set<Long> committed) {
     return resolved.contains(startTs) || committed.contains(startTs);
   }
 
-  /** These and others of the same read. */
+  /** Returns the union with other passable locks of the same read. */
   public PassableLocks and(PassableLocks others) {
     return new PassableLocks(union(resolved, others.resolved), union(committed, others.committed));
   }
@@ -43,7 +45,7 @@ public record PassableLocks(Set<Long> resolved, Set<Long> committed) {
     return all;
   }
 
-  /** The context of a request that passes them. */
+  /** Returns the request context with these transactions added. */
   public Context addTo(Context context) {
     return resolved.isEmpty() && committed.isEmpty()
         ? context

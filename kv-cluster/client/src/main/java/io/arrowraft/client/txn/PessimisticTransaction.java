@@ -23,14 +23,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A transaction that locks keys before it changes them, and waits where others hold them. Plain
- * reads are as of its start, like those of an optimistic transaction; {@link #getForUpdate} reads
- * what is newest, and what it has read stays so until the end. A commit fails for a conflict only
- * if locks were lost. Who waits in a circle is refused with {@link ErrorCode#DEADLOCK}, and the
- * transaction is over.
+ * A transaction that locks keys before it modifies them, and waits if another transaction holds a
+ * lock. Plain reads use the start timestamp, as in an optimistic transaction. {@link #getForUpdate}
+ * reads the latest value and keeps it from changing until the transaction finishes. A commit fails
+ * with a conflict only if locks were lost. A deadlock fails the call with {@link
+ * ErrorCode#DEADLOCK} and rolls the transaction back.
  *
- * <p>Belongs to one thread at a time. Its calls take effect in the order in which they were made: a
- * commit waits for writes that are still under way, and fails if one of them does.
+ * <p>Not thread-safe. Calls take effect in the order in which they were made: a commit waits for
+ * pending writes, and fails if one of them fails.
  */
 public final class PessimisticTransaction implements WritableTransaction {
   private final Transactions transactions;
@@ -45,10 +45,16 @@ public final class PessimisticTransaction implements WritableTransaction {
   private final CallOrder order = new CallOrder();
   private volatile boolean finished;
 
-  /** Of a write that was under way when the transaction was finished; null if none has failed. */
+  /**
+   * The failure of a write that was still pending when the transaction finished; null if there was
+   * none.
+   */
   private volatile Throwable lateFailure;
 
-  /** Whether the commit looks after the locks. On the client's loop. */
+  /**
+   * Whether the commit has taken over responsibility for the locks. Accessed only on the event
+   * loop.
+   */
   private boolean handedOver;
 
   PessimisticTransaction(
@@ -63,7 +69,7 @@ public final class PessimisticTransaction implements WritableTransaction {
     this.locks = new KeyLocks(transactions, age, startTimestamp.value());
   }
 
-  /** The start timestamp, at which plain reads read. */
+  /** Returns the start timestamp, which plain reads use. */
   @Override
   public Timestamp timestamp() {
     return startTimestamp;
@@ -92,12 +98,15 @@ public final class PessimisticTransaction implements WritableTransaction {
     return order.afterWrites(() -> reads.scan(range, limit));
   }
 
-  /** Locks a key and reads its newest value, or what this transaction has written. */
+  /** Locks a key and returns its latest value, or the value that this transaction has written. */
   public CompletableFuture<Optional<Bytes>> getForUpdate(Bytes key) {
     return batchGetForUpdate(List.of(key)).thenApply(found -> Optional.ofNullable(found.get(key)));
   }
 
-  /** Locks keys and reads their newest values as of one moment; those that have one, in order. */
+  /**
+   * Locks keys and returns their latest values as of a single timestamp, in key order. Keys that do
+   * not exist are omitted.
+   */
   public CompletableFuture<Map<Bytes, Bytes>> batchGetForUpdate(Collection<Bytes> keys) {
     return inOrder(
         () -> {
@@ -117,7 +126,7 @@ public final class PessimisticTransaction implements WritableTransaction {
     return inOrder(() -> statement(keys, KeyLocks.Wish.LOCK).thenApply(locked -> null));
   }
 
-  /** Locks a key and stores a value, to be visible with the commit. */
+  /** Locks a key and stores a value, which becomes visible on commit. */
   public CompletableFuture<Void> put(Bytes key, Bytes value) {
     rules.value(value);
     return inOrder(
@@ -127,8 +136,8 @@ public final class PessimisticTransaction implements WritableTransaction {
   }
 
   /**
-   * As {@link #put}, of a key that must not exist: fails with {@link ErrorCode#KEY_EXISTS}, which
-   * leaves the transaction as it was, if it does.
+   * Same as {@link #put}, but fails with {@link ErrorCode#KEY_EXISTS} if the key exists. That
+   * failure leaves the transaction unchanged.
    */
   public CompletableFuture<Void> insert(Bytes key, Bytes value) {
     rules.value(value);
@@ -147,11 +156,12 @@ public final class PessimisticTransaction implements WritableTransaction {
   }
 
   /**
-   * Locks keys, those that must not exist first, and then writes all of them or, if that is
-   * refused, none.
+   * Locks all keys, starting with those in {@code inserts}, and then buffers all writes, or none if
+   * one is rejected.
    *
-   * @param inserts fails with {@link ErrorCode#KEY_EXISTS} if one exists
-   * @param others values to store; empty for keys to remove
+   * @param inserts pairs whose keys must not exist; otherwise the call fails with {@link
+   *     ErrorCode#KEY_EXISTS}
+   * @param others values to store; an empty value deletes the key
    */
   public CompletableFuture<Void> writeAll(
       Map<Bytes, Bytes> inserts, Map<Bytes, Optional<Bytes>> others) {
@@ -185,7 +195,7 @@ public final class PessimisticTransaction implements WritableTransaction {
                     }));
   }
 
-  /** Locks a key and removes it with the commit, whether it is there or not. */
+  /** Locks a key and deletes it on commit. Succeeds even if the key does not exist. */
   public CompletableFuture<Void> delete(Bytes key) {
     return inOrder(
         () -> statement(List.of(key), KeyLocks.Wish.LOCK).thenAccept(locked -> buffer.delete(key)));
@@ -217,12 +227,12 @@ public final class PessimisticTransaction implements WritableTransaction {
         .whenComplete(
             (locked, failure) -> {
               if (failure != null && Async.cause(failure) instanceof TransactionAbortedException) {
-                rollback(); // others wait for what this transaction holds
+                rollback(); // unblocks transactions waiting for these locks
               }
             });
   }
 
-  /** A point that {@link #rollbackTo} can come back to. */
+  /** Creates a savepoint for {@link #rollbackTo}. */
   public Savepoint savepoint() {
     requireOpen();
     requireIdle("takes a savepoint");
@@ -230,8 +240,8 @@ public final class PessimisticTransaction implements WritableTransaction {
   }
 
   /**
-   * Forgets the writes since a savepoint of this transaction. Keys that were locked since stay
-   * locked, as in other databases: what was decided from them may still matter.
+   * Discards the writes made since a savepoint of this transaction. As in other databases, keys
+   * locked since then stay locked, because the application may still depend on the values it read.
    */
   public void rollbackTo(Savepoint savepoint) {
     requireOpen();
@@ -239,7 +249,7 @@ public final class PessimisticTransaction implements WritableTransaction {
     buffer.restore(savepoint);
   }
 
-  /** As {@link Transaction#commit}. */
+  /** Commits the transaction. See {@link Transaction#commit}. */
   @Override
   public CompletableFuture<Timestamp> commit() {
     requireOpen();
@@ -259,7 +269,7 @@ public final class PessimisticTransaction implements WritableTransaction {
     return committed;
   }
 
-  /** Of a commit that was refused before it began, for whatever reason. */
+  /** Releases the locks if the commit failed before it took them over. */
   private void letGo() {
     if (!handedOver) {
       locks.releaseAll();
@@ -271,8 +281,8 @@ public final class PessimisticTransaction implements WritableTransaction {
       return CompletableFuture.failedFuture(lateFailure);
     }
     if (buffer.isEmpty() && locks.statements() <= 1) {
-      // What one statement has read was so at one moment. Of several, only the commit tells
-      // whether the locks of the first were still there when the last one read.
+      // A single statement reads a consistent state. With several statements, only a real commit
+      // verifies that the first one's locks were still held when the last one read.
       return fences
           .permit(locks.forUpdateTs())
           .thenCompose(permitted -> locks.releaseAll())
@@ -299,7 +309,10 @@ public final class PessimisticTransaction implements WritableTransaction {
         .thenApply(Timestamp::new);
   }
 
-  /** All that is locked: what was not written is unlocked by the commit. */
+  /**
+   * Returns a mutation for every locked key. Unmodified keys get a lock-only mutation, so that the
+   * commit releases them.
+   */
   private List<Mutation> mutations() {
     TreeMap<Bytes, Mutation> all = new TreeMap<>();
     for (Bytes key : locks.held()) {
@@ -310,7 +323,8 @@ public final class PessimisticTransaction implements WritableTransaction {
   }
 
   /**
-   * Forgets the writes and gives up the locks, in the background. Idempotent, also after commit.
+   * Discards the writes and releases the locks in the background. Idempotent, and has no effect
+   * after a commit.
    */
   @Override
   public void rollback() {

@@ -13,40 +13,40 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The first phase of a commit, for all mutations or for a share of them: locks their keys region by
- * region, and ends or waits for the transactions that it meets. Confined to the client's loop.
+ * The first phase of a commit, for all of a transaction's mutations or a subset. Locks the keys
+ * region by region, and resolves or waits for the conflicting locks that it encounters. Confined to
+ * the client's event loop.
  */
 record PrewritePhase(
     RegionCalls calls, LockResolver resolver, CommitShape shape, long startTs, Requests requests) {
 
-  /** How the keys are locked. */
+  /** Strategy for sending the requests that lock the keys. */
   interface Requests {
     /**
-     * One attempt at the keys of one region.
+     * Makes one attempt to lock a batch of keys in one region.
      *
-     * @return errors of keys; if there are none, all are locked
+     * @return the key errors; if there are none, all keys are locked
      */
     CompletableFuture<RegionOutcome<List<KeyError>>> send(
         RegionBatch<Mutation> batch, Backoff backoff);
 
-    /** Told of a batch that was not, or not wholly, locked. */
+    /** Called when a batch was not confirmed as fully locked. */
     default void unanswered(RegionBatch<Mutation> batch, Backoff attempts) {
-      // Whoever decides by the primary's commit alone need not know.
+      // Not needed if only the commit of the primary key decides the outcome.
     }
 
     /**
-     * Whether the transaction fails at once when it meets one that began later.
+     * Returns whether the transaction fails immediately when it encounters the lock of a newer
+     * transaction.
      *
-     * @param attempts at these keys so far
+     * @param attempts retry state of the attempts on these keys so far
      */
     default boolean givesWay(Backoff attempts) {
       return true;
     }
   }
 
-  /**
-   * @param mutations in key order
-   */
+  /** Prewrites mutations, which must be in key order. */
   CompletableFuture<Void> run(List<Mutation> mutations, Backoff backoff) {
     BatchShape<Mutation> batches =
         new BatchShape<>(
@@ -93,9 +93,10 @@ record PrewritePhase(
   }
 
   /**
-   * Whoever began later will commit later, and this transaction then fails for a conflict. To wait
-   * for that is of no use, and worse: the other one may be waiting for a key that is locked here.
-   * As it is, only the younger waits for the older, and nobody in a circle.
+   * Returns whether to abort instead of waiting for a lock. If the lock's owner started later, its
+   * commit would cause a write conflict for this transaction, so waiting is pointless. It could
+   * also deadlock, because the owner may be waiting for a key that this transaction has locked.
+   * Since only newer transactions wait for older ones, no wait-for cycle can form.
    */
   private boolean isLostTo(LockInfo lock, Backoff attempts) {
     return Long.compareUnsigned(lock.getLockVersion(), startTs) > 0 && requests.givesWay(attempts);

@@ -20,23 +20,25 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The commit of a transaction's primary key, which decides, once all its keys are prewritten.
- * Confined to the client's loop.
+ * Commits a transaction's primary key after all its keys have been prewritten, which decides the
+ * outcome. Confined to the client's event loop.
  */
 record PrimaryCommit(RegionCalls calls, SecondPhase ends, Fences fences, Bytes primary) {
 
   /**
-   * The transaction has committed.
+   * The result of a successful primary commit.
    *
-   * @param left keys whose locks are still to be committed
+   * @param left keys whose locks have not been committed yet
    */
   record Decided(long commitTs, List<Bytes> left) {}
 
   /**
-   * Commits at a new timestamp.
+   * Commits the primary key at a new timestamp.
    *
-   * @param locked keys in order, the primary among them: those that share its request go along
-   * @return fails with {@link OutcomeUnknownException} if the answer was lost and no other one told
+   * @param locked the locked keys in order, including the primary; keys in the same batch as the
+   *     primary are committed with it
+   * @return the result; fails with {@link OutcomeUnknownException} if a response was lost and no
+   *     retry established the outcome
    */
   CompletableFuture<Decided> now(List<Bytes> locked, Backoff backoff) {
     return calls
@@ -65,7 +67,7 @@ record PrimaryCommit(RegionCalls calls, SecondPhase ends, Fences fences, Bytes p
         ends.startTs(),
         "commit",
         commitTs);
-    // The deciding request's own branch: only answers lost from here on leave the outcome open.
+    // Use a separate branch, because only responses lost from here on make the outcome unknown.
     Backoff deciding = backoff.fork();
     CompletableFuture<Decided> decided = new CompletableFuture<>();
     commit(commitTs, locked, deciding)
@@ -82,7 +84,9 @@ record PrimaryCommit(RegionCalls calls, SecondPhase ends, Fences fences, Bytes p
         : cause;
   }
 
-  /** The failure to report if the transaction may have committed in spite of {@code cause}. */
+  /**
+   * Returns the exception to report when the transaction may have committed despite {@code cause}.
+   */
   OutcomeUnknownException unknown(Throwable cause) {
     return cause instanceof OutcomeUnknownException known
         ? known
@@ -140,9 +144,9 @@ record PrimaryCommit(RegionCalls calls, SecondPhase ends, Fences fences, Bytes p
   }
 
   /**
-   * The primary key has no lock. If the answer to an earlier attempt was lost, that one may have
-   * committed, and garbage collection may have taken the record of it since: a deletion leaves
-   * nothing behind.
+   * Handles a commit that found no primary lock. If the response to an earlier attempt was lost,
+   * that attempt may have committed and garbage collection may since have removed its record,
+   * because a collected delete leaves no trace.
    */
   private CompletableFuture<Decided> refused(ArrowraftException aborted, Backoff backoff) {
     return backoff.isOutcomeUnknown()

@@ -16,10 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Ends every transaction up to some timestamp that holds locks in a range: commits those whose
- * primary was committed, rolls back those that nobody keeps alive, waits for the others. From then
- * on nothing commits in the range at or below that timestamp: a store that was asked for its locks
- * times no later commit below what it was asked for. Confined to the client's loop.
+ * Resolves the locks in a range of all transactions up to a given timestamp. It commits those whose
+ * primary key is committed, rolls back those that have expired, and waits for the rest. Afterwards
+ * nothing can commit in the range at or below that timestamp, because a store that has served the
+ * lock scan assigns only higher commit timestamps. Confined to the client's event loop.
  */
 final class RangeLocks {
   private static final int PAGE = 1024;
@@ -109,7 +109,7 @@ final class RangeLocks {
             ? List.of(response.getError().getLocked())
             : response.getLocksList();
     if (!locks.isEmpty()) {
-      // Asked again afterwards: those that were waited for must be seen to be gone.
+      // Scan again afterwards, to confirm that the locks that were waited for are gone.
       return resolver
           .clearForWrite(locks, backoff)
           .thenCompose(cleared -> clear(start, end, backoff));

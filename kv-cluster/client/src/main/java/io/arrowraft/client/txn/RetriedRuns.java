@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A body that runs in one transaction after the other, each with a start timestamp and reads of its
- * own, until one of them commits. On the client's loop.
+ * Retry loop that runs a body in successive transactions until one commits. Each attempt has a new
+ * start timestamp and repeats its reads. Confined to the client's event loop.
  */
 final class RetriedRuns<X extends WritableTransaction, T> {
   private final Transactions transactions;
@@ -62,7 +62,7 @@ final class RetriedRuns<X extends WritableTransaction, T> {
     } catch (RuntimeException broken) {
       run = CompletableFuture.failedFuture(broken);
     }
-    // Of no effect after a commit, whatever became of it; else it lets go of locks.
+    // Releases the locks if commit was never called; has no effect otherwise.
     return run.whenComplete((value, failure) -> transaction.rollback());
   }
 
@@ -92,9 +92,9 @@ final class RetriedRuns<X extends WritableTransaction, T> {
   }
 
   /**
-   * Takes the turn for the key that was lost, and keeps the one that it has while that is the key.
+   * Acquires the turn for the conflicting key, or keeps the current turn if it is for the same key.
    *
-   * @return whether it had to wait, which makes up for a pause
+   * @return whether it waited for the turn, in which case no backoff is needed
    */
   private CompletableFuture<Boolean> queueFor(Throwable failure) {
     Optional<Bytes> lost =

@@ -3,7 +3,10 @@ package io.arrowraft.client.txn;
 import io.arrowraft.keys.Bytes;
 import java.util.TreeMap;
 
-/** Savepoint of a transaction: what it had written at some point. Belongs to that transaction. */
+/**
+ * A snapshot of a transaction's buffered writes, to which the transaction can roll back. Valid only
+ * for the transaction that created it.
+ */
 public final class Savepoint {
   private final MutationBuffer owner;
   private final TreeMap<Bytes, Mutation> mutations;

@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Tells the stores how a transaction ends whose keys are locked. */
+/** The second phase of a commit: commits or rolls back a transaction's prewritten keys. */
 record SecondPhase(RegionCalls calls, CommitShape shape, long startTs) {
 
-  /** How keys alone are cut into batches. */
+  /** Returns the batch shape for requests that carry only keys. */
   BatchShape<Bytes> keyShape() {
     return new BatchShape<>(
         KeySpace.TRANSACTIONAL,
@@ -29,7 +29,7 @@ record SecondPhase(RegionCalls calls, CommitShape shape, long startTs) {
         shape.batchKeysMax());
   }
 
-  /** One attempt at a part of the keys. */
+  /** Makes one attempt to commit a batch of keys. */
   CompletableFuture<RegionOutcome<CommitResponse>> commit(
       RegionBatch<Bytes> batch, long commitTs, Backoff backoff) {
     return calls.send(
@@ -45,7 +45,7 @@ record SecondPhase(RegionCalls calls, CommitShape shape, long startTs) {
         backoff);
   }
 
-  /** Once that is decided. */
+  /** Commits the given keys of a transaction whose commit has already been decided. */
   CompletableFuture<Void> commitAll(List<Bytes> keys, long commitTs, Backoff backoff) {
     return calls.forEachRegion(
         keys,

@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Finds how an asynchronous commit ended whose owner is gone: it has committed if all its
- * secondaries are locked, or one is committed; asking fences those that are missing. Confined to
- * the client's loop.
+ * Determines the outcome of an async commit whose client has failed. The transaction has committed
+ * if all its secondary keys are locked or if any of them is committed. The check also prevents
+ * missing secondaries from being prewritten later. Confined to the client's event loop.
  */
 final class SecondaryLocks {
   private final RegionCalls calls;
@@ -30,16 +30,17 @@ final class SecondaryLocks {
   private long committedTs;
   private long minCommitTs;
 
-  /**
-   * @param primary the transaction's primary lock
-   */
+  /** Creates a check for the transaction that owns the given primary lock. */
   SecondaryLocks(RegionCalls calls, LockInfo primary) {
     this.calls = calls;
     this.primary = primary;
     this.minCommitTs = primary.getMinCommitTs();
   }
 
-  /** The end of the transaction; empty if it fell back to two phases, so its primary decides. */
+  /**
+   * Returns the transaction's outcome, or empty if it fell back to two-phase commit and its primary
+   * key decides.
+   */
   CompletableFuture<Optional<TransactionStatus.Final>> fate(Backoff backoff) {
     List<Bytes> keys =
         List.copyOf(new TreeSet<>(primary.getSecondariesList().stream().map(Wire::of).toList()));

@@ -14,10 +14,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Entry of a share's log.
+ * An entry in a {@link ShareLog}.
  *
- * <p>Its bytes: a version byte, kind, attempt, and the keys in order, each as the length that it
- * has in common with the one before and the rest.
+ * <p>Encoded as a version byte, the kind, the attempt and the keys in order. Keys are
+ * prefix-compressed: each is stored as the length of the prefix shared with the previous key,
+ * followed by the remaining bytes.
  *
  * @param keys for {@code KEYS}, the keys that the attempt is about to lock; for {@code FINISHED},
  *     the markers that are written when the log is closed
@@ -26,10 +27,10 @@ record ShareEntry(Kind kind, long attempt, List<Bytes> keys) {
   private static final int VERSION = 1;
 
   enum Kind {
-    /** An attempt takes the share over from those before it. */
+    /** An attempt takes over the share from earlier attempts. */
     BEGIN,
     KEYS,
-    /** The share is whole: nobody takes it over any more. */
+    /** The share is complete and can no longer be taken over. */
     FINISHED
   }
 

@@ -10,31 +10,32 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The log of a share: which attempts have written it, and which keys each was about to lock. Its
- * entries are writes of the transaction itself that take effect for nobody else. An entry is
- * appended behind all that its writer has seen, or not at all, so that whoever appends is the only
- * one to go on. For example:
+ * The log of a share (the write set of one task): it records the attempts that have written the
+ * share and the keys that each was about to lock. The entries are uncommitted writes of the
+ * transaction and never become visible to other transactions. An append succeeds only directly
+ * after the last entry that its writer has seen, so only the most recent appender can continue. For
+ * example:
  *
  * <pre>
  * 0  attempt 7 begins
  * 1  attempt 7 is about to lock a, b, c
- * 2  attempt 9 begins          from here on attempt 7 appends nothing, and so locks no other key
+ * 2  attempt 9 begins          attempt 7 can no longer append or lock more keys
  * 3  attempt 9 is about to lock a, d
- * 4  attempt 9 has finished    from here on nobody appends anything
+ * 4  attempt 9 has finished    no attempt can append after this
  * </pre>
  *
- * <p>Confined to the client's loop.
+ * <p>Confined to the client's event loop.
  */
 record ShareLog(FlushedWrites writes, int share) {
   private static final long FIRST = 1;
   private static final long FINAL = 2;
 
-  /** What an attempt finds where it wants to append. */
+  /** The result of an append. */
   enum Tail {
     APPENDED,
-    /** Somebody else has gone on. */
+    /** Another attempt has already appended at this index. */
     TAKEN,
-    /** The share is whole, or about to be. */
+    /** The share is complete, or is being closed. */
     FINISHED
   }
 
@@ -65,7 +66,7 @@ record ShareLog(FlushedWrites writes, int share) {
     return there.isEmpty() || ShareEntry.decode(key, there).kind() == ShareEntry.Kind.FINISHED;
   }
 
-  /** The keys that an entry speaks of. */
+  /** Returns the keys listed in an entry. */
   CompletableFuture<List<Bytes>> keysAt(int index, Backoff backoff) {
     Bytes key = writes.state().entry(share, index);
     return writes
@@ -78,11 +79,12 @@ record ShareLog(FlushedWrites writes, int share) {
   }
 
   /**
-   * After the last entry: empties the log, so that nothing of it stays behind the commit, and then
-   * says that the share is whole.
+   * Closes the log after its last entry. Deletes all entries so that none remains after the commit,
+   * and then marks the share as complete.
    *
    * @param last index of the last entry
-   * @param markers the keys of the last entry; written first, because emptying the log loses them
+   * @param markers the keys of the last entry; written first, because deleting the entries loses
+   *     them
    */
   CompletableFuture<Void> close(int last, List<Bytes> markers, Backoff backoff) {
     List<Mutation> entries = new ArrayList<>();
@@ -98,9 +100,9 @@ record ShareLog(FlushedWrites writes, int share) {
   }
 
   /**
-   * Closes the log for an attempt that has finished and may have died before it did so itself.
+   * Closes the log on behalf of an attempt that finished but may have died before closing it.
    *
-   * @param index of an entry that is there
+   * @param index index of an existing entry
    */
   CompletableFuture<Void> closeFrom(int index, Backoff backoff) {
     Bytes next = writes.state().entry(share, index + 1);

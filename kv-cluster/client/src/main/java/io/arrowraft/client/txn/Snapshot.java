@@ -14,7 +14,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** The data as of one timestamp, for reading. Holds nothing: there is nothing to close. */
+/**
+ * A read-only view of the data as of one timestamp. It holds no resources and need not be closed.
+ */
 public final class Snapshot implements TransactionalReader {
   private final RegionCalls calls;
   private final SnapshotReads reads;

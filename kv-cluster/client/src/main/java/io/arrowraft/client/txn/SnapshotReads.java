@@ -33,7 +33,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Reads at one timestamp, through the locks of others. Confined to the client's loop. */
+/**
+ * Reads at one timestamp, resolving or bypassing the locks of other transactions. Confined to the
+ * client's event loop.
+ */
 final class SnapshotReads {
   private final RegionCalls calls;
   private final LockResolver resolver;
@@ -76,7 +79,7 @@ final class SnapshotReads {
             });
   }
 
-  /** Adds what it finds to {@code found}. */
+  /** Reads keys and adds the values that exist to {@code found}. */
   CompletableFuture<Void> batchGet(List<Bytes> keys, Map<Bytes, Bytes> found, Backoff backoff) {
     BatchShape<Bytes> shape =
         new BatchShape<>(
@@ -186,7 +189,8 @@ final class SnapshotReads {
               answer.response().getPairsList().stream()
                   .filter(KvPair::hasError)
                   .forEach(pair -> errors.add(pair.getError()));
-              // What lies before the first lock could be kept; to read it again is as right.
+              // The pairs before the first lock could be kept, but re-reading the whole page is
+              // equally correct.
               return errors.isEmpty()
                   ? CompletableFuture.completedFuture(outcome.map(SnapshotReads::pairs))
                   : clear(errors, passed, backoff)
@@ -194,7 +198,7 @@ final class SnapshotReads {
             });
   }
 
-  /** On the wire a descending scan starts from its upper bound. */
+  /** Builds a scan request. In the protocol, the start key of a reverse scan is its upper bound. */
   private ScanRequest scanMessage(Context context, ScanRange range, int rows) {
     return ScanRequest.newBuilder()
         .setContext(context)

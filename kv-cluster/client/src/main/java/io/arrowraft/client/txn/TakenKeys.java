@@ -18,19 +18,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Keys of a distributed transaction that one share deletes and another one stores something under,
- * as when two rows exchange their values of a unique column. Shares know nothing of each other, so
- * the one that stores only notes what it wants, in records of the transaction itself. Once all
- * shares have finished, whoever commits looks whether the keys are free, and writes them.
+ * Handles keys of a distributed transaction that one share (task write set) deletes and another
+ * share writes, for example when two rows swap their values in a unique column. Shares do not
+ * coordinate, so the writing share only saves its write in an internal record of the transaction.
+ * After all shares have finished, the committing process verifies that the keys were deleted and
+ * applies these deferred writes.
  *
  * <pre>
  * before   b=1
  * share 0  deletes b
- * share 1  wants b=2        its record 0: b=2
- * commit   finds that b is deleted, puts b=2, removes the record, commits
+ * share 1  defers b=2       stored in its record 0
+ * commit   verifies that b is deleted, puts b=2, removes the record, commits
  * </pre>
  *
- * <p>All of that may be done again, by another process too. Confined to the client's loop.
+ * <p>All steps are idempotent and may be repeated by another process. Confined to the client's
+ * event loop.
  */
 final class TakenKeys {
   private static final int VERSION = 1;
@@ -42,7 +44,7 @@ final class TakenKeys {
     this.writes = writes;
   }
 
-  /** Records that hold what a share wants, none of them large. */
+  /** Encodes a share's deferred writes into records of limited size. */
   static List<Bytes> encode(List<Mutation> wanted) {
     List<Bytes> records = new ArrayList<>();
     int from = 0;
@@ -57,7 +59,10 @@ final class TakenKeys {
     return records;
   }
 
-  /** A version byte, their number, and of each the key and the value behind their lengths. */
+  /**
+   * Encodes one record: a version byte, the number of writes, and a length-prefixed key and value
+   * for each.
+   */
   private static Bytes record(List<Mutation> wanted) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -100,7 +105,10 @@ final class TakenKeys {
     return new InvalidRequestException(ErrorCode.KEY_EXISTS, "key " + key + " exists", key);
   }
 
-  /** Writes what shares want; fails with {@link ErrorCode#KEY_EXISTS} if a key is not free. */
+  /**
+   * Applies the deferred writes of the given shares. Fails with {@link ErrorCode#KEY_EXISTS} if a
+   * key was not deleted.
+   */
   CompletableFuture<Void> settle(List<Integer> shares) {
     CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
     for (int share : shares) {
@@ -118,7 +126,8 @@ final class TakenKeys {
               if (record == null) {
                 return remove(share, index);
               }
-              // One that is empty was removed by a commit that has not come to its end.
+              // An empty record was already removed by an earlier commit attempt that did not
+              // finish.
               return (record.isEmpty()
                       ? CompletableFuture.<Void>completedFuture(null)
                       : write(share, index, decode(record)))
@@ -142,7 +151,10 @@ final class TakenKeys {
                     }));
   }
 
-  /** A key that nobody has deleted has no write of the transaction, or one without a change. */
+  /**
+   * Rejects keys that the transaction has not written. A key that no share deleted has either no
+   * write or a lock-only write.
+   */
   private static void requireWritten(List<Bytes> keys, Map<Bytes, Bytes> found) {
     for (Bytes key : keys) {
       if (!found.containsKey(key)) {
@@ -151,7 +163,10 @@ final class TakenKeys {
     }
   }
 
-  /** The first record goes last, since by it others see that there is something to do. */
+  /**
+   * Removes a share's records. The first one is removed last, because its presence signals that
+   * work remains.
+   */
   private CompletableFuture<Void> remove(int share, int count) {
     List<Mutation> others = new ArrayList<>();
     for (int index = 1; index < count; index++) {

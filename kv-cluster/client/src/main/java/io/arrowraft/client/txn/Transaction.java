@@ -18,9 +18,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * An optimistic transaction: reads at its start timestamp, keeps its writes to itself and finds out
- * at {@link #commit} whether somebody else wrote the same keys meanwhile. Belongs to one thread at
- * a time.
+ * An optimistic transaction. It reads at its start timestamp, buffers its writes locally, and
+ * detects write conflicts at {@link #commit}. Not thread-safe.
  */
 public final class Transaction implements WritableTransaction {
   private final Transactions transactions;
@@ -33,7 +32,7 @@ public final class Transaction implements WritableTransaction {
   private final Fences fences = new Fences();
   private boolean finished;
 
-  /** Whether it is a part of a distributed transaction, which commits as a whole. */
+  /** Whether this is a part of a distributed transaction and therefore cannot commit by itself. */
   private boolean isPart;
 
   private boolean isBatchWrite;
@@ -53,7 +52,7 @@ public final class Transaction implements WritableTransaction {
     this.buffer = reads.buffer();
   }
 
-  /** Some of the writes of a distributed transaction, which never commit by themselves. */
+  /** Creates a buffer for some writes of a distributed transaction. It cannot commit by itself. */
   static Transaction part(
       Transactions transactions, CommitShape shape, Timestamp startTimestamp, TransactionAge age) {
     Transaction part =
@@ -62,7 +61,10 @@ public final class Transaction implements WritableTransaction {
     return part;
   }
 
-  /** Ends it as a part of the distributed transaction that began at {@code start}. */
+  /**
+   * Finishes this part of the distributed transaction that began at {@code start}, and returns its
+   * mutations.
+   */
   List<Mutation> handOver(Timestamp start) {
     requireOpen();
     if (!isPart || !startTimestamp.equals(start)) {
@@ -75,12 +77,15 @@ public final class Transaction implements WritableTransaction {
     return buffer.mutations();
   }
 
-  /** What it was built on. */
+  /** Returns the commit fences of this transaction. */
   Fences fences() {
     return fences;
   }
 
-  /** Its caller may have heard of commits that ended after it began. */
+  /**
+   * Orders the commit after all commits acknowledged before the commit call, because the caller may
+   * have observed commits made after this transaction began.
+   */
   void followAll() {
     order = CommitOrder.AFTER_CALL;
   }
@@ -93,7 +98,7 @@ public final class Transaction implements WritableTransaction {
     isBatchWrite = true;
   }
 
-  /** The start timestamp, at which it reads. */
+  /** Returns the start timestamp, at which the transaction reads. */
   @Override
   public Timestamp timestamp() {
     return startTimestamp;
@@ -104,12 +109,12 @@ public final class Transaction implements WritableTransaction {
     return fences.of(subject, type, make);
   }
 
-  /** Whether nothing has been written so far. */
+  /** Returns whether the transaction has no writes so far. */
   public boolean isReadOnly() {
     return buffer.isEmpty();
   }
 
-  /** Size of the keys and values written so far. */
+  /** Returns the total size of the buffered keys and values. */
   public long bufferedBytes() {
     return buffer.bytes();
   }
@@ -139,10 +144,11 @@ public final class Transaction implements WritableTransaction {
   }
 
   /**
-   * Stores a value under a key that must not exist: the commit fails with {@link
-   * ErrorCode#KEY_EXISTS} if it does.
+   * Stores a value under a key that must not exist. If it exists, the commit fails with {@link
+   * ErrorCode#KEY_EXISTS}.
    *
-   * @throws InvalidRequestException at once if this transaction itself has written the key
+   * @throws InvalidRequestException immediately if this transaction has already stored a value
+   *     under the key
    */
   public void insert(Bytes key, Bytes value) {
     requireOpen();
@@ -150,44 +156,49 @@ public final class Transaction implements WritableTransaction {
   }
 
   /**
-   * Stores a value under a key that exists and that another write of this transaction deletes,
-   * before or after this call: in a distributed transaction one of any share. The commit fails with
-   * {@link ErrorCode#KEY_EXISTS} if none does.
+   * Stores a value under an existing key that another write of this transaction deletes, either
+   * before or after this call. In a distributed transaction, the delete may come from any share. If
+   * the key is not deleted, the commit fails with {@link ErrorCode#KEY_EXISTS}.
    *
-   * @throws InvalidRequestException at once if this transaction itself has stored the key
+   * @throws InvalidRequestException immediately if this transaction has already stored a value
+   *     under the key
    */
   public void insertOnceDeleted(Bytes key, Bytes value) {
     requireOpen();
     buffer.take(key, value);
   }
 
-  /** Removes a key, whether it is there or not. */
+  /** Deletes a key. Succeeds even if the key does not exist. */
   public void delete(Bytes key) {
     requireOpen();
     buffer.delete(key);
   }
 
-  /** Runs writes of this transaction, none of which takes effect if one of them is refused. */
+  /**
+   * Runs a group of writes on this transaction atomically: if one is rejected, none takes effect.
+   */
   public void together(Runnable writes) {
     requireOpen();
     buffer.together(writes);
   }
 
-  /** Makes the commit fail if somebody else writes the key meanwhile, without changing it. */
+  /**
+   * Locks a key without changing it, so that the commit fails if another transaction writes the key
+   * concurrently.
+   */
   public void lock(Bytes key) {
     requireOpen();
     buffer.lock(key);
   }
 
   /**
-   * Makes the writes visible, all or none.
+   * Commits the writes atomically. The commit may take up to the operation timeout plus one second
+   * per MiB written. Cancelling the returned future does not affect the commit.
    *
    * @return the commit timestamp, or the start timestamp if nothing was written. Fails with {@link
-   *     io.arrowraft.client.error.TransactionAbortedException} if the transaction lost against
-   *     another one, with {@link io.arrowraft.client.error.OutcomeUnknownException} if the answer
-   *     to the deciding request was lost, else without having changed anything. It may take as long
-   *     as any operation, and a second more for each MiB written. Cancelling it has no effect on
-   *     the commit.
+   *     io.arrowraft.client.error.TransactionAbortedException} if the transaction lost a conflict,
+   *     and with {@link io.arrowraft.client.error.OutcomeUnknownException} if the response to the
+   *     request that decides the outcome was lost. After any other failure, no data has changed.
    */
   @Override
   public CompletableFuture<Timestamp> commit() {
@@ -231,12 +242,12 @@ public final class Transaction implements WritableTransaction {
   }
 
   /**
-   * After a commit whose outcome is unknown: finds out and, if the transaction has not committed,
-   * makes sure that it never will.
+   * Determines the result of a commit that failed with an unknown outcome. If the transaction has
+   * not committed, it is rolled back so that it never will.
    *
-   * @return the commit timestamp; empty if nothing was committed. Fails with {@link
-   *     io.arrowraft.client.error.OutcomeUnknownException} if it is too late to tell, because
-   *     garbage collection has passed the start of the transaction
+   * @return the commit timestamp, or empty if the transaction did not commit. Fails with {@link
+   *     io.arrowraft.client.error.OutcomeUnknownException} if the outcome can no longer be
+   *     determined because garbage collection has passed the transaction's start timestamp
    */
   public CompletableFuture<Optional<Timestamp>> outcome() {
     if (!finished || buffer.isEmpty()) {
@@ -268,13 +279,18 @@ public final class Transaction implements WritableTransaction {
     return buffer.savepoint();
   }
 
-  /** Forgets the writes since a savepoint of this transaction; the savepoint stays valid. */
+  /**
+   * Discards the writes made since a savepoint of this transaction. The savepoint remains valid.
+   */
   public void rollbackTo(Savepoint savepoint) {
     requireOpen();
     buffer.restore(savepoint);
   }
 
-  /** Forgets the writes. Nothing of them has left this client. Idempotent, also after commit. */
+  /**
+   * Discards the buffered writes, none of which has been sent. Idempotent, and has no effect after
+   * a commit.
+   */
   @Override
   public void rollback() {
     finished = true;

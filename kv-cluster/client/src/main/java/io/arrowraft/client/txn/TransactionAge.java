@@ -6,15 +6,18 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Age of a transaction: how long it has been running. Lock lifetimes count from its start
- * timestamp, so the age goes on top of what a lock is meant to live from now.
+ * Measures how long a transaction has been running. Lock TTLs are relative to the start timestamp,
+ * so the age must be added to a lock's intended remaining lifetime.
  */
 record TransactionAge(TimeSource time, long begunAtNanos) {
   static TransactionAge startingNow(TimeSource time) {
     return new TransactionAge(time, time.nanos());
   }
 
-  /** Of a transaction that another process may have begun; {@code now} is a new timestamp. */
+  /**
+   * Returns the age of a transaction that another process may have begun. {@code now} must be a
+   * fresh timestamp.
+   */
   static TransactionAge since(Timestamp start, Timestamp now, TimeSource time) {
     long millis = Math.max(0, now.physicalMillis() - start.physicalMillis());
     return new TransactionAge(time, time.nanos() - TimeUnit.MILLISECONDS.toNanos(millis));
@@ -24,7 +27,9 @@ record TransactionAge(TimeSource time, long begunAtNanos) {
     return Duration.ofNanos(time.nanos() - begunAtNanos);
   }
 
-  /** The lifetime to write into a lock that shall live {@code fromNow}. */
+  /**
+   * Returns the TTL to store in a lock that should expire {@code fromNow} after the current time.
+   */
   long lockTtlMillis(Duration fromNow) {
     return elapsed().plus(fromNow).toMillis();
   }

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 
-/** Metrics of a client's transactions: how they end, and how long those take that commit. */
+/** Client transaction metrics: counts by outcome, and the duration of committed transactions. */
 final class TransactionMeters {
   private final Counter committed;
   private final Counter readOnly;
@@ -45,7 +45,9 @@ final class TransactionMeters {
   }
 
   /**
-   * @param failure null for a commit
+   * Records the outcome of a transaction.
+   *
+   * @param failure null if it committed
    */
   void onEnd(TransactionAge age, Throwable failure) {
     if (failure == null) {

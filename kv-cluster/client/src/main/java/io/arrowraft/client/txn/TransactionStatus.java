@@ -1,10 +1,12 @@
 package io.arrowraft.client.txn;
 
-/** Status of a transaction, as its primary key told. */
+/** The status of a transaction, as determined from its primary key. */
 sealed interface TransactionStatus {
-  /** The same for ever. */
+  /** A status that can no longer change. */
   sealed interface Final extends TransactionStatus {
-    /** 0 for a transaction that was rolled back, as the wire has it. */
+    /**
+     * Returns the commit timestamp, or 0 if the transaction was rolled back, as in the protocol.
+     */
     long commitVersion();
   }
 
@@ -18,13 +20,13 @@ sealed interface TransactionStatus {
   }
 
   /**
-   * Its primary is not locked any more, or not yet, and it was never prewritten: its pessimistic
-   * locks may go, but whether it commits is open.
+   * The primary key is no longer locked, or not yet locked, and was never prewritten. The
+   * transaction's pessimistic locks may be released, but its outcome is undecided.
    */
   record Unlocked() implements TransactionStatus {}
 
   /**
-   * Still under way, or not yet to be told.
+   * The transaction is still running, or its status cannot be determined yet.
    *
    * @param pushed whether it can no longer commit at or before the caller's timestamp
    */

@@ -9,28 +9,32 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads of transactional data as of one timestamp. */
+/** Reads transactional data as of one timestamp. */
 public sealed interface TransactionalReader permits Snapshot, WritableTransaction {
-  /** What was committed after it is not seen. */
+  /** Returns the read timestamp. Later commits are not visible. */
   Timestamp timestamp();
 
-  /** The value of a key; empty if there is none. */
+  /** Returns the value of a key, or empty if the key does not exist. */
   CompletableFuture<Optional<Bytes>> get(Bytes key);
 
-  /** The values of those keys that have one, in key order. */
+  /** Returns the values of the given keys, in key order. Keys that do not exist are omitted. */
   CompletableFuture<Map<Bytes, Bytes>> batchGet(Collection<Bytes> keys);
 
   /**
-   * The pairs from {@code start} on.
+   * Scans a key range in ascending order.
    *
-   * @param start inclusive; empty for the first key
-   * @param end exclusive; empty for no bound
-   * @param limit at most so many pairs; beyond the client's own limit a continuation comes back
+   * @param start start key, inclusive; empty to start at the first key
+   * @param end end key, exclusive; empty for no upper bound
+   * @param limit maximum number of pairs; if it exceeds the client's scan limit, a shorter page is
+   *     returned with a continuation key
    */
   default CompletableFuture<ScanPage> scan(Bytes start, Bytes end, int limit) {
     return scan(ScanRange.of(start, end), limit);
   }
 
-  /** The first pairs of a range in its order, within the same limits. */
+  /**
+   * Returns the first pairs of a range in its scan order, up to {@code limit} or the client's scan
+   * limit.
+   */
   CompletableFuture<ScanPage> scan(ScanRange range, int limit);
 }

@@ -20,11 +20,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Begins transactions and snapshots. Safe for use by any thread. */
+/** Creates transactions and snapshots. Thread-safe. */
 public final class Transactions {
   private static final long LONGEST_WAIT_MILLIS = 200;
 
-  /** A request costs the stores as much as some dozens of rows, so many rows go in larger ones. */
+  /**
+   * Minimum batch size for distributed transactions. A request costs a store as much as a few dozen
+   * rows, so bulk writes use larger requests.
+   */
   private static final int DISTRIBUTED_BATCH_BYTES = 128 << 10;
 
   private final RegionCalls calls;
@@ -35,7 +38,7 @@ public final class Transactions {
   private final CommitShape distributedShape;
   private final ContentionQueue turns;
 
-  /** Locks of pessimistic transactions that nobody has finished, in the order of their begin. */
+  /** Locks of the unfinished pessimistic transactions, oldest first. */
   private final Set<KeyLocks> keptAlive = new LinkedHashSet<>();
 
   /** Distributed transactions whose locks this client renews. */
@@ -44,6 +47,8 @@ public final class Transactions {
   private final BiFunction<Transactions, Bytes, CommitFence> guards;
 
   /**
+   * Creates the transaction API.
+   *
    * @param guards restores a fence from its {@link CommitFence#guard}
    */
   public Transactions(RegionCalls calls, BiFunction<Transactions, Bytes, CommitFence> guards) {
@@ -60,12 +65,12 @@ public final class Transactions {
             Math.max(limits.batchBytesMax(), DISTRIBUTED_BATCH_BYTES), limits.batchKeysMax());
   }
 
-  /** A transaction that starts now. */
+  /** Begins an optimistic transaction. */
   public CompletableFuture<Transaction> begin() {
     return begin(defaultShape);
   }
 
-  /** A transaction that starts now and commits in batches of the given shape. */
+  /** Begins an optimistic transaction that commits in batches of the given size. */
   public CompletableFuture<Transaction> begin(CommitShape shape) {
     return begin(shape, CommitOrder.AFTER_CALL);
   }
@@ -75,7 +80,7 @@ public final class Transactions {
     return timestamp().thenApply(start -> new Transaction(this, shape, start, age, order));
   }
 
-  /** A transaction that starts now and locks what it is about to change. */
+  /** Begins a pessimistic transaction, which locks keys before it modifies them. */
   public CompletableFuture<PessimisticTransaction> beginPessimistic() {
     TransactionAge age = TransactionAge.startingNow(calls.environment().time());
     return timestamp()
@@ -83,12 +88,12 @@ public final class Transactions {
   }
 
   /**
-   * Begins a transaction whose writes come from many processes.
+   * Begins a transaction whose writes come from multiple processes.
    *
-   * @param start a timestamp that no other transaction writes at
-   * @param shares into how many the writes are divided
-   * @param ranges that hold all keys to be written; not too many regions beyond, since each is
-   *     visited in the end
+   * @param start start timestamp, which no other writing transaction may use
+   * @param shares number of shares (task write sets) that the writes are divided into
+   * @param ranges key ranges that contain all keys to be written. Keep them narrow, because every
+   *     region in them is visited to resolve locks at the end
    */
   public CompletableFuture<DistributedTransaction> beginDistributed(
       Timestamp start, int shares, List<KeyRange> ranges) {
@@ -97,39 +102,39 @@ public final class Transactions {
   }
 
   /**
-   * Takes part in a transaction that was begun elsewhere.
+   * Joins a distributed transaction that another process began.
    *
-   * @param state from {@link DistributedTransaction#state}
+   * @param state the result of {@link DistributedTransaction#state}
    */
   public CompletableFuture<DistributedTransaction> joinDistributed(byte[] state) {
     return DistributedTransaction.join(this, distributedShape, DistributedState.decode(state));
   }
 
-  /** The data as of {@code timestamp}, which may lie in the past. */
+  /** Returns a snapshot of the data as of {@code timestamp}, which may be in the past. */
   public Snapshot snapshotAt(Timestamp timestamp) {
     return new Snapshot(calls, resolver, timestamp);
   }
 
   /**
-   * What was committed in a range of keys between two timestamps, some of it at a time. Once this
-   * is answered nothing more is committed there in that time. Fails with {@link
-   * io.arrowraft.client.error.ErrorCode#TIMESTAMP_TOO_OLD} if garbage collection has passed its
-   * beginning: {@link GcBarrier} holds it back.
+   * Returns one page of the changes committed to a key range between two timestamps. Once a page
+   * has been returned, no further change to its keys can commit in that interval. Fails with {@link
+   * io.arrowraft.client.error.ErrorCode#TIMESTAMP_TOO_OLD} if garbage collection has passed the
+   * start of the interval; use a {@link GcBarrier} to prevent this.
    */
   public CompletableFuture<ChangePage> changes(ChangeRange range) {
     return calls.operation(backoff -> new ChangeReads(calls, resolver, backoff).page(range));
   }
 
-  /** A new timestamp. */
+  /** Returns a new timestamp from the placement driver. */
   public CompletableFuture<Timestamp> timestamp() {
     return calls.operation(backoff -> calls.timestamp(backoff).thenApply(Timestamp::new));
   }
 
   /**
-   * Waits until the placement driver's time has passed a timestamp. However long that takes: its
-   * caller gives up by closing the client.
+   * Waits until the placement driver's time has passed a timestamp. There is no timeout; closing
+   * the client aborts the wait.
    *
-   * @return a timestamp after it
+   * @return a timestamp greater than {@code passed}
    */
   public CompletableFuture<Timestamp> after(Timestamp passed) {
     return timestamp()
@@ -143,8 +148,7 @@ public final class Transactions {
 
   private CompletableFuture<Void> later(long millis) {
     Duration wait = Duration.ofMillis(Math.min(millis, LONGEST_WAIT_MILLIS));
-    // An operation, and a short one, so that a client that closes ends it and nobody is left
-    // waiting.
+    // Wait in short operations, so that closing the client ends the wait and no caller hangs.
     return calls.operation(
         backoff -> {
           CompletableFuture<Void> over = new CompletableFuture<>();
@@ -154,32 +158,34 @@ public final class Transactions {
   }
 
   /**
-   * Ends all transactions that started up to {@code newest} and hold locks from {@code start} up to
-   * {@code end}, which is excluded: afterwards nothing commits there at or below that timestamp.
-   * Fails with {@link LockConflictException} if one of them is kept alive all the time.
+   * Resolves the locks in {@code [start, end)} of all transactions that started at or before {@code
+   * newest}. Afterwards nothing can commit in the range at or below that timestamp. Fails with
+   * {@link LockConflictException} if one of these transactions stays alive until the deadline.
    */
   public CompletableFuture<Void> settle(Bytes start, Bytes end, Timestamp newest) {
     return calls.operation(
         backoff -> new RangeLocks(calls, resolver, newest.value()).clear(start, end, backoff));
   }
 
-  /** The keys inside of a range at which regions begin, in order, as the placement driver knows. */
+  /**
+   * Returns the region start keys inside a range, in order, as reported by the placement driver.
+   */
   public CompletableFuture<List<Bytes>> regionStarts(Bytes start, Bytes end) {
     return calls.operation(
         backoff -> calls.regionStarts(KeySpace.TRANSACTIONAL, start, end, backoff));
   }
 
-  /** How far garbage collection is: nobody reads below it any more. */
+  /** Returns the GC safe point, below which reads are no longer allowed. */
   public CompletableFuture<Timestamp> safePoint() {
     return calls.operation(calls::safePoint);
   }
 
   /**
-   * Removes all versions and locks of the first regions of a range, past transactions. For keys
-   * that nobody uses at or above the safe point, and nobody writes to: what reads below it is
-   * refused from then on.
+   * Deletes all versions and locks in the first {@code regionsMax} regions of a range, bypassing
+   * transactions. Use only for keys that are not read at or above the safe point and are no longer
+   * written. Reads below the safe point are rejected from then on.
    *
-   * @return where to go on; empty if the range is done
+   * @return the key at which to continue; empty if the whole range has been deleted
    */
   public CompletableFuture<Optional<Bytes>> destroy(Bytes start, Bytes end, int regionsMax) {
     return calls.operation(
@@ -187,27 +193,28 @@ public final class Transactions {
   }
 
   /**
-   * Has something run on the client's loop after a while. Operations that it begins are refused if
-   * the client is closed by then.
+   * Schedules a task on the client's event loop. If the client is closed by the time it runs,
+   * operations that it starts are rejected.
    */
   public Timer later(Duration delay, Runnable task) {
     return calls.loop().schedule(delay, task);
   }
 
   /**
-   * Runs {@code body} in a transaction and commits it; runs it again, with a new start timestamp,
-   * as long as it loses against others and the deadline permits. The body must therefore take
-   * nothing along from an earlier run. After a loss it waits until those of this client that have
-   * lost the same key before it are done.
+   * Runs {@code body} in a transaction and commits it. After a conflict, the body is retried with a
+   * new start timestamp until the deadline, so it must not keep state from an earlier attempt. A
+   * retry first waits for the other transactions of this client that conflicted on the same key
+   * earlier.
    *
-   * @param body runs on the client's loop, where nothing may wait; it must not commit by itself
+   * @param body runs on the client's event loop; it must not block or commit the transaction itself
    */
   public <T> CompletableFuture<T> retrying(Function<Transaction, CompletableFuture<T>> body) {
     return retryingAlone(
         transaction -> {
           CompletableFuture<T> run = body.apply(transaction);
           if (!run.isDone()) {
-            // What it waits for may be somebody else's commit, which this one then follows.
+            // The body may be waiting for another transaction's commit, so this commit must be
+            // ordered after it.
             transaction.followAll();
           }
           return run;
@@ -232,15 +239,18 @@ public final class Transactions {
         backoff -> new RetriedRuns<Transaction, T>(this, this::begin, body, backoff).run());
   }
 
-  /** Nobody knows of a moment between its begin and its commit. */
+  /**
+   * Begins a transaction whose commit need only follow the commits acknowledged before it began,
+   * because no caller can observe a point between its begin and its commit.
+   */
   private CompletableFuture<Transaction> beginRun() {
     return begin(defaultShape, CommitOrder.AFTER_BEGIN);
   }
 
   /**
-   * As {@link #retrying}, in a transaction that locks what it is about to change: worth its extra
-   * round trips where others often want the same keys. It runs again after a deadlock, or when its
-   * wait for a lock was too long.
+   * Same as {@link #retrying}, but uses a pessimistic transaction. The extra round trips pay off
+   * when the keys are highly contended. The body is retried after a deadlock or a lock wait
+   * timeout.
    */
   public <T> CompletableFuture<T> retryingPessimistic(
       Function<PessimisticTransaction, CompletableFuture<T>> body) {
@@ -248,39 +258,45 @@ public final class Transactions {
         backoff -> new RetriedRuns<>(this, this::beginPessimistic, body, backoff).run());
   }
 
-  /** Whether running the transaction's body anew may succeed; never for an unknown outcome. */
+  /** Returns whether retrying the transaction may succeed. Always false for an unknown outcome. */
   public static boolean worthAnotherRun(Throwable failure) {
     return failure instanceof TransactionAbortedException
         || failure instanceof LockConflictException;
   }
 
-  /** Complete once no commit or rollback goes on in the background. */
+  /** Returns a future that completes when no background commit or rollback is running. */
   public CompletableFuture<Void> idle() {
     return calls.background(backoff -> background.idle());
   }
 
-  /** Gives up the locks of those transactions that nobody can finish any more, and waits. */
+  /**
+   * Releases the locks of unfinished pessimistic transactions and waits for background work to
+   * complete.
+   */
   public CompletableFuture<Void> close() {
     return calls.background(
         backoff -> {
           List.copyOf(keptAlive).forEach(KeyLocks::releaseAll);
-          // Another process may still commit them.
+          // Only stop the heartbeats of distributed transactions: another process may still commit
+          // them.
           List.copyOf(keptAliveHere).forEach(DistributedTransaction::stop);
           return background.idle();
         });
   }
 
-  /** On the client's loop. */
+  /** Returns the locks of the unfinished pessimistic transactions. Use only on the event loop. */
   Set<KeyLocks> keptAlive() {
     return keptAlive;
   }
 
-  /** On the client's loop. */
+  /**
+   * Returns the distributed transactions that this client keeps alive. Use only on the event loop.
+   */
   Set<DistributedTransaction> keptAliveHere() {
     return keptAliveHere;
   }
 
-  /** What clears locks out of a reader's way. */
+  /** Returns the resolver for locks left by other transactions. */
   public LockResolver resolver() {
     return resolver;
   }

@@ -20,11 +20,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One commit by one process. All keys are prewritten concurrently; then the batch that holds the
- * primary key is committed, which decides; the rest follows in the background. Composed of {@link
- * PrewritePhase} and {@link PrimaryCommit}. Confined to the client's loop.
+ * Commits a transaction from a single process. All keys are prewritten concurrently. Then the batch
+ * that contains the primary key is committed, which decides the outcome, and the remaining keys are
+ * committed in the background. Built from {@link PrewritePhase} and {@link PrimaryCommit}. Confined
+ * to the client's event loop.
  *
- * <p>After Percolator (Peng and Dabek, OSDI 2010) as TiKV has it.
+ * <p>Follows TiKV's variant of Percolator (Peng and Dabek, OSDI 2010).
  */
 final class TwoPhaseCommit implements PrewritePhase.Requests {
   private final RegionCalls calls;
@@ -45,7 +46,7 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
   private final Bytes primary;
   private final boolean managed;
 
-  /** What is asked for beyond two phases; null for nothing. */
+  /** State of the one-phase or async commit; null for a plain two-phase commit. */
   private CommitProtocol early;
 
   TwoPhaseCommit(
@@ -80,10 +81,14 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
     return bytes > shape.batchBytesMax() || mutations.size() > shape.batchKeysMax();
   }
 
-  /** The commit timestamp; the start timestamp if there was nothing to lock. */
+  /**
+   * Runs the commit. Returns the commit timestamp, or the start timestamp if no key had to be
+   * locked.
+   */
   CompletableFuture<Long> run(Backoff backoff) {
     LockTimes times = calls.options().locks();
-    // A small transaction needs it when a store is slow: its locks live shorter than one request.
+    // Even a small transaction needs heartbeats if a store is slow: its lock TTL is shorter than
+    // the request timeout.
     LockHeartbeat heartbeat =
         managed
             ? new LockHeartbeat(
@@ -119,7 +124,10 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
     result.completeExceptionally(fences.explain(cause));
   }
 
-  /** After a failure that may be that of a repetition: the first attempt may have committed. */
+  /**
+   * Determines the outcome after a failure that may have come from a retry, since the first attempt
+   * may have committed.
+   */
   private void settle(Throwable cause, CompletableFuture<Long> result, Backoff backoff) {
     backoff
         .requireTimeLeft(BackoffKind.LOCK, "answers to prewrites were lost")
@@ -152,7 +160,7 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
                 early = new CommitProtocol(modes, writes, locked, latest, fences.newestCommitTs()));
   }
 
-  /** A timestamp above all commits that this one is to follow, and not long past. */
+  /** Returns a recent timestamp that is greater than all commits that this commit must follow. */
   private CompletableFuture<Long> newest(CommitModes modes, Backoff backoff) {
     boolean isYoung = age.elapsed().compareTo(modes.laterAtMost().dividedBy(2)) < 0;
     return writes.order() == CommitOrder.AFTER_BEGIN && isYoung
@@ -174,13 +182,14 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
           .thenApply(started -> commitTs);
     }
     boolean mayHaveCommitted = early != null && early.hasLostOnePhase();
-    early = null; // from here on it is an ordinary commit
+    early = null; // continue as a plain two-phase commit
     return mayHaveCommitted ? commitUnlessCommitted(backoff) : commitNow(backoff);
   }
 
   /**
-   * After a request to commit in one phase whose answer was lost, and whose repetitions came in
-   * parts: they succeed as well if that one has committed, and do not say when.
+   * Commits unless an earlier one-phase request with a lost response has already done so. That
+   * request was retried in several batches, which also succeed if it committed but do not report
+   * its commit timestamp.
    */
   private CompletableFuture<Long> commitUnlessCommitted(Backoff backoff) {
     return outcome()
@@ -235,7 +244,8 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
                           .setStartVersion(startTs)
                           .setLockTtl(age.lockTtlMillis(ttl))
                           .setTxnSize(mutations.size())
-                          // Said outright, since a store pushes only locks that name one.
+                          // Set explicitly, because a store only pushes locks that have a minimum
+                          // commit timestamp.
                           .setMinCommitTs(startTs + 1)
                           .setForUpdateTs(writes.forUpdateTs());
                   if (writes.isPessimistic()) {
@@ -266,13 +276,16 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
     }
   }
 
-  /** A pessimistic one waits for all; one whose answer was lost may still commit early. */
+  /**
+   * Returns false for a pessimistic transaction, which always waits, and after a lost response to a
+   * one-phase or async prewrite, which may still commit.
+   */
   @Override
   public boolean givesWay(Backoff attempts) {
     return !writes.isPessimistic() && (early == null || !attempts.isOutcomeUnknown());
   }
 
-  // Giving up.
+  // Rollback.
 
   private void rollBackAfter(Throwable failure) {
     if (failure instanceof OutcomeUnknownException || locked.isEmpty()) {

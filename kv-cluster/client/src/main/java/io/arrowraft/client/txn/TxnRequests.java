@@ -40,7 +40,10 @@ import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import java.util.function.Function;
 
-/** The transactional methods, each with where its response carries a region error. */
+/**
+ * Creates a {@link RegionRequest} for each transactional RPC method, specifying how to extract the
+ * region error from its response.
+ */
 final class TxnRequests {
   private static final RpcMethod<GetRequest, GetResponse> GET =
       RpcMethods.of(TikvGrpc.getKvGetMethod());

@@ -4,24 +4,28 @@ import io.arrowraft.keys.Timestamp;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A transaction, of whichever kind. */
+/** An optimistic or pessimistic transaction. */
 public sealed interface WritableTransaction extends TransactionalReader
     permits Transaction, PessimisticTransaction {
   /**
-   * The fence that the transaction keeps for a subject, from now on until its end.
+   * Returns the transaction's commit fence for a subject, creating it if necessary. The fence
+   * applies until the transaction finishes.
    *
-   * @param subject what the fence is about; one fence per subject
-   * @param make gives it one if it has none
+   * @param subject the object that the fence protects; there is one fence per subject
+   * @param make creates the fence if the subject has none
    */
   <F extends CommitFence> F fence(Object subject, Class<F> type, Supplier<F> make);
 
   /**
-   * Makes the writes visible, all at once.
+   * Commits the writes atomically.
    *
-   * @return the commit timestamp; see the kinds of transaction for how it fails
+   * @return the commit timestamp; see the implementations for the possible failures
    */
   CompletableFuture<Timestamp> commit();
 
-  /** Gives the transaction up, with what it holds. Idempotent, also after commit. */
+  /**
+   * Rolls back the transaction and releases its locks. Idempotent, and has no effect after a
+   * commit.
+   */
   void rollback();
 }

@@ -4,12 +4,13 @@ import io.arrowraft.keys.Bytes;
 import java.util.List;
 
 /**
- * Writes that a transaction commits.
+ * The writes that a transaction commits.
  *
- * @param mutations in key order, at least one
- * @param primary the key whose commit decides; one of those that leave a lock, if any does
- * @param forUpdateTs the newest timestamp at which the keys were locked before; 0 if they were not
- * @param order which commits its own is to follow
+ * @param mutations the mutations in key order; at least one
+ * @param primary the key whose commit decides the outcome; a key that leaves a lock, if there is
+ *     one
+ * @param forUpdateTs the highest timestamp at which keys were pessimistically locked; 0 if none was
+ * @param order which other commits this commit must follow
  */
 record Writes(
     long startTs, List<Mutation> mutations, Bytes primary, long forUpdateTs, CommitOrder order) {
@@ -17,7 +18,7 @@ record Writes(
     mutations = List.copyOf(mutations);
   }
 
-  /** Of a transaction that has locked nothing yet. */
+  /** Returns the writes of an optimistic transaction, which holds no locks yet. */
   static Writes optimistic(long startTs, List<Mutation> mutations, CommitOrder order) {
     Bytes primary =
         mutations.stream().filter(Mutation::leavesLock).findFirst().orElse(mutations.get(0)).key();

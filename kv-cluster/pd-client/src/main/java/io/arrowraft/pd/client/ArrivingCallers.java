@@ -8,18 +8,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Callers for timestamps on their way from any thread to the client's loop: a stack that the loop
- * empties at a stroke, so that any number of callers costs the loop one task.
+ * Lock-free stack that passes timestamp requests from any thread to the client's event loop. The
+ * loop drains it in one operation, so any number of callers needs only one loop task.
  */
 final class ArrivingCallers {
 
-  /** One caller. */
+  /** One pending timestamp request. */
   static final class Caller {
     final CompletableFuture<Timestamp> result = new CompletableFuture<>();
     private Caller before;
     private long deadlineNanos;
 
-    /** On the scale of {@link io.arrowraft.runtime.TimeSource#nanos}; set by the loop. */
+    /**
+     * Returns the deadline on the {@link io.arrowraft.runtime.TimeSource#nanos} clock, which is set
+     * by the event loop.
+     */
     long deadlineNanos() {
       return deadlineNanos;
     }
@@ -28,9 +31,9 @@ final class ArrivingCallers {
   private final AtomicReference<Caller> last = new AtomicReference<>();
 
   /**
-   * Adds a caller; from any thread.
+   * Adds a caller. May be called from any thread.
    *
-   * @return whether it is the first one, and the loop has to be told
+   * @return true if the stack was empty, in which case the event loop must be notified
    */
   boolean add(Caller caller) {
     Caller before;
@@ -41,13 +44,13 @@ final class ArrivingCallers {
     return before == null;
   }
 
-  /** Moves all that have arrived to the end of a queue, the oldest first. */
+  /** Moves all pending callers to the end of a queue, oldest first, and sets their deadline. */
   void moveTo(ArrayDeque<Caller> queue, long deadlineNanos) {
     Caller caller = last.getAndSet(null);
     List<Caller> newestFirst = new ArrayList<>();
     while (caller != null) {
       Caller before = caller.before;
-      // Otherwise whoever keeps one answer would keep all earlier ones.
+      // Unlink the caller, so that a reference to it does not keep all earlier callers reachable.
       caller.before = null;
       caller.deadlineNanos = deadlineNanos;
       newestFirst.add(caller);

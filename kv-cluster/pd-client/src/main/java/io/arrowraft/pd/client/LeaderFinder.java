@@ -22,24 +22,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows which member leads, and asks all members at once when it does not. A member that names
- * itself is believed at once; what others say of it counts when nobody else has spoken up within a
- * moment. Lives on the client's loop.
+ * Tracks the placement driver's leader, and queries all members concurrently when the leader is
+ * unknown. A member that reports itself as the leader is accepted immediately. A report about
+ * another member is accepted only if no direct confirmation arrives within a short delay. Confined
+ * to the client's event loop.
  */
 final class LeaderFinder {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFinder.class);
   private static final RpcMethod<GetMembersRequest, GetMembersResponse> GET_MEMBERS =
       RpcMethods.of(PDGrpc.getGetMembersMethod());
 
-  /** A call that has waited for so long makes its caller doubt whether the leader still leads. */
+  /** How long a call may be pending before the client checks whether the leader has changed. */
   static final Duration DOUBT_AFTER = Duration.ofMillis(500);
 
-  /** How long what one member says of another waits for the other to speak for itself. */
+  /**
+   * How long to wait for a leader to respond itself before accepting another member's report about
+   * it.
+   */
   private static final Duration HEARSAY_AFTER = Duration.ofMillis(100);
 
   private static final Duration ASK_MAX = Duration.ofSeconds(1);
 
-  /** Who leads which cluster. */
+  /** The leader's address and its cluster id. */
   record Leader(String address, long clusterId) {
     RequestHeader header() {
       return RequestHeader.newBuilder()
@@ -71,9 +75,9 @@ final class LeaderFinder {
   }
 
   /**
-   * The leader; asks around if it is not known. Fails with {@link PdException.Code#UNREACHABLE}
-   * when nobody knows one at the moment, and with {@link PdException.Code#CLUSTER_MISMATCH} when
-   * another cluster answers.
+   * Returns the leader, querying the members if it is unknown. Fails with {@link
+   * PdException.Code#UNREACHABLE} if no member currently reports a leader, and with {@link
+   * PdException.Code#CLUSTER_MISMATCH} if a different cluster responds.
    */
   CompletableFuture<Leader> leader() {
     loop.requireInLoop();
@@ -90,17 +94,20 @@ final class LeaderFinder {
     return search;
   }
 
-  /** The first contact may take longer: connections are made on the way. */
+  /**
+   * Returns the query timeout, which is longer for the first contact because connections must be
+   * established.
+   */
   private Duration firstTimeout() {
     return answered ? askTimeout : askTimeout.multipliedBy(3);
   }
 
-  /** Whether a placement driver has ever answered. */
+  /** Returns whether any placement driver has ever responded. */
   boolean everAnswered() {
     return answered;
   }
 
-  /** Forgets the leader if it still is the one that failed. */
+  /** Clears the cached leader if it is still the one that failed. */
   void forget(Leader failed) {
     loop.requireInLoop();
     if (failed.equals(known)) {
@@ -109,9 +116,9 @@ final class LeaderFinder {
   }
 
   /**
-   * Asks the others whether they know of another leader than the one that does not answer.
+   * Queries the other members to check whether an unresponsive leader has been replaced.
    *
-   * @return whether they do; then it is known from now on
+   * @return whether there is a different leader; if so, it becomes the cached leader
    */
   CompletableFuture<Boolean> isReplaced(Leader doubted) {
     loop.requireInLoop();
@@ -129,18 +136,18 @@ final class LeaderFinder {
     return inquiry.found.handle((leader, nobody) -> leader != null);
   }
 
-  /** Whether there is more than one member to turn to. */
+  /** Returns whether more than one member is known. */
   boolean knowsOthers() {
     return addresses.size() > 1;
   }
 
-  /** Tells of each leader that takes the place of another one. */
+  /** Registers a listener that is called whenever a new leader is found. */
   void follow(Consumer<Leader> follower) {
     loop.requireInLoop();
     followers.add(follower);
   }
 
-  /** Ends {@link #follow}. */
+  /** Removes a listener registered with {@link #follow}. */
   void unfollow(Consumer<Leader> follower) {
     loop.requireInLoop();
     followers.remove(follower);
@@ -163,7 +170,9 @@ final class LeaderFinder {
     }
   }
 
-  /** A member that cannot be reached is no reason to do without the others. */
+  /**
+   * Adds a member's address. An invalid URL is skipped so that the other members can still be used.
+   */
   private static void add(String url, Set<String> next) {
     try {
       next.add(PdClientConfig.normalise(url));
@@ -182,7 +191,7 @@ final class LeaderFinder {
                 Long.toUnsignedString(clusterId)));
   }
 
-  /** One question to many members. */
+  /** One leader lookup, sent to several members concurrently. */
   private final class Search {
     private record Claim(Leader leader, GetMembersResponse members) {}
 

@@ -21,16 +21,16 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Unary calls to the leader, repeated until they are answered or their time is up. Lives on the
- * client's loop.
+ * Sends unary calls to the placement driver's leader and retries them until they succeed or time
+ * out. Confined to the client's event loop.
  */
 final class PdCalls {
 
   /**
-   * A kind of call.
+   * Describes a unary call.
    *
-   * @param method what to call
-   * @param header the header of a response, which may hold an error
+   * @param method the RPC method
+   * @param header extracts the response header, which may contain an error
    */
   record Kind<Q, R>(RpcMethod<Q, R> method, Function<R, ResponseHeader> header) {}
 
@@ -61,7 +61,7 @@ final class PdCalls {
     this.retries = retries;
   }
 
-  /** Makes a call; callable from any thread. */
+  /** Sends a call, with retries. May be called from any thread. */
   <Q, R> CompletableFuture<R> call(Kind<Q, R> kind, Function<RequestHeader, Q> request) {
     CompletableFuture<R> result = new CompletableFuture<>();
     loop.run(
@@ -74,7 +74,9 @@ final class PdCalls {
     return result;
   }
 
-  /** The leader, sought until the deadline of a call; callable from any thread. */
+  /**
+   * Returns the leader, retrying the lookup until the call timeout. May be called from any thread.
+   */
   CompletableFuture<LeaderFinder.Leader> leader() {
     CompletableFuture<LeaderFinder.Leader> result = new CompletableFuture<>();
     loop.run(
@@ -86,7 +88,7 @@ final class PdCalls {
     return result;
   }
 
-  /** The pause before retry number {@code attempt}, from 0, with jitter. */
+  /** Returns the jittered delay before the zero-based retry {@code attempt}. */
   Duration backoff(int attempt) {
     long min = config.backoffMin().toNanos();
     long max = config.backoffMax().toNanos();
@@ -121,7 +123,7 @@ final class PdCalls {
         finder.everAnswered() ? config.callTimeout() : config.connectTimeout(), time);
   }
 
-  /** One call through all of its attempts. */
+  /** Retry state of one call. */
   private final class Attempts<Q, R> {
     private final Kind<Q, R> kind;
     private final Function<RequestHeader, Q> request;
@@ -204,7 +206,10 @@ final class PdCalls {
               });
     }
 
-    /** A call that takes long makes this client ask whether another member leads by now. */
+    /**
+     * Schedules a check for a leader change while a call is slow, and fails the attempt if the
+     * leader has changed.
+     */
     private Timer doubt(LeaderFinder.Leader leader, CompletableFuture<R> answer) {
       return loop.schedule(
           LeaderFinder.DOUBT_AFTER,

@@ -14,114 +14,126 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The placement driver's API. Futures fail with {@link PdException} only, and complete within the
- * configured bound.
+ * Client API of the placement driver. Futures complete within the configured timeout and fail only
+ * with {@link PdException}.
  */
 public interface PdClient extends AutoCloseable {
 
-  // Time and ids.
+  // Timestamps and ids.
 
-  /** The cluster's id, from the first contact on. */
+  /** Returns the cluster id, which is learned on first contact. */
   CompletableFuture<Long> clusterId();
 
-  /** A timestamp greater than every one given out before this call. */
+  /** Returns a timestamp greater than all timestamps allocated before this call. */
   CompletableFuture<Timestamp> timestamp();
 
-  /** An id that nobody else has or will have. */
+  /** Allocates a cluster-wide unique id, which is never reused. */
   CompletableFuture<Long> allocateId();
 
-  // Routing. Keys are encoded as regions hold them.
+  // Routing. Keys use the same encoding as region boundaries.
 
-  /** The region that holds {@code key}; empty while the placement driver knows of none. */
+  /**
+   * Returns the region that contains {@code key}, or empty if the placement driver has no such
+   * region yet.
+   */
   CompletableFuture<Optional<RegionInfo>> region(Bytes key);
 
-  /** The region before the one that holds {@code key}. */
+  /** Returns the region that precedes the one containing {@code key}. */
   CompletableFuture<Optional<RegionInfo>> previousRegion(Bytes key);
 
-  /** The region with an id. */
+  /** Returns the region with the given id. */
   CompletableFuture<Optional<RegionInfo>> regionById(long regionId);
 
   /**
-   * Regions that touch [start, end) in key order; an empty {@code end} is the end of the key space.
-   * Fewer than {@code limit} means that there are no more.
+   * Returns up to {@code limit} regions that overlap [start, end), in key order. An empty {@code
+   * end} means the end of the key space. A result shorter than {@code limit} means that there are
+   * no more regions.
    */
   CompletableFuture<List<RegionInfo>> scanRegions(Bytes start, Bytes end, int limit);
 
-  /** How much data the regions that touch [start, end) hold. */
+  /** Returns size statistics for the regions that overlap [start, end). */
   CompletableFuture<RangeStatistics> rangeStatistics(Bytes start, Bytes end);
 
-  /** The store with an id, tombstones included. */
+  /** Returns the store with the given id, even if it is a tombstone. */
   CompletableFuture<Optional<StoreInfo>> store(long storeId);
 
-  /** All stores but tombstones, by id. */
+  /** Returns all stores except tombstones, ordered by id. */
   CompletableFuture<List<StoreInfo>> stores();
 
-  // What stores tell.
+  // Calls made by stores.
 
-  /** Whether the cluster has its first store and region. */
+  /** Returns whether the cluster has been bootstrapped with its first store and region. */
   CompletableFuture<Boolean> isBootstrapped();
 
   /**
-   * Registers the first store and region.
+   * Bootstraps the cluster by registering its first store and region.
    *
-   * @return false if the cluster had been bootstrapped before, by whomever: look up what there is
+   * @return false if the cluster was already bootstrapped, by this or another store; the caller
+   *     must then look up the existing state
    */
   CompletableFuture<Boolean> bootstrap(Store store, Region region);
 
-  /** Registers a store, or what has changed about it. */
+  /** Registers a store or updates its metadata. */
   CompletableFuture<Void> putStore(Store store);
 
-  /** Tells that a store is alive and how it is. */
+  /** Sends a store heartbeat with the store's statistics. */
   CompletableFuture<StoreHeartbeatResponse> storeHeartbeat(StoreStats stats);
 
-  /** Opens the line for region reports and orders. */
+  /** Opens the stream that carries region heartbeats and scheduling commands. */
   RegionHeartbeats openRegionHeartbeats(RegionHeartbeats.Listener listener);
 
-  /** Ids for {@code count} new regions out of {@code region}. */
+  /** Allocates ids for {@code count} new regions to be split from {@code region}. */
   CompletableFuture<List<SplitIds>> askBatchSplit(Region region, int count);
 
   /**
-   * Tells the regions that a split has left, so that routing is right before their first reports.
+   * Reports the regions that result from a split, so that routing is correct before their first
+   * heartbeats.
    */
   CompletableFuture<Void> reportBatchSplit(List<Region> regions);
 
-  // Operations.
+  // Administrative operations.
 
-  /** Asks for regions to be spread over the stores. */
+  /** Requests that regions be scattered across the stores. */
   CompletableFuture<Void> scatter(List<Long> regionIds, String group);
 
   /**
-   * Asks for regions to begin at {@code keys}.
+   * Requests region splits at {@code keys}.
    *
-   * @return ids of the regions that do
+   * @return the ids of the regions that start at these keys
    */
   CompletableFuture<List<Long>> splitRegions(List<Bytes> keys);
 
   // Garbage collection.
 
   /**
-   * Says how far the locks of regions led on a store are resolved.
+   * Reports up to which timestamps locks have been resolved in the regions that a store leads.
    *
-   * @return how far garbage collection is
+   * @return the current progress of garbage collection
    */
   CompletableFuture<GcProgress> reportGarbageCollection(long storeId, List<ResolvedRange> resolved);
 
-  /** No version that a read at or after this timestamp needs has been collected. */
+  /**
+   * Returns the GC safe point. No version needed by a read at or after this timestamp has been
+   * collected.
+   */
   CompletableFuture<Timestamp> gcSafePoint();
 
-  /** Moves the safe point forward, never back; answers the one in force. */
+  /**
+   * Advances the GC safe point, which never moves backward, and returns the safe point now in
+   * effect.
+   */
   CompletableFuture<Timestamp> advanceGcSafePoint(Timestamp safePoint);
 
   /**
-   * Holds garbage collection below {@code safePoint} for a while; zero lets go. Answers the lowest
-   * hold.
+   * Sets a service safe point, which keeps garbage collection from passing {@code safePoint} for
+   * {@code timeToLive}. A zero TTL removes it. Returns the lowest service safe point.
    */
   CompletableFuture<ServiceSafePoint> holdSafePoint(
       String service, Duration timeToLive, Timestamp safePoint);
 
   /**
-   * Fails what is under way and refuses what comes. The RPC client and the loop are the caller's to
-   * close.
+   * Fails pending calls and rejects new ones. The caller remains responsible for closing the RPC
+   * client and the event loop.
    */
   @Override
   void close();

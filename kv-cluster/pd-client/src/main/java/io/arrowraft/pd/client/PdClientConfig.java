@@ -5,16 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Settings of a client.
+ * Configuration of a placement driver client.
  *
  * @param addresses {@code host:port} of one or more placement drivers
- * @param clusterId the cluster that must answer; 0: whichever answers first
- * @param connectTimeout how long the first contact may take
- * @param callTimeout how long a call may take with all its retries
- * @param attemptTimeout how long one attempt may take
- * @param backoffMin pause before the first retry; doubles each time
- * @param backoffMax longest pause between retries
- * @param timestampWaitersMax callers that may wait for a timestamp at once
+ * @param clusterId the expected cluster id; 0 accepts the first cluster that responds
+ * @param connectTimeout timeout for the first contact
+ * @param callTimeout timeout for a call, including retries
+ * @param attemptTimeout timeout for a single attempt
+ * @param backoffMin delay before the first retry; doubles with each retry
+ * @param backoffMax maximum delay between retries
+ * @param timestampWaitersMax maximum number of callers that may wait for a timestamp concurrently
  */
 public record PdClientConfig(
     List<String> addresses,
@@ -49,7 +49,8 @@ public record PdClientConfig(
   }
 
   /**
-   * Ten seconds to connect, twenty for a call of attempts of three, pauses from 20 ms to 500 ms.
+   * Returns the defaults: timeouts of 10 s to connect, 20 s per call and 3 s per attempt, and a
+   * backoff from 20 ms to 500 ms.
    */
   public static PdClientConfig defaults(List<String> addresses) {
     return new PdClientConfig(
@@ -63,7 +64,9 @@ public record PdClientConfig(
         100_000);
   }
 
-  /** {@link #defaults(List)} of a list in one string: {@code host:port,host:port}. */
+  /**
+   * Same as {@link #defaults(List)}, for comma-separated addresses: {@code host:port,host:port}.
+   */
   public static PdClientConfig defaults(String addresses) {
     List<String> list = new ArrayList<>();
     for (String address : addresses.split(",")) {
@@ -74,7 +77,7 @@ public record PdClientConfig(
     return defaults(list);
   }
 
-  /** The same for one cluster only. */
+  /** Returns a copy that accepts only the cluster with the given id. */
   public PdClientConfig withClusterId(long id) {
     return new PdClientConfig(
         addresses,
@@ -87,15 +90,15 @@ public record PdClientConfig(
         timestampWaitersMax);
   }
 
-  /** The same with other bounds for the first contact and for calls. */
+  /** Returns a copy with the given connect, call and attempt timeouts. */
   public PdClientConfig withTimeouts(Duration connect, Duration call, Duration attempt) {
     return new PdClientConfig(
         addresses, clusterId, connect, call, attempt, backoffMin, backoffMax, timestampWaitersMax);
   }
 
   /**
-   * {@code host:port} of an address that may carry a scheme and a trailing slash, as PD writes its
-   * URLs.
+   * Normalizes an address to {@code host:port}, removing the scheme and trailing slash that PD's
+   * URLs may have.
    */
   static String normalise(String address) {
     String text = address.strip();

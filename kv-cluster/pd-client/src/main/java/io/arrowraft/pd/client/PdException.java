@@ -1,31 +1,31 @@
 package io.arrowraft.pd.client;
 
 /**
- * A call to the placement driver that has no answer. The code is stable; the message carries the
- * remedy.
+ * Thrown when a call to the placement driver fails. The code is stable, and the message suggests a
+ * corrective action.
  */
 public final class PdException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Why. */
+  /** The cause of the failure. */
   public enum Code {
-    /** No placement driver answered at any of the addresses. */
+    /** No placement driver responded at any of the addresses. */
     UNREACHABLE,
-    /** A placement driver answered and could not finish the call in time. */
+    /** A placement driver was reachable, but the call did not complete in time. */
     TIMEOUT,
     /** The cluster has no store yet. */
     NOT_BOOTSTRAPPED,
-    /** The placement driver serves another cluster than this client or store belongs to. */
+    /** The placement driver belongs to a different cluster than this client or store. */
     CLUSTER_MISMATCH,
-    /** The store has been removed from the cluster for good. */
+    /** The store has been permanently removed from the cluster. */
     STORE_REMOVED,
-    /** Another process serves as the store, on a copy of its data. */
+    /** Another process is running as this store, on a copy of its data. */
     STORE_REPLACED,
     /** No region is known for a key or id. */
     REGION_NOT_FOUND,
-    /** The request is wrong; repeating it cannot help. */
+    /** The request is invalid and cannot succeed on retry. */
     REJECTED,
-    /** Too many calls wait already: back off. */
+    /** Too many calls are already waiting. Back off before retrying. */
     OVERLOADED,
     /** The client has been closed. */
     CLOSED
@@ -46,7 +46,7 @@ public final class PdException extends RuntimeException {
     return code;
   }
 
-  /** Whether the same call may succeed later without any change. */
+  /** Returns whether the same call may succeed if it is retried later. */
   public boolean retryable() {
     return switch (code) {
       case UNREACHABLE, TIMEOUT, OVERLOADED, NOT_BOOTSTRAPPED, REGION_NOT_FOUND -> true;

@@ -3,11 +3,11 @@ package io.arrowraft.pd.client;
 import io.arrowraft.proto.pdpb.ResponseHeader;
 import io.arrowraft.runtime.rpc.RpcException;
 
-/** The protocol's errors in this package's words. */
+/** Translates protocol errors into {@link PdException}. */
 final class PdFailures {
   private PdFailures() {}
 
-  /** The error in a response's header, or null. */
+  /** Returns the exception for the error in a response header, or null if there is no error. */
   static PdException ofHeader(String method, ResponseHeader header) {
     if (!header.hasError()) {
       return null;
@@ -30,7 +30,7 @@ final class PdFailures {
     };
   }
 
-  /** What a failed call means if repeating it cannot help, or null. */
+  /** Returns the exception for a non-retryable RPC failure, or null if the failure is retryable. */
   static PdException permanent(String method, RpcException failure) {
     return switch (failure.status()) {
       case FAILED_PRECONDITION ->

@@ -44,7 +44,7 @@ import io.arrowraft.proto.pdpb.UpdateServiceGCSafePointRequest;
 import io.arrowraft.proto.pdpb.UpdateServiceGCSafePointResponse;
 import io.arrowraft.rpc.RpcMethods;
 
-/** The unary calls of the placement driver. */
+/** Descriptors of the placement driver's unary calls. */
 final class PdKinds {
   static final PdCalls.Kind<AllocIDRequest, AllocIDResponse> ALLOC_ID =
       new PdCalls.Kind<>(RpcMethods.of(PDGrpc.getAllocIDMethod()), AllocIDResponse::getHeader);
@@ -131,7 +131,9 @@ final class PdKinds {
 
   private PdKinds() {}
 
-  /** That somebody else was first is an answer, not a failure. */
+  /**
+   * Clears an {@code ALREADY_BOOTSTRAPPED} error, which is a normal result of the bootstrap call.
+   */
   private static ResponseHeader withoutAlreadyBootstrapped(ResponseHeader header) {
     return header.getError().getType() == ErrorType.ALREADY_BOOTSTRAPPED
         ? header.toBuilder().clearError().build()

@@ -3,15 +3,14 @@ package io.arrowraft.pd.client;
 import java.util.List;
 
 /**
- * Statistics of a key range: how much data it holds, by the last reports of the leaders of the
- * regions that touch it.
+ * Size statistics of a key range, based on the latest heartbeats of the regions that overlap it.
  *
- * @param approximateBytes 0 may also mean that no leader has reported yet
+ * @param approximateBytes approximate data size; 0 may also mean that no leader has reported yet
  */
 public record RangeStatistics(
     long regions, long approximateBytes, long approximateKeys, List<StoreLoad> stores) {
 
-  /** What one store has of the range. */
+  /** The number of leaders and peers that one store has in the range. */
   public record StoreLoad(long storeId, long leaders, long peers) {}
 
   public RangeStatistics {

@@ -20,14 +20,20 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@link RegionHeartbeats} over one stream at a time. Lives on the client's loop. */
+/**
+ * Implements {@link RegionHeartbeats} with one stream at a time, reconnecting when it breaks.
+ * Confined to the client's event loop.
+ */
 final class ReconnectingHeartbeats implements RegionHeartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(ReconnectingHeartbeats.class);
   private static final RpcMethod<RegionHeartbeatRequest, RegionHeartbeatResponse> HEARTBEAT =
       RpcMethods.of(PDGrpc.getRegionHeartbeatMethod());
   private static final int ORDERS_REQUESTED = 64;
 
-  /** A stream tells nothing of a leader that stands still, so the others are asked now and then. */
+  /**
+   * Interval for checking the other members for a leader change, because the stream does not detect
+   * a stalled leader.
+   */
   private static final Duration DOUBT_EVERY = Duration.ofSeconds(2);
 
   private final RpcClient rpc;
@@ -35,7 +41,7 @@ final class ReconnectingHeartbeats implements RegionHeartbeats {
   private final LeaderFinder finder;
   private final PdCalls calls;
   private final Listener listener;
-  // The newest report of each region that has not left yet; at most one per region.
+  // The latest unsent heartbeat of each region.
   private final Map<Long, RegionHeartbeatRequest> unsent = new LinkedHashMap<>();
   private final Consumer<LeaderFinder.Leader> follower = this::leaderChanged;
   private Line line;
@@ -121,7 +127,7 @@ final class ReconnectingHeartbeats implements RegionHeartbeats {
         () -> {
           if (!closed) {
             if (line != null && finder.knowsOthers()) {
-              // If there is another leader, all who follow the finder are told.
+              // If the leader has changed, the finder notifies its listeners, including this one.
               finder.isReplaced(line.leader);
             }
             doubt();

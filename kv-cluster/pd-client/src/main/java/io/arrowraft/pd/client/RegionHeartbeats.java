@@ -3,24 +3,30 @@ package io.arrowraft.pd.client;
 import io.arrowraft.proto.pdpb.RegionHeartbeatRequest;
 import io.arrowraft.proto.pdpb.RegionHeartbeatResponse;
 
-/** A store's line to the placement driver: reports up, orders down. It reconnects by itself. */
+/**
+ * A store's region heartbeat stream. It sends region heartbeats to the placement driver, receives
+ * scheduling commands, and reconnects automatically.
+ */
 public interface RegionHeartbeats extends AutoCloseable {
 
-  /** Takes what comes down the line; called on the client's loop. */
+  /** Receives the stream's events. Called on the client's event loop. */
   interface Listener {
     /**
-     * The line is open, for the first time or again: the placement driver may know nothing, so
-     * report every region that this store leads.
+     * Called when the stream is opened or reopened. The placement driver may have no region state,
+     * so the store must report every region that it leads.
      */
     void onConnected();
 
-    /** The placement driver wants something done; obsolete if the region's epoch has moved. */
+    /**
+     * Called with a scheduling command from the placement driver. The command is obsolete if the
+     * region's epoch has changed.
+     */
     void onOrder(RegionHeartbeatResponse order);
   }
 
   /**
-   * Reports a region. While the line is busy or broken the newest report of each region waits;
-   * older ones are dropped. The header is filled in.
+   * Sends a region heartbeat. While the stream is busy or disconnected, only the latest heartbeat
+   * of each region is kept. The request header is set automatically.
    */
   void report(RegionHeartbeatRequest report);
 

@@ -8,14 +8,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A region as the placement driver knows it.
+ * The placement driver's view of a region.
  *
  * @param meta range, epoch and peers
- * @param leader the peer that leads; empty while the placement driver has not heard from one
+ * @param leader the leader; empty if the placement driver has not received a heartbeat from one
  */
 public record RegionInfo(Region meta, Optional<Peer> leader) {
 
-  /** The region of an answer's parts; an absent leader is an empty message on the wire. */
+  /**
+   * Creates an instance from response fields. The protocol represents an unknown leader as an empty
+   * message.
+   */
   static RegionInfo of(Region meta, Peer leader) {
     return new RegionInfo(meta, leader.getId() == 0 ? Optional.empty() : Optional.of(leader));
   }
@@ -24,22 +27,25 @@ public record RegionInfo(Region meta, Optional<Peer> leader) {
     return meta.getId();
   }
 
-  /** First key. */
+  /** Returns the start key, inclusive. */
   public Bytes startKey() {
     return Bytes.wrap(meta.getStartKey().toByteArray());
   }
 
-  /** First key beyond; empty: the region reaches to the end of the key space. */
+  /**
+   * Returns the end key, exclusive. Empty means that the region extends to the end of the key
+   * space.
+   */
   public Bytes endKey() {
     return Bytes.wrap(meta.getEndKey().toByteArray());
   }
 
-  /** All replicas. */
+  /** Returns all replicas. */
   public List<Peer> peers() {
     return meta.getPeersList();
   }
 
-  /** The peer to ask first: the leader, or any peer while there is no leader. */
+  /** Returns the peer to try first: the leader, or the first peer if the leader is unknown. */
   public Optional<Peer> leaderOrFirst() {
     return leader.or(() -> peers().stream().findFirst());
   }

@@ -47,20 +47,20 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** {@link PdClient} over the RPC port. */
+/** Implements {@link PdClient} on an {@link RpcClient}. */
 public final class RpcPdClient implements PdClient {
   private final RpcClient rpc;
   private final EventLoop loop;
   private final LeaderFinder finder;
   private final PdCalls calls;
   private final TimestampStream timestamps;
-  // A store opens one and keeps it.
+  // Open heartbeat streams. A store opens one and keeps it for its lifetime.
   private final List<RegionHeartbeats> lines = new ArrayList<>();
 
   /**
-   * A client that finds its placement driver with the first call.
+   * Creates a client that connects to the placement driver on the first call.
    *
-   * @param loop where the client's state lives; it may be shared
+   * @param loop the event loop that owns the client's state; it may be shared
    */
   public RpcPdClient(
       PdClientConfig config, RpcClient rpc, Environment environment, EventLoop loop) {
@@ -206,7 +206,10 @@ public final class RpcPdClient implements PdClient {
     return result;
   }
 
-  /** The protocol has no code of its own for an unknown store: GetStore answers gRPC UNKNOWN. */
+  /**
+   * Returns whether a failure indicates an unknown store. The protocol has no error code for this;
+   * GetStore returns the gRPC status UNKNOWN.
+   */
   private static boolean isUnknownStore(Throwable failure) {
     return Async.cause(failure).getCause() instanceof RpcException rpcFailure
         && rpcFailure.status() == RpcStatus.UNKNOWN;

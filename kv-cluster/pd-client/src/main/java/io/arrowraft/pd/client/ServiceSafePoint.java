@@ -4,8 +4,8 @@ import io.arrowraft.keys.Timestamp;
 import java.time.Duration;
 
 /**
- * The service that holds garbage collection lowest.
+ * The lowest service safe point and the service that holds it.
  *
- * @param remaining until the claim ends
+ * @param remaining time until the service safe point expires
  */
 public record ServiceSafePoint(String service, Duration remaining, Timestamp safePoint) {}

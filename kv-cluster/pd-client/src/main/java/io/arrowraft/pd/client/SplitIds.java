@@ -3,9 +3,9 @@ package io.arrowraft.pd.client;
 import java.util.List;
 
 /**
- * Ids for one region that a split will make.
+ * The ids allocated for one region that a split will create.
  *
- * @param peerIds one per peer of the region that splits, in its order
+ * @param peerIds one id per peer of the region being split, in the same order as its peers
  */
 public record SplitIds(long regionId, List<Long> peerIds) {
   public SplitIds {

@@ -4,7 +4,7 @@ import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.metapb.StoreState;
 
 /**
- * A store as the placement driver knows it.
+ * The placement driver's view of a store.
  *
  * @param meta id, addresses, state and labels
  */
@@ -13,23 +13,23 @@ public record StoreInfo(Store meta) {
     return meta.getId();
   }
 
-  /** {@code host:port} that clients call. */
+  /** Returns the {@code host:port} that clients connect to. */
   public String address() {
     return meta.getAddress();
   }
 
-  /** {@code host:port} that other stores call. */
+  /** Returns the {@code host:port} that other stores connect to. */
   public String peerAddress() {
     return meta.getPeerAddress().isEmpty() ? meta.getAddress() : meta.getPeerAddress();
   }
 
-  /** Whether it has the {@link ColumnarLabel}. */
+  /** Returns whether the store has the {@link ColumnarLabel}. */
   public boolean isColumnar() {
     return meta.getLabelsList().stream()
         .anyMatch(label -> ColumnarLabel.is(label.getKey(), label.getValue()));
   }
 
-  /** Whether the store is gone for good. */
+  /** Returns whether the store has been permanently removed. */
   public boolean isTombstone() {
     return meta.getState() == StoreState.Tombstone;
   }

@@ -24,8 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Timestamps over one stream. Whoever asks while a request is under way shares the next one, so
- * that any number of callers costs a bounded number of messages. Lives on the client's loop.
+ * Fetches timestamps over a single stream. Callers that arrive while a request is in flight are
+ * batched into the next request, so the number of messages stays limited regardless of the number
+ * of callers. Confined to the client's event loop.
  */
 final class TimestampStream {
   private static final RpcMethod<TsoRequest, TsoResponse> TSO =
@@ -33,9 +34,9 @@ final class TimestampStream {
   private static final int BATCHES_IN_FLIGHT_MAX = 2;
 
   /**
-   * While a request is under way, the next one leaves only for so many callers. Fewer wait for its
-   * return and go together: each message wakes a thread on both sides, which costs more than the
-   * timestamps.
+   * Number of waiting callers needed to send a second request while one is in flight. Fewer callers
+   * wait for the response and are then sent together, because each message wakes a thread on both
+   * sides, which costs more than allocating the timestamps.
    */
   private static final int CALLERS_WORTH_ANOTHER = 1_000;
 
@@ -48,9 +49,9 @@ final class TimestampStream {
   private final LeaderFinder finder;
   private final PdCalls calls;
   private final ArrivingCallers arriving = new ArrivingCallers();
-  // All that have asked and have no answer, wherever they are.
+  // Number of callers without a result, whether arriving, queued or in flight.
   private final AtomicInteger unanswered = new AtomicInteger();
-  // Oldest first, and so ordered by deadline.
+  // Oldest first, and therefore ordered by deadline.
   private final ArrayDeque<Caller> waiting = new ArrayDeque<>();
   private Connection connection;
   private boolean connecting;
@@ -72,7 +73,7 @@ final class TimestampStream {
     loop.execute(() -> finder.follow(this::leaderChanged));
   }
 
-  /** A timestamp; callable from any thread. */
+  /** Returns a new timestamp. May be called from any thread. */
   CompletableFuture<Timestamp> next() {
     int asked = unanswered.incrementAndGet();
     if (asked > config.timestampWaitersMax()) {
@@ -312,8 +313,8 @@ final class TimestampStream {
     }
 
     /**
-     * An answer that does not come makes this client ask the others, and breaks the stream when
-     * they know of another leader, or after too long.
+     * Monitors a pending response. Periodically checks the other members for a leader change, and
+     * closes the stream if there is a new leader or the attempt timeout expires.
      */
     private void doubt() {
       timer =
@@ -328,7 +329,8 @@ final class TimestampStream {
                   end(why);
                   broken(this, why);
                 } else {
-                  // If there is another leader, all who follow the finder are told.
+                  // If the leader has changed, the finder notifies its listeners, including this
+                  // one.
                   finder.isReplaced(leader);
                   doubt();
                 }

@@ -1,26 +1,28 @@
 /**
- * The placement driver's API for clients and stores: time, ids, routing, stores, and the orders
- * that region leaders receive.
+ * The placement driver client, used by both clients and stores. It provides timestamps, ids,
+ * routing, store metadata, and the scheduling commands sent to region leaders.
  *
- * <p>Start at {@link io.arrowraft.pd.client.PdClient}; {@link io.arrowraft.pd.client.RpcPdClient}
- * is it over the RPC port.
+ * <p>The entry point is {@link io.arrowraft.pd.client.PdClient}, which {@link
+ * io.arrowraft.pd.client.RpcPdClient} implements over RPC.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>Every call ends within the configured bound, by an answer or by a {@link
- *       io.arrowraft.pd.client.PdException} with a stable code.
- *   <li>What is retried is safe to repeat: at worst an id or a timestamp is left unused.
- *   <li>A client speaks to one cluster for its whole life; another cluster's answer fails the call.
- *   <li>A timestamp was allocated after it was asked for, and concurrent callers share requests.
- *   <li>A heartbeat stream that broke is opened again and says so, so that the store reports
- *       everything anew.
- *   <li>A call or stream that a leader leaves unanswered for half a second makes the client ask the
- *       other members; when they know of another leader, everything moves there.
- *   <li>Keys are region keys as given: encoding is the caller's.
+ *   <li>Every call completes within the configured timeout, with either a result or a {@link
+ *       io.arrowraft.pd.client.PdException} that has a stable code.
+ *   <li>Every retried request is safe to repeat. At worst, an id or a timestamp is left unused.
+ *   <li>A client is bound to one cluster for its lifetime. A response from another cluster fails
+ *       the call.
+ *   <li>A timestamp is always allocated after the call that requested it. Concurrent callers share
+ *       requests.
+ *   <li>A broken heartbeat stream is reopened and the listener is notified, so that the store
+ *       reports all its regions again.
+ *   <li>If the leader does not respond to a call or stream for half a second, the client queries
+ *       the other members. If they report a different leader, all calls and streams switch to it.
+ *   <li>Keys are region keys and are passed through unchanged; the caller must encode them.
  * </ol>
  *
- * <p>Threading: callable from any thread; state lives on one event loop, on which futures complete
- * and listeners are called. They must not block.
+ * <p>Threading: methods may be called from any thread. State is confined to one event loop, on
+ * which futures complete and listeners are called. Callbacks and listeners must not block.
  */
 package io.arrowraft.pd.client;

@@ -2,7 +2,7 @@ package io.arrowraft.raft.core;
 
 import java.util.List;
 
-/** Terms, votes and changes of role. */
+/** Implements leader election: terms, votes and role transitions. */
 final class Elections {
   private static final long SCAN_BYTES = 1 << 20;
 
@@ -18,7 +18,10 @@ final class Elections {
     this.transfer = transfer;
   }
 
-  /** Deals with the message's term; says whether the message is to be handled further. */
+  /**
+   * Handles the term of an incoming message and returns whether the message should be processed
+   * further.
+   */
   boolean admit(Message message) {
     if (breaksPromise(message)) {
       return false;
@@ -40,8 +43,9 @@ final class Elections {
   }
 
   /**
-   * Without this a node that lost its leader could take the votes on which a living leader's lease
-   * rests.
+   * Returns whether the message is a vote request that must be ignored to protect a leader lease.
+   * Otherwise a node that lost contact with a live leader could win the votes of the replicas that
+   * back its lease.
    */
   private boolean breaksPromise(Message message) {
     boolean asksForVote =
@@ -76,7 +80,7 @@ final class Elections {
     return state.tracker.membership().isVoter(state.self()) && !state.log.hasPendingSnapshot();
   }
 
-  /** Whether an election began. */
+  /** Starts an election if this node is eligible, and returns whether it did. */
   boolean campaign(boolean byTransfer) {
     if (state.isLeader() || !isPromotable() || hasUnappliedMembershipChange()) {
       return false;
@@ -89,7 +93,10 @@ final class Elections {
     return true;
   }
 
-  /** Such a node may count votes by a membership that the group has left. */
+  /**
+   * Returns whether a committed membership change is not yet applied. If so, this node must not
+   * campaign, because it would count votes against an outdated membership.
+   */
   private boolean hasUnappliedMembershipChange() {
     long next = state.log.applied() + 1;
     long end = state.log.committed() + 1;
@@ -118,7 +125,7 @@ final class Elections {
                 state.self(), peer, state.term + 1, state.log.lastIndex(), state.log.lastTerm()));
       }
     }
-    // A pre-vote promises nothing, so the own one needs no disk.
+    // A pre-vote is not binding, so this node's own pre-vote need not be persisted.
     countPreVote(state.self(), true);
   }
 
@@ -128,8 +135,8 @@ final class Elections {
     state.vote = state.self();
     for (long peer : state.tracker.membership().peers()) {
       if (peer != state.self() && state.tracker.membership().isVoter(peer)) {
-        // After the disk: otherwise a grant could outlive a crash in which this node lost the log
-        // that it was given for.
+        // Send only after persisting. Otherwise this node could crash, lose part of its log, and
+        // still use a vote that was granted on the basis of that log.
         state.messagesAfterPersist.add(
             new Message.VoteRequest(
                 state.self(),
@@ -152,11 +159,12 @@ final class Elections {
     reset(state.term);
     state.role = RaftRole.LEADER;
     state.leaderId = state.self();
-    // There may be an unapplied change anywhere in the log inherited from earlier leaders.
+    // The log inherited from earlier leaders may contain an unapplied membership change at any
+    // index.
     state.pendingMembershipIndex = state.log.lastIndex();
     replication.becomeLeader();
-    // Before anything else, so that the lease and the reads of this term wait for one round trip
-    // only.
+    // Send heartbeats first, so that the lease and the reads of this term wait for only one round
+    // trip.
     replication.broadcastHeartbeat();
     replication.append(EntryType.NORMAL, new byte[0]);
   }
@@ -208,16 +216,20 @@ final class Elections {
   }
 
   /**
-   * Of two that ask for pre-votes at once, one gives way. If each granted the other's, both would
-   * stand, split the votes, and leave the group without a leader for another election's time.
-   * Whoever has asked in vain for a while does not insist.
+   * Returns whether this node started its own pre-vote less than one heartbeat interval ago. When
+   * two nodes start pre-votes concurrently, one must yield. If each granted the other's request,
+   * they would split the vote and leave the group leaderless for another election timeout. After
+   * one heartbeat interval without success, a pre-candidate always yields.
    */
   private boolean hasJustAskedToo() {
     return state.role == RaftRole.PRE_CANDIDATE
         && state.electionElapsed < state.options.heartbeatTicks();
   }
 
-  /** Of equal logs the one of the greater id comes first. */
+  /**
+   * Returns whether this node wins the tie-break: if the logs are equal, the larger peer ID has
+   * priority.
+   */
   private boolean comesBefore(Message.PreVoteRequest rival) {
     return rival.lastIndex() == state.log.lastIndex()
         && rival.lastTerm() == state.log.lastTerm()
@@ -279,12 +291,13 @@ final class Elections {
   }
 
   /**
-   * Commits what the voter knows to be committed and is in this log too. Whoever has applied its
-   * own removal can neither lead nor be outvoted, and may have the longer log: its answers are all
-   * that tells the others that they can do without it.
+   * Advances the commit index to the voter's, if the local log contains that entry. A peer that has
+   * applied its own removal cannot become leader, yet it may have the longest log and reject every
+   * candidate. Its vote responses are then the only way for the other peers to learn that its vote
+   * is no longer needed.
    *
-   * @return whether that ends this candidacy, since its votes are asked of a membership that the
-   *     group has left
+   * @return true if this node abandoned its candidacy because it was based on an outdated
+   *     membership
    */
   private boolean learnsOfChange(long commit, long commitTerm) {
     if (state.isLeader()
@@ -301,7 +314,7 @@ final class Elections {
     return true;
   }
 
-  /** The own vote counts like any other: when it is durable. */
+  /** Counts this node's own vote, which like any other vote counts only once it is durable. */
   void onOwnVotePersisted() {
     if (state.role == RaftRole.CANDIDATE) {
       countVote(state.self(), true);

@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * One log entry. The array is shared, not copied: nobody may change it after the entry is made.
+ * A Raft log entry. The data array is shared, not copied, and must not be modified after the entry
+ * is created.
  *
- * @param term the term of the leader that created it, at least 1
- * @param index its place in the log, at least 1
+ * @param term the term of the leader that created the entry, at least 1
+ * @param index the position in the log, at least 1
  */
 public record Entry(long term, long index, EntryType type, byte[] data) {
-  /** What an entry costs besides its data when sizes are limited. */
+  /** Fixed overhead per entry, added to the data length when size limits are enforced. */
   static final int OVERHEAD_BYTES = 24;
 
   public Entry {
@@ -26,7 +27,7 @@ public record Entry(long term, long index, EntryType type, byte[] data) {
     return new Entry(term, index, EntryType.NORMAL, data);
   }
 
-  /** The size that limits of messages, pages and caches count. */
+  /** Returns the size that counts toward the limits on messages, pages and caches. */
   public long sizeBytes() {
     return (long) data.length + OVERHEAD_BYTES;
   }

@@ -2,7 +2,7 @@ package io.arrowraft.raft.core;
 
 /** Kind of data in an {@link Entry}. */
 public enum EntryType {
-  /** The owner's data; empty for the entry with which a leader begins its term. */
+  /** Application data. Empty for the no-op entry that a leader appends at the start of its term. */
   NORMAL,
   /** An encoded {@link MembershipChange}. */
   MEMBERSHIP

@@ -1,11 +1,11 @@
 package io.arrowraft.raft.core;
 
 /**
- * State that a replica must remember across restarts besides its log.
+ * The Raft state, other than the log, that a replica must persist across restarts.
  *
  * @param term the latest term seen
- * @param vote the peer voted for in that term; 0 for none
- * @param commit the highest index known to be committed; may lag behind after a restart
+ * @param vote the peer voted for in that term, or 0 if none
+ * @param commit the highest index known to be committed; may be stale after a restart
  */
 public record HardState(long term, long vote, long commit) {
   public static final HardState INITIAL = new HardState(0, 0, 0);

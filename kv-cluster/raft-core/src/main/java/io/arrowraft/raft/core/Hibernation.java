@@ -3,14 +3,15 @@ package io.arrowraft.raft.core;
 import io.arrowraft.raft.core.RaftStatus.PeerMode;
 
 /**
- * Lets a group that has nothing to do stop its timers. A leader whose followers have everything
- * tells them so and falls silent; they stop waiting for it. Whatever happens to any of them wakes
- * it, and it wakes the others: a leader by a heartbeat, a follower through its leader. That the
- * leader is still there while all are silent is for the owner to watch ({@link #leaderLost}). The
- * idea is CockroachDB's quiescence.
+ * Stops the timers of an idle Raft group, similar to quiescence in CockroachDB. Once all followers
+ * have caught up, the leader notifies them and stops sending heartbeats, and the followers suspend
+ * their election timers. Any activity wakes the affected replica, which then wakes the group: a
+ * leader by sending a heartbeat, a follower by notifying its leader. While the group hibernates,
+ * the caller must detect leader failure and report it through {@link #leaderLost}.
  *
- * <p>Nothing rests on it: a hibernating leader holds no lease once its last heartbeat round is too
- * old, and a hibernating follower keeps its promise for as long as an awake one, or longer.
+ * <p>Safety does not depend on hibernation. A hibernating leader's lease expires as usual when its
+ * last heartbeat round becomes too old, and a hibernating follower withholds its vote for at least
+ * as long as an active one.
  */
 final class Hibernation {
   private final NodeState state;
@@ -25,7 +26,10 @@ final class Hibernation {
     this.transfer = transfer;
   }
 
-  /** Whether this leader fell silent: nothing is under way, and everybody has everything. */
+  /**
+   * Starts hibernating if this node is the leader, no work is pending and all peers have caught up.
+   * Returns whether hibernation started.
+   */
   boolean begin() {
     if (state.hibernating || !state.isLeader() || !isQuiet()) {
       return false;
@@ -67,18 +71,21 @@ final class Hibernation {
     return true;
   }
 
-  /** The leader falls silent. A follower that has heard or got something else stays awake. */
+  /**
+   * Handles the leader's request to hibernate. The follower stays awake if it has seen a newer
+   * heartbeat round or its log ends at a different index.
+   */
   void onRest(Message.Rest message) {
     if (message.round() < state.roundSeen || message.index() != state.log.lastIndex()) {
       return;
     }
-    // A heartbeat that arrives late does not wake anybody.
+    // Prevents a delayed heartbeat from waking this replica.
     state.roundSeen = message.round();
     state.log.commitTo(message.index());
     state.hibernating = true;
   }
 
-  /** Looks at a message before it is handled. */
+  /** Wakes this replica if the message requires it. Called before the message is handled. */
   void onMessage(Message message) {
     if (state.hibernating && disturbs(message)) {
       wake(message.from() != state.leaderId);
@@ -101,14 +108,14 @@ final class Hibernation {
     if (message instanceof Message.AppendResponse response) {
       return response.rejected();
     }
-    // Answers come late and ask for nothing.
+    // Responses may arrive late and require no action.
     return !(message instanceof Message.Rest
         || message instanceof Message.PreVoteResponse
         || message instanceof Message.VoteResponse
         || message instanceof Message.ReadIndexResponse);
   }
 
-  /** Something is asked of this replica. */
+  /** Wakes this replica to handle a request. */
   void wake() {
     wake(true);
   }
@@ -119,7 +126,7 @@ final class Hibernation {
     }
     state.hibernating = false;
     if (state.isLeader()) {
-      // Whoever was silent with the leader has a full timeout to answer.
+      // Give the hibernating followers a full election timeout to respond.
       state.electionElapsed = 0;
       replication.broadcastHeartbeat();
       reads.onRoundStarted();
@@ -130,10 +137,10 @@ final class Hibernation {
   }
 
   /**
-   * The leader's store does not answer, or has been started anew.
+   * Wakes this follower because the leader's store is unresponsive or has restarted.
    *
-   * @param ticksSlept whole intervals of a tick that have passed for certain since this follower
-   *     fell silent: what it promised to the leader then may be over
+   * @param ticksSlept lower bound on the number of whole tick intervals since hibernation began;
+   *     they count toward the period in which this follower must withhold its vote
    */
   void leaderLost(long ticksSlept) {
     if (!state.hibernating || state.isLeader()) {
@@ -142,7 +149,7 @@ final class Hibernation {
     state.hibernating = false;
     state.electionElapsed =
         (int) Math.min(state.options.electionTicks(), state.electionElapsed + ticksSlept);
-    // So that not all followers stand for election at once.
+    // Randomize the timeout so that the followers do not all campaign at the same time.
     state.drawElectionTimeout();
   }
 }

@@ -2,7 +2,7 @@ package io.arrowraft.raft.core;
 
 import java.util.ArrayDeque;
 
-/** The append requests on their way to one peer: bounded in number and in bytes. */
+/** Sliding window of unacknowledged append requests to one peer, limited by count and by bytes. */
 final class Inflights {
   private record Sent(long lastIndex, long bytes) {}
 

@@ -3,9 +3,9 @@ package io.arrowraft.raft.core;
 import java.util.Objects;
 
 /**
- * State that a node starts from.
+ * The state from which a node starts.
  *
- * @param membership as of the applied index with which the node is started
+ * @param membership the membership as of the node's initial applied index
  */
 public record InitialState(HardState hardState, Membership membership) {
   public InitialState {

@@ -1,8 +1,8 @@
 package io.arrowraft.raft.core;
 
 /**
- * The node's state contradicts the protocol: nothing it does after this can be trusted, so it must
- * stop.
+ * Thrown when a node's state violates the Raft protocol. The node is no longer safe to use and must
+ * be stopped.
  */
 public final class InvariantViolation extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -2,13 +2,19 @@ package io.arrowraft.raft.core;
 
 import java.util.TreeMap;
 
-/** Handing leadership to a chosen peer (dissertation, 3.10), and what that does to the lease. */
+/**
+ * Transfers leadership to a chosen peer (Raft dissertation, section 3.10) and tracks when a
+ * transfer makes the leader lease unsafe.
+ */
 final class LeaderTransfer {
   private final NodeState state;
   private final Replication replication;
   private long target;
 
-  /** Peers that may still act on a {@link Message.TimeoutNow}, and the round it carried. */
+  /**
+   * Peers that may still act on a {@link Message.TimeoutNow}, mapped to the heartbeat round in that
+   * message.
+   */
   private final TreeMap<Long, Long> suspects = new TreeMap<>();
 
   LeaderTransfer(NodeState state, Replication replication) {
@@ -65,7 +71,8 @@ final class LeaderTransfer {
   }
 
   /**
-   * A peer that has seen a newer round disobeys the delayed request, so the lease is safe again.
+   * Records a heartbeat acknowledgement. A peer that has seen a newer round ignores a delayed
+   * {@code TimeoutNow}, so it no longer threatens the lease.
    */
   void onRoundAcknowledgedBy(long peer, long round) {
     Long asked = suspects.get(peer);

@@ -2,7 +2,7 @@ package io.arrowraft.raft.core;
 
 import java.util.List;
 
-/** The follower's side of the log. */
+/** The follower side of log replication: handles appends, heartbeats and snapshots. */
 final class LogReceiver {
   private final NodeState state;
 
@@ -40,9 +40,8 @@ final class LogReceiver {
   void onHeartbeat(Message.HeartbeatRequest request) {
     state.roundSeen = Math.max(state.roundSeen, request.round());
     state.log.commitTo(request.commit());
-    // A replica without a snapshot leaves no trace of what it promises, so it promises nothing: no
-    // round of the leader
-    // counts as acknowledged by it.
+    // An uninitialized replica has no durable state from which to honor a lease after a restart. It
+    // responds with round 0, so that it does not count toward the leader's lease.
     boolean initialised = !state.tracker.membership().voters().isEmpty();
     state.messages.add(
         new Message.HeartbeatResponse(
@@ -56,14 +55,13 @@ final class LogReceiver {
       return;
     }
     if (state.log.matches(snapshot.index(), snapshot.term())) {
-      // The log has it all; only the commit index was behind.
+      // The log already contains the snapshot's entries, so only the commit index must advance.
       state.log.commitTo(snapshot.index());
       accept(request.from(), state.log.committed());
       return;
     }
-    // Its membership comes into force when it is installed: older changes may still be on their way
-    // through the state
-    // machine, and until then this node neither votes for itself nor leads.
+    // The snapshot's membership takes effect only on installation, because the state machine may
+    // still be applying older changes. Until then this node cannot campaign or become leader.
     state.log.restore(snapshot);
     accept(request.from(), state.log.lastIndex());
   }
@@ -77,7 +75,7 @@ final class LogReceiver {
         && earlier.to() == leader
         && earlier.term() == state.term
         && earlier.index() <= index) {
-      // One acknowledgement speaks for all before it.
+      // Acknowledgements are cumulative, so the new one supersedes the previous one.
       waiting.remove(last);
     }
     waiting.add(new Message.AppendResponse(state.self(), leader, state.term, index, false, 0, 0));

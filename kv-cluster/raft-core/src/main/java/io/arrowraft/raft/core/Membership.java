@@ -8,15 +8,15 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Membership of a group: who takes part in it. While {@code outgoing} is not empty the group is in
- * joint consensus: every decision needs a majority of the voters and a majority of the outgoing
+ * The members of a Raft group. While {@code outgoing} is not empty, the group is in joint
+ * consensus: every decision requires a majority of the voters and a majority of the outgoing
  * voters.
  *
- * @param voters the voters, or in joint state the incoming ones
- * @param outgoing the voters before a joint change; empty otherwise
- * @param learners replicas without a vote; disjoint from both sets of voters
- * @param learnersNext outgoing voters that become learners when the joint state is left
- * @param autoLeave the leader leaves the joint state by itself once it has been applied
+ * @param voters the voters; in joint state, the incoming voters
+ * @param outgoing in joint state, the voters before the change; otherwise empty
+ * @param learners non-voting replicas; disjoint from both sets of voters
+ * @param learnersNext outgoing voters that become learners when the group leaves the joint state
+ * @param autoLeave whether the leader automatically leaves the joint state once it has been applied
  */
 public record Membership(
     SortedSet<Long> voters,
@@ -25,7 +25,7 @@ public record Membership(
     SortedSet<Long> learnersNext,
     boolean autoLeave) {
 
-  /** A group that does not know its members yet: it can neither vote for itself nor commit. */
+  /** The membership of an uninitialized replica, which can neither campaign nor commit. */
   public static final Membership EMPTY = of(List.of(), List.of());
 
   public Membership {
@@ -63,7 +63,7 @@ public record Membership(
     return !outgoing.isEmpty();
   }
 
-  /** Whether the peer has a vote, in either half of a joint state. */
+  /** Returns whether the peer is a voter, either incoming or outgoing. */
   public boolean isVoter(long peer) {
     return voters.contains(peer) || outgoing.contains(peer);
   }
@@ -72,7 +72,7 @@ public record Membership(
     return isVoter(peer) || learners.contains(peer) || learnersNext.contains(peer);
   }
 
-  /** Everybody who gets the log, in ascending order. */
+  /** Returns the IDs of all voters and learners, in ascending order. */
   public SortedSet<Long> peers() {
     TreeSet<Long> all = new TreeSet<>(voters);
     all.addAll(outgoing);
@@ -87,15 +87,15 @@ public record Membership(
         && (outgoing.isEmpty() || outgoing.equals(voters));
   }
 
-  /** Why the change cannot be applied here; empty if it can. */
+  /** Returns the reason why the change is invalid for this membership, or empty if it is valid. */
   public Optional<String> problemWith(MembershipChange change) {
     return MembershipDraft.of(this, change).problem();
   }
 
   /**
-   * The membership after the change.
+   * Returns the membership that results from applying the change.
    *
-   * @throws IllegalArgumentException if {@link #problemWith} has an answer
+   * @throws IllegalArgumentException if {@link #problemWith} reports a problem
    */
   public Membership after(MembershipChange change) {
     return MembershipDraft.of(this, change).membership();

@@ -8,25 +8,26 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A change of {@link Membership}, as it travels in the data of a {@link EntryType#MEMBERSHIP}
- * entry.
+ * A change of {@link Membership}, stored as the data of a {@link EntryType#MEMBERSHIP} entry.
  *
- * @param context the owner's own data; not interpreted here, shared and not copied
+ * @param context opaque application data; shared, not copied
  */
 public record MembershipChange(Transition transition, List<Step> steps, byte[] context) {
   private static final byte FORMAT_VERSION = 1;
   private static final int STEPS_MAX = 1024;
   private static final byte[] NO_CONTEXT = {};
 
-  /** How the group gets from one membership to the other. */
+  /** How the group moves from the old membership to the new one. */
   public enum Transition {
-    /** At once; at most one voter may come or go. */
+    /** Changes the membership in one step. At most one voter may be added or removed. */
     SIMPLE,
-    /** Into joint state, to be left by an explicit {@link #LEAVE_JOINT}. */
+    /** Enters the joint state, which requires an explicit {@link #LEAVE_JOINT} to leave. */
     ENTER_JOINT,
-    /** Into joint state, left by the leader itself as soon as it is applied. */
+    /**
+     * Enters the joint state, which the leader leaves automatically once this change is applied.
+     */
     ENTER_JOINT_AUTO_LEAVE,
-    /** Out of joint state; has no steps. */
+    /** Leaves the joint state. Such a change has no steps. */
     LEAVE_JOINT
   }
 
@@ -75,7 +76,9 @@ public record MembershipChange(Transition transition, List<Step> steps, byte[] c
   }
 
   /**
-   * @throws IllegalArgumentException if the bytes are no change of a known format version
+   * Decodes a membership change.
+   *
+   * @throws IllegalArgumentException if the bytes are malformed or have an unknown format version
    */
   public static MembershipChange decode(byte[] bytes) {
     try {

@@ -1,6 +1,9 @@
 package io.arrowraft.raft.core;
 
-/** One membership change at a time, in force when it is applied. */
+/**
+ * Validates, proposes and applies membership changes. Only one change can be pending at a time, and
+ * it takes effect when it is applied.
+ */
 final class MembershipChanges {
   private final NodeState state;
   private final Replication replication;
@@ -27,9 +30,9 @@ final class MembershipChanges {
     }
     Membership after = current.after(change);
     if (!after.voters().contains(state.self())) {
-      // With it would go the one log that is sure to hold the change, perhaps before anybody else
-      // knows that the change is
-      // committed; and those who do not know still need the vote of a node that is ahead of them.
+      // The leader has the only log that is certain to contain the change. If it left before the
+      // other peers learned of the commit, they would still need its vote, which it would deny
+      // because its log is ahead of theirs.
       return new ProposeResult.MembershipChangeInvalid(
           "the leader would lose its vote: hand leadership over first");
     }
@@ -38,24 +41,28 @@ final class MembershipChanges {
         : null;
   }
 
-  /** A peer that was never here is given the benefit of the doubt; one that fell silent is not. */
+  /**
+   * Returns whether the new membership would lack an active quorum. Newly added peers are assumed
+   * to be active; existing peers must have responded recently.
+   */
   private boolean losesQuorum(Membership current, Membership after) {
     return !Quorum.isActive(
         after,
         peer -> !current.contains(peer) || state.tracker.isActive(state.self(), peer, state.ticks));
   }
 
-  /** Whether the commit index moved. */
+  /** Switches to the new membership and returns whether the commit index advanced. */
   boolean apply(Membership changed) {
     state.tracker.adopt(changed, state.log.lastIndex(), state.ticks);
     if (!state.isLeader()) {
       return false;
     }
-    // A lease rests on a quorum of the membership in force: two changes could otherwise outrun it.
+    // A lease must be backed by a quorum of the current membership. After two changes, the old
+    // quorum might no longer intersect the new one.
     state.tracker.forgetRounds();
     reads.onMembershipChanged();
     transfer.onMembershipChanged();
-    // Newcomers are to be probed.
+    // Trigger a broadcast so that new peers are probed.
     state.commitToSend = true;
     boolean committed = replication.advanceCommit();
     retireIfDue();
@@ -63,8 +70,9 @@ final class MembershipChanges {
   }
 
   /**
-   * A leader that has lost its vote, by a change that an earlier leader proposed, goes on until a
-   * voter can take over: it may be the only one to know what is committed.
+   * Starts a leadership transfer if this leader is no longer a voter, as a result of a change
+   * proposed by an earlier leader. It keeps leading until a voter can take over, because it may be
+   * the only replica with the current commit index.
    */
   void retireIfDue() {
     Membership membership = state.tracker.membership();

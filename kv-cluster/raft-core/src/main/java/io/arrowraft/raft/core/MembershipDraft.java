@@ -3,7 +3,10 @@ package io.arrowraft.raft.core;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** A membership in the making: the rules of simple and joint changes (dissertation, chapter 4). */
+/**
+ * Computes the result of a membership change, enforcing the rules for simple and joint changes
+ * (Raft dissertation, chapter 4).
+ */
 final class MembershipDraft {
   private final TreeSet<Long> voters;
   private final TreeSet<Long> outgoing;
@@ -57,8 +60,8 @@ final class MembershipDraft {
     for (long voter : start.voters()) {
       differences += voters.contains(voter) ? 0 : 1;
     }
-    // Majorities of two memberships that differ in one voter always intersect; those that differ in
-    // more may not.
+    // The majorities of two memberships are guaranteed to intersect only if the memberships differ
+    // by at most one voter.
     if (differences > 1) {
       problem = "more than one voter changes without joint consensus: " + differences;
     }
@@ -99,7 +102,7 @@ final class MembershipDraft {
         }
         case ADD_LEARNER -> {
           remove(step.peer());
-          // A peer that still votes in the outgoing half may not be a learner yet.
+          // An outgoing voter cannot become a learner until the group leaves the joint state.
           (outgoing.contains(step.peer()) ? learnersNext : learners).add(step.peer());
         }
         case REMOVE -> remove(step.peer());

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Message from one replica of a group to another. Every message names its sender, its receiver and
- * a term.
+ * A message between two replicas of a Raft group. Every message carries a sender, a receiver and a
+ * term.
  */
 public sealed interface Message {
   long from();
@@ -16,37 +16,42 @@ public sealed interface Message {
   long term();
 
   /**
-   * Asks whether an election in {@code term}, the sender's next one, could be won. Nobody changes
-   * state for it.
+   * Checks whether the sender could win an election in {@code term}, its next term. A pre-vote
+   * changes no replica's term or vote.
    */
   record PreVoteRequest(long from, long to, long term, long lastIndex, long lastTerm)
       implements Message {}
 
   /**
-   * A grant carries the term that was asked for, a refusal the term of the refuser.
+   * Response to a pre-vote request. A grant carries the requested term; a rejection carries the
+   * responder's term.
    *
-   * @param commit the voter's commit index, 0 if it tells of none: whoever asks may lack nothing
-   *     but the knowledge that a peer whose vote it wants has been removed
-   * @param commitTerm the term of the entry there
+   * @param commit the voter's commit index, or 0 if not reported; lets the candidate learn that a
+   *     peer whose vote it is waiting for has been removed
+   * @param commitTerm the term of the entry at {@code commit}
    */
   record PreVoteResponse(
       long from, long to, long term, boolean granted, long commit, long commitTerm)
       implements Message {}
 
   /**
-   * Asks for a vote.
+   * Requests a vote.
    *
-   * @param transfer the old leader asked for this election, so its lease does not stand in the way
+   * @param transfer whether the previous leader initiated this election, in which case voters
+   *     disregard its lease
    */
   record VoteRequest(long from, long to, long term, long lastIndex, long lastTerm, boolean transfer)
       implements Message {}
 
-  /** As {@link PreVoteResponse}, to a {@link VoteRequest}. */
+  /**
+   * Response to a {@link VoteRequest}. The commit fields have the same meaning as in {@link
+   * PreVoteResponse}.
+   */
   record VoteResponse(long from, long to, long term, boolean granted, long commit, long commitTerm)
       implements Message {}
 
   /**
-   * Entries that follow {@code previousIndex}; none when it only probes.
+   * Replicates the entries that follow {@code previousIndex}. A probe carries no entries.
    *
    * @param commit the leader's commit index
    */
@@ -65,34 +70,38 @@ public sealed interface Message {
   }
 
   /**
-   * Accepted: everything up to {@code index} is durable and equal to the leader's log. Rejected:
-   * the entry before the sent ones, at {@code index}, does not match.
+   * Response to an append request. If accepted, the follower's log is durable and matches the
+   * leader's up to {@code index}. If rejected, {@code index} is the request's previous index, at
+   * which the logs do not match.
    *
-   * @param hintIndex when rejected, the highest index at which the logs may agree
-   * @param hintTerm the term of the receiver's entry there; 0 if unknown
+   * @param hintIndex on rejection, the highest index at which the logs may match
+   * @param hintTerm the term of the follower's entry at {@code hintIndex}, or 0 if unknown
    */
   record AppendResponse(
       long from, long to, long term, long index, boolean rejected, long hintIndex, long hintTerm)
       implements Message {}
 
   /**
-   * @param commit the commit index as far as the receiver is known to have the log
-   * @param round numbers the leader's broadcasts within its term, from 1
+   * A heartbeat from the leader.
+   *
+   * @param commit the commit index, capped at the receiver's match index
+   * @param round the sequence number of this heartbeat broadcast within the term, starting at 1
    */
   record HeartbeatRequest(long from, long to, long term, long commit, long round)
       implements Message {}
 
   /**
-   * Echoes the round: the sender had no newer leader when it got that heartbeat. Round 0, from a
-   * replica that waits for its first snapshot, says only that it is alive.
+   * Acknowledges a heartbeat round, confirming that the sender had seen no newer leader when it
+   * received the heartbeat. A replica that is waiting for its first snapshot responds with round 0,
+   * which only signals liveness.
    */
   record HeartbeatResponse(long from, long to, long term, long round) implements Message {}
 
   /**
-   * The leader falls silent, and so may a receiver whose log ends at {@code index}, where
-   * everything is committed.
+   * Announces that the leader is hibernating. The receiver may hibernate too if its log ends at
+   * {@code index}, up to which all entries are committed.
    *
-   * @param round the leader's latest heartbeat round; a receiver that has seen a newer one stays
+   * @param round the leader's latest heartbeat round; a receiver that has seen a newer round stays
    *     awake
    */
   record Rest(long from, long to, long term, long index, long round) implements Message {}
@@ -104,14 +113,15 @@ public sealed interface Message {
   }
 
   /**
-   * Asks the receiver to begin an election at once.
+   * Instructs the receiver to start an election immediately.
    *
-   * @param round the leader's latest heartbeat round; a receiver that has seen a newer one
-   *     disobeys, so that a delayed copy cannot break a lease the leader has got back
+   * @param round the leader's latest heartbeat round; a receiver that has seen a newer round
+   *     ignores the message, so that a delayed copy cannot violate a lease that the leader has
+   *     since regained
    */
   record TimeoutNow(long from, long to, long term, long round) implements Message {}
 
-  /** A follower asks for a read index. */
+  /** A follower's request for a read index. */
   record ReadIndexRequest(long from, long to, long term, byte[] context) implements Message {
     @Override
     public boolean equals(Object other) {

@@ -3,15 +3,16 @@ package io.arrowraft.raft.core;
 import java.util.List;
 
 /**
- * Looks at messages before they change anything. What comes over the network may be anybody's: a
- * peer of another cluster behind a reused address, a program with a fault. The protocol does not
- * protect a group from members that lie, but no single message may make a replica contradict itself
- * or leave its group without a way on.
+ * Validates incoming messages before they change any state. A message may come from a faulty
+ * sender, or from a peer of another cluster at a reused address. Raft does not tolerate Byzantine
+ * members, but no single message should be able to make a replica inconsistent or permanently stall
+ * its group.
  */
 final class MessageCheck {
   /**
-   * How many elections a node may have missed. Terms are durable and never fall: after one message
-   * with a term near the end of the numbers no group could elect anybody again.
+   * The maximum distance by which a message's term may exceed the local term. Terms are durable and
+   * never decrease, so a single message with a term close to overflow would prevent all future
+   * elections.
    */
   private static final long TERMS_MISSED_MAX = 1L << 32;
 
@@ -22,7 +23,9 @@ final class MessageCheck {
   }
 
   /**
-   * @throws RefusedMessageException if the message cannot be true
+   * Validates a message against this node's state.
+   *
+   * @throws RefusedMessageException if a correct peer cannot have sent the message
    */
   void check(Message message) {
     require(message.from() != state.self(), "a message from oneself", message);
@@ -46,7 +49,10 @@ final class MessageCheck {
     }
   }
 
-  /** Terms never fall along a log, and end with that of its leader. */
+  /**
+   * Checks that the entries are contiguous and that their terms never decrease or exceed the
+   * leader's term.
+   */
   private static void checkTerms(Message.AppendRequest append) {
     long term = append.previousTerm();
     List<Entry> entries = append.entries();
@@ -59,7 +65,7 @@ final class MessageCheck {
     require(term <= append.term(), "entries of a later term", append);
   }
 
-  /** Nobody can have more than this leader has sent. */
+  /** Checks that a response does not acknowledge more than this leader has sent. */
   private void checkAnswer(Message message) {
     if (message instanceof Message.AppendResponse response) {
       require(

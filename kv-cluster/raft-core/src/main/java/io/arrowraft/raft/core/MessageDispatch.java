@@ -1,8 +1,8 @@
 package io.arrowraft.raft.core;
 
 /**
- * Dispatcher of the messages that a node has admitted: each kind to the class of its concern. Owned
- * by whoever owns the node.
+ * Routes each admitted message to the handler for its type. Confined to the thread that owns the
+ * node.
  */
 final class MessageDispatch {
   private final NodeState state;
@@ -111,7 +111,7 @@ final class MessageDispatch {
   }
 
   private void onReadIndexRequest(Message.ReadIndexRequest request) {
-    // A request that cannot be served is dropped: the follower asks again before its deadline.
+    // Drop a request that cannot be served. The follower retries before its deadline.
     if (state.isLeader() && reads.hasRoom()) {
       reads.add(request.from(), request.context());
     }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * State that the parts of one node share. Package-private fields: the parts are one machine, cut by
- * concern.
+ * State shared by the components of one node. The fields are package-private because the components
+ * form a single state machine that is split by concern.
  */
 final class NodeState {
   final RaftOptions options;
@@ -20,22 +20,25 @@ final class NodeState {
   RaftRole role = RaftRole.FOLLOWER;
   long leaderId;
 
-  /** Ticks since the start. */
+  /** Ticks since the node started. */
   long ticks;
 
-  /** Ticks since this node heard from a leader, voted, or (as leader) checked its quorum. */
+  /**
+   * Ticks since this node last received a message from a leader, voted, or (as leader) checked its
+   * quorum.
+   */
   int electionElapsed;
 
   int heartbeatElapsed;
   int electionTimeout;
 
-  /** The leader's latest heartbeat round; 0 unless leading. */
+  /** The latest heartbeat round sent, or 0 if this node is not the leader. */
   long round;
 
-  /** The latest round heard from the leader of this term. */
+  /** The latest heartbeat round received from the leader of this term. */
   long roundSeen;
 
-  /** Timers stand still until something happens. */
+  /** Whether timers are suspended until the next activity. */
   boolean hibernating;
 
   /** A membership change may be proposed once this index is applied. */
@@ -44,18 +47,21 @@ final class NodeState {
   long uncommittedBytes;
 
   /**
-   * Followers lack entries; sent when the next Ready is taken, so that one message holds what came
-   * together.
+   * Whether there are new entries to replicate. They are sent with the next Ready, so that
+   * concurrent proposals are batched into one message.
    */
   boolean entriesToSend;
 
-  /** Followers are to hear of a commit index, even if there is no entry to send with it. */
+  /** Whether the commit index must be sent to followers even if there are no new entries. */
   boolean commitToSend;
 
-  /** The commit index has moved since followers were last told; they may hear of it later. */
+  /**
+   * Whether the commit index has advanced since it was last sent to followers. Sending it may be
+   * deferred.
+   */
   boolean commitUntold;
 
-  /** Followers are to hear at once that this index is committed; 0 for none. */
+  /** An index whose commit must be sent to followers immediately, or 0 if none. */
   long announcedIndex;
 
   final List<Message> messages = new ArrayList<>();
@@ -73,7 +79,7 @@ final class NodeState {
         "a member's log begins above the bootstrap index",
         options.peerId(),
         log.firstIndex());
-    // A replica made by a bootstrap or a split has a log but no hard state yet.
+    // A replica created by a bootstrap or a split has a log but no hard state yet.
     term = Math.max(initial.hardState().term(), log.lastTerm());
     vote = term == initial.hardState().term() ? initial.hardState().vote() : 0;
     tracker = new ProgressTracker(options, initial.membership());
@@ -108,7 +114,10 @@ final class NodeState {
     return options.votePauseAfterStart() && ticks < options.electionTicks();
   }
 
-  /** Whether this node promised its vote to a leader that it heard recently. */
+  /**
+   * Returns whether this node was recently in contact with a leader, and so must not vote for
+   * another candidate.
+   */
   boolean trustsLeader() {
     return leaderId != 0 && electionElapsed < options.electionTicks();
   }

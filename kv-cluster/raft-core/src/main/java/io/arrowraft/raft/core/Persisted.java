@@ -1,14 +1,14 @@
 package io.arrowraft.raft.core;
 
 /**
- * Names one write of a {@link Ready}, to be handed back by {@link RaftNode#onPersisted} when it is
- * durable.
+ * Identifies the write of one {@link Ready}. Pass it to {@link RaftNode#onPersisted} once the write
+ * is durable.
  *
- * @param term the node's term when the write was issued. An acknowledgement from an older term says
- *     nothing about the log: an entry may have been replaced and put back since, with the
- *     replacement still on its way to the disk
+ * @param term the node's term when the write was issued. A completion from an older term does not
+ *     prove that the log is durable: an entry may since have been replaced and restored, with the
+ *     replacing write still in flight
  * @param lastIndex the last index of the log after the write
- * @param lastTerm the term of that entry
- * @param snapshotIndex the index of the installed snapshot; 0 for none
+ * @param lastTerm the term of the entry at {@code lastIndex}
+ * @param snapshotIndex the index of the installed snapshot, or 0 if none
  */
 public record Persisted(long term, long lastIndex, long lastTerm, long snapshotIndex) {}

@@ -2,7 +2,7 @@ package io.arrowraft.raft.core;
 
 import io.arrowraft.raft.core.RaftStatus.PeerMode;
 
-/** Replication progress of one peer: what its leader knows about it, and what it may send to it. */
+/** The leader's view of one peer: replication progress and flow control state. */
 final class Progress {
   private final Inflights inflights;
   private PeerMode mode = PeerMode.PROBE;
@@ -10,8 +10,8 @@ final class Progress {
   private long next;
 
   /**
-   * In probe: the one message allowed is out. In replicate: the window is full. Lifted by any
-   * answer.
+   * Set in probe mode while the single allowed message is in flight, and in replicate mode while
+   * the window is full. Cleared when the peer responds.
    */
   private boolean paused;
 
@@ -90,7 +90,10 @@ final class Progress {
     next = snapshotIndex + 1;
   }
 
-  /** A snapshot that did not arrive tells nothing about the peer's log. */
+  /**
+   * Discards the pending snapshot index, because a failed snapshot implies nothing about the peer's
+   * log.
+   */
   void snapshotFailed() {
     pendingSnapshot = 0;
   }
@@ -102,7 +105,7 @@ final class Progress {
     inflights.clear();
   }
 
-  /** Whether the acknowledgement was news. */
+  /** Records an acknowledgement and returns whether it advanced the match index. */
   boolean acknowledged(long index) {
     if (index <= match) {
       return false;
@@ -117,7 +120,10 @@ final class Progress {
     inflights.acknowledged(index);
   }
 
-  /** Whether the rejection was news, and moved {@code next} back. */
+  /**
+   * Moves {@code next} back after a rejection. Returns false, without any change, if the rejection
+   * is stale.
+   */
   boolean rejected(long index, long hintNextBase) {
     if (mode == PeerMode.REPLICATE) {
       if (index <= match) {

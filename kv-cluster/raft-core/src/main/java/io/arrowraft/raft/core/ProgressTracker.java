@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The membership in force, the leader's progress of each peer, and the votes of an election. */
+/**
+ * Tracks the current membership, the replication progress of each peer, and the votes of an
+ * election.
+ */
 final class ProgressTracker {
   private final RaftOptions options;
   private final TreeMap<Long, Progress> peers = new TreeMap<>();
@@ -21,7 +24,7 @@ final class ProgressTracker {
     return membership;
   }
 
-  /** The peers in ascending order. */
+  /** Returns the progress of each peer, in ascending order of peer ID. */
   Map<Long, Progress> peers() {
     return peers;
   }
@@ -30,7 +33,9 @@ final class ProgressTracker {
     return peers.get(id);
   }
 
-  /** Starts over, as a new leader or after a snapshot. */
+  /**
+   * Discards all progress and votes, for example on becoming leader or after installing a snapshot.
+   */
   void reset(Membership current, long lastIndex, long nowTick) {
     membership = current;
     peers.clear();
@@ -38,7 +43,7 @@ final class ProgressTracker {
     adopt(current, lastIndex, nowTick);
   }
 
-  /** Keeps what is known about the peers that stay. */
+  /** Switches to a new membership, keeping the progress of the peers that remain. */
   void adopt(Membership changed, long lastIndex, long nowTick) {
     membership = changed;
     peers.keySet().retainAll(changed.peers());
@@ -53,12 +58,18 @@ final class ProgressTracker {
     return Quorum.reached(membership, id -> peers.get(id).match());
   }
 
-  /** What would be committed if this leader had its own log up to {@code index} on disk. */
+  /**
+   * Returns the index that would be committed if the leader's own log were durable up to {@code
+   * index}.
+   */
   long committedWithOwn(long self, long index) {
     return Quorum.reached(membership, id -> id == self ? index : peers.get(id).match());
   }
 
-  /** The latest heartbeat round that a quorum has answered; the leader itself answers at once. */
+  /**
+   * Returns the latest heartbeat round acknowledged by a quorum. The leader implicitly acknowledges
+   * its own rounds.
+   */
   long quorumRound(long self, long latestRound) {
     return Quorum.reached(membership, id -> id == self ? latestRound : peers.get(id).ackedRound());
   }

@@ -3,31 +3,33 @@ package io.arrowraft.raft.core;
 /** Result of a proposal. */
 public sealed interface ProposeResult {
   /**
-   * The entry is in the leader's log. It is committed if an entry with this term is applied at this
-   * index.
+   * The entry was appended to the leader's log. The proposal has committed if the entry later
+   * applied at this index has this term.
    */
   record Accepted(long index, long term) implements ProposeResult {}
 
-  /** Nothing was appended. */
+  /** The proposal was rejected and nothing was appended. */
   sealed interface Refused extends ProposeResult {}
 
   /**
-   * @param leaderId who the leader is believed to be; 0 if unknown
+   * This node is not the leader.
+   *
+   * @param leaderId the last known leader, or 0 if unknown
    */
   record NotLeader(long leaderId) implements Refused {}
 
-  /** Leadership is being handed over; ask the new leader. */
+  /** A leadership transfer is in progress. Retry on the new leader. */
   record Transferring(long to) implements Refused {}
 
-  /** The bound on uncommitted bytes is reached. */
+  /** The limit on uncommitted bytes has been reached. */
   record TooManyUncommitted(long uncommittedBytes) implements Refused {}
 
   /** Another membership change, at this index, is not applied yet. */
   record MembershipChangePending(long index) implements Refused {}
 
-  /** The change does not fit the present membership. */
+  /** The change is not valid for the current membership. */
   record MembershipChangeInvalid(String problem) implements Refused {}
 
-  /** After the change no majority would be alive. */
+  /** The new membership would not have an active majority. */
   record MembershipChangeLosesQuorum(Membership after) implements Refused {}
 }

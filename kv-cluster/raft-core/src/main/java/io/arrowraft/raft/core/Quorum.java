@@ -6,7 +6,7 @@ import java.util.SortedSet;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
-/** Majorities, single and joint. */
+/** Majority calculations for simple and joint configurations. */
 final class Quorum {
   enum Outcome {
     PENDING,
@@ -16,7 +16,7 @@ final class Quorum {
 
   private Quorum() {}
 
-  /** The highest value that a quorum has reached; 0 for a group without voters. */
+  /** Returns the highest value that a quorum has reached, or 0 if the group has no voters. */
   static long reached(Membership membership, LongUnaryOperator valueOf) {
     if (membership.voters().isEmpty()) {
       return 0;

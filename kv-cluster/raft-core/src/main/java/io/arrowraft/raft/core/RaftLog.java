@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The whole log: the durable part in storage and the tail in memory, with the commit and apply
- * cursors.
+ * The Raft log, consisting of the durable part in storage and the unstable tail in memory. Also
+ * tracks the committed and applied indexes.
  */
 final class RaftLog {
-  /** The term of an index that is compacted or not there yet. */
+  /** The term reported for an index that is compacted or beyond the end of the log. */
   static final long UNKNOWN = -1;
 
   private record Page(long lastIndex, long bytes) {}
@@ -25,7 +25,8 @@ final class RaftLog {
   RaftLog(RaftStorage storage, long committed, long applied) {
     this.storage = storage;
     unstable = new UnstableTail(storage.lastIndex() + 1);
-    // The state machine may have become durable after the last hard state that tells of the commit.
+    // The state machine may have been persisted more recently than the commit index in the hard
+    // state.
     this.committed = Math.max(committed, applied);
     this.applied = applied;
     applying = applied;
@@ -61,7 +62,7 @@ final class RaftLog {
     return term(lastIndex());
   }
 
-  /** The term at the index, or {@link #UNKNOWN}. */
+  /** Returns the term at the index, or {@link #UNKNOWN}. */
   long term(long index) {
     if (index < firstIndex() - 1 || index > lastIndex()) {
       return UNKNOWN;
@@ -78,7 +79,10 @@ final class RaftLog {
     return term > lastTerm() || (term == lastTerm() && index >= lastIndex());
   }
 
-  /** Entries from {@code low}, at least one if there is any, cut at the byte limit. */
+  /**
+   * Returns the entries from {@code low} up to the byte limit. The first entry is included
+   * regardless of its size.
+   */
   List<Entry> entriesFrom(long low, long bytesMax) {
     return low > lastIndex() ? List.of() : slice(low, lastIndex() + 1, bytesMax);
   }
@@ -117,8 +121,8 @@ final class RaftLog {
   /**
    * Appends a leader's entries after {@code previousIndex}.
    *
-   * @return the last index that is now equal to the leader's, or {@link #UNKNOWN} if the entry
-   *     before does not match
+   * @return the last index known to match the leader's log, or {@link #UNKNOWN} if the entry at
+   *     {@code previousIndex} does not match
    */
   long append(long previousIndex, long previousTerm, List<Entry> entries, long leaderCommit) {
     if (!matches(previousIndex, previousTerm)) {
@@ -143,15 +147,18 @@ final class RaftLog {
     unstable.replaceFrom(entries);
   }
 
-  /** Whether stored entries from {@code low} on can be read now; see {@link RaftStorage#fetch}. */
+  /**
+   * Returns whether the entries from {@code low} can be read without blocking. See {@link
+   * RaftStorage#fetch}.
+   */
   boolean fetch(long peer, long low, long bytesMax) {
     return low >= unstable.offset() || low > lastIndex() || storage.fetch(peer, low, bytesMax);
   }
 
   /**
-   * The highest index at most {@code index} whose term is at most {@code term}; it may be one of
-   * unknown term. Terms never fall along a log, so few of them need to be looked at, each of which
-   * may be on disk.
+   * Returns the highest index not above {@code index} whose term is at most {@code term} or is
+   * unknown. Each term lookup may read from disk, so this uses binary search, relying on terms
+   * never decreasing along the log.
    */
   long lastIndexNotAfter(long index, long term) {
     long oldest = firstIndex() - 1;
@@ -207,7 +214,8 @@ final class RaftLog {
   }
 
   /**
-   * The snapshot, if it is the one that was waited for; null if a newer one has taken its place.
+   * Marks the snapshot at {@code index} as installed and returns it, or returns null if a newer
+   * snapshot has superseded it.
    */
   Snapshot snapshotInstalled(long index) {
     if (index > applied) {
@@ -225,15 +233,16 @@ final class RaftLog {
   }
 
   /**
-   * Whether entries are committed and not known to be durable here, which holds up applying them.
+   * Returns whether any committed entries cannot be applied yet because they are not known to be
+   * durable locally.
    */
   boolean hasCommittedToPersist() {
     return committed >= unstable.offset();
   }
 
   /**
-   * The next page of entries to apply: committed, and durable here, or a restart could find the log
-   * behind the state.
+   * Returns the next page of entries to apply. They must be both committed and locally durable;
+   * otherwise the state machine could be ahead of the log after a restart.
    */
   List<Entry> issueCommitted(long pageBytesMax, long applyingBytesMax) {
     if (!hasCommittedToApply(applyingBytesMax)) {

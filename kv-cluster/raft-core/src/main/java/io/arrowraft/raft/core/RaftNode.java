@@ -6,9 +6,10 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * One replica of one group. Inputs are messages, ticks, proposals and completions; after any of
- * them, while {@link #hasReady}, take {@link #ready} and do what it says. Messages go through
- * {@link MessageDispatch}; the logic of each concern has a class of its own.
+ * One replica of a Raft group. Its inputs are messages, ticks, proposals and completion
+ * notifications. After any input, call {@link #ready} and process the result for as long as {@link
+ * #hasReady} returns true. Messages are routed by {@link MessageDispatch}, and each part of the
+ * protocol is implemented in a separate class.
  */
 public final class RaftNode {
   private final NodeState state;
@@ -23,8 +24,11 @@ public final class RaftNode {
   private final MessageCheck check;
 
   /**
-   * @param storage what is durable; read now, and later from within calls to this node
-   * @param random draws election timeouts
+   * Creates a node from its persisted state.
+   *
+   * @param storage the durable log and state; read by this constructor and during later calls to
+   *     this node
+   * @param random the source of randomized election timeouts
    */
   public RaftNode(RaftOptions options, RaftStorage storage, RandomGenerator random) {
     state = new NodeState(options, storage, random);
@@ -39,7 +43,7 @@ public final class RaftNode {
     check = new MessageCheck(state);
   }
 
-  /** One unit of time has passed. */
+  /** Advances the logical clock by one tick. */
   public void tick() {
     if (state.hibernating) {
       return;
@@ -53,7 +57,8 @@ public final class RaftNode {
         return;
       }
       if (!elections.campaign(false)) {
-        // Looking for the change that stands in the way reads the log: not on every tick.
+        // Back off: checking for an unapplied membership change reads the log, which is too
+        // expensive to do on every tick.
         state.electionTimeout = state.electionElapsed + state.options.electionTicks();
       }
     }
@@ -80,8 +85,8 @@ public final class RaftNode {
   /**
    * Handles a message from a peer.
    *
-   * @throws IllegalArgumentException if it is addressed to somebody else
-   * @throws RefusedMessageException if it cannot be true; nothing has changed then
+   * @throws IllegalArgumentException if the message is addressed to another peer
+   * @throws RefusedMessageException if the message is invalid; the node's state is unchanged
    */
   public void step(Message message) {
     if (message.to() != state.self()) {
@@ -97,7 +102,8 @@ public final class RaftNode {
   /**
    * Appends data to the leader's log.
    *
-   * @param data shared, not copied; not empty, since an empty entry marks the beginning of a term
+   * @param data shared, not copied; must not be empty, because an empty entry marks the start of a
+   *     term
    */
   public ProposeResult propose(byte[] data) {
     hibernation.wake();
@@ -114,7 +120,7 @@ public final class RaftNode {
   }
 
   /**
-   * Proposes a membership change; it is in force when the owner applies it by {@link
+   * Proposes a membership change. It takes effect when the caller applies it with {@link
    * #applyMembershipChange}.
    */
   public ProposeResult proposeMembership(MembershipChange change) {
@@ -131,8 +137,8 @@ public final class RaftNode {
   }
 
   /**
-   * Followers are to hear at once when the entry at {@code index} is committed, even if they hear
-   * of others later ({@link RaftOptions#lazyCommitNotice}). One index at a time: the latest counts.
+   * Notifies followers as soon as the entry at {@code index} is committed, even if {@link
+   * RaftOptions#lazyCommitNotice} is enabled. Only the index from the most recent call is tracked.
    */
   public void announceCommit(long index) {
     state.announcedIndex = index;
@@ -154,11 +160,12 @@ public final class RaftNode {
   }
 
   /**
-   * A membership entry has been applied. To be called for every such entry that took effect, in
-   * order, before {@link #onApplied} of its index.
+   * Applies a committed membership change. Must be called for every membership entry that took
+   * effect, in log order, and before {@link #onApplied} is called for its index.
    *
-   * @return the membership now in force, for the owner to keep with its applied state
-   * @throws InvariantViolation if the change does not fit: replicas would diverge
+   * @return the new membership, which the caller must store with its applied state
+   * @throws InvariantViolation if the change is invalid for the current membership, since replicas
+   *     would diverge
    */
   public Membership applyMembershipChange(MembershipChange change) {
     Membership current = state.tracker.membership();
@@ -175,11 +182,11 @@ public final class RaftNode {
   }
 
   /**
-   * Begins an election without waiting for the timeout.
+   * Starts an election without waiting for the election timeout.
    *
-   * @return false if this node may not: it leads already, has no vote, must first apply a
-   *     membership change, or has promised its vote to a leader (also one forgotten in a restart)
-   *     whose lease may still run
+   * @return false if this node is already the leader, is not a voter, must first apply a membership
+   *     change, or must withhold its vote because a leader's lease may still be valid (including a
+   *     lease acknowledged before a restart)
    */
   public boolean campaign() {
     hibernation.wake();
@@ -188,17 +195,19 @@ public final class RaftNode {
     return (alone || !promised) && elections.campaign(false);
   }
 
-  /** Begins to hand leadership to the peer. From this call on no lease may be relied upon. */
+  /**
+   * Starts transferring leadership to the peer. The leader lease must not be used after this call.
+   */
   public TransferResult transferLeader(long peer) {
     hibernation.wake();
     return transfer.start(peer);
   }
 
   /**
-   * Asks for a read index.
+   * Requests a read index.
    *
-   * @param context returned in the {@link ReadState}; unique to this attempt, since answers may be
-   *     late or lost
+   * @param context returned in the {@link ReadState}; must be unique to this attempt, because
+   *     responses may be delayed or lost
    */
   public ReadIndexResult readIndex(byte[] context) {
     hibernation.wake();
@@ -219,38 +228,39 @@ public final class RaftNode {
   }
 
   /**
-   * Stops the timers of the whole group, if this node leads, nothing is under way and every peer
-   * has everything. A hibernating node ignores ticks; whatever is asked of it, and every message
-   * that is more than a late answer, wakes it and then the group.
+   * Hibernates the group if this node is the leader, no work is pending and all peers have caught
+   * up. A hibernating node ignores ticks. Any request, or any message other than a late response,
+   * wakes the node and then the whole group.
    *
-   * @return whether it rests now
+   * @return whether hibernation started
    */
   public boolean rest() {
     return hibernation.begin();
   }
 
-  /** Whether this node waits for something to happen, and not for time to pass. */
+  /** Returns whether this node is hibernating and therefore ignores ticks. */
   public boolean isHibernating() {
     return state.hibernating;
   }
 
-  /** Ends the rest of the group, if there is one. */
+  /** Wakes the group if it is hibernating. */
   public void wake() {
     hibernation.wake();
   }
 
   /**
-   * Ends the rest of this follower, because its leader may be gone.
+   * Wakes this follower from hibernation because its leader may have failed.
    *
-   * @param ticksSlept whole intervals of a tick that have passed for certain since the rest began
+   * @param ticksSlept lower bound on the number of whole tick intervals since hibernation began
    */
   public void leaderLost(long ticksSlept) {
     hibernation.leaderLost(ticksSlept);
   }
 
   /**
-   * Ticks since this node last heard of its leader or stood for election. Only one without a vote
-   * waits so for long; it goes on naming the leader that it last had.
+   * Returns the number of ticks since this node was last in contact with its leader or started an
+   * election. Only a non-voter reaches a large value, because it never campaigns and keeps
+   * reporting its last known leader.
    */
   public int silentTicks() {
     return state.isLeader() ? 0 : state.electionElapsed;
@@ -260,12 +270,12 @@ public final class RaftNode {
     return issuer.hasReady();
   }
 
-  /** Hands out all pending work; see {@link Ready}. May be empty if there is none. */
+  /** Returns all pending work; see {@link Ready}. The result may be empty. */
   public Ready ready() {
     return issuer.ready();
   }
 
-  /** The write with this name, and all before it, are durable. */
+  /** Reports that the given write and all earlier writes are durable. */
   public void onPersisted(Persisted write) {
     issuer.onPersisted(write);
     if (write.snapshotIndex() != 0) {
@@ -290,10 +300,10 @@ public final class RaftNode {
   }
 
   /**
-   * Whether the node goes on as soon as its writes are durable: it stands for election, or it leads
-   * and all that a commit lacks is its own acknowledgement, or what is committed by others may not
-   * be applied before it is durable here. If not, {@link #onPersisted} may come with the next
-   * input: a follower applies for nobody who waits.
+   * Returns whether progress is blocked on this node's pending writes. This is the case for a
+   * candidate, for a follower with a pending snapshot, and for a leader that needs its own write to
+   * commit or apply entries. Otherwise {@link #onPersisted} may be deferred until the next input,
+   * because no client waits for a follower to apply.
    */
   public boolean awaitsPersisted() {
     return switch (state.role) {
@@ -306,20 +316,23 @@ public final class RaftNode {
     };
   }
 
-  /** The state machine has applied everything up to {@code index}. */
+  /** Reports that the state machine has applied all entries up to {@code index}. */
   public void onApplied(long index) {
     state.log.appliedTo(index);
     membershipChanges.leaveJointIfDue();
   }
 
-  /** Entries that the storage had to read for a peer are there; see {@link RaftStorage#fetch}. */
+  /**
+   * Reports that the storage has finished reading entries for a peer. See {@link
+   * RaftStorage#fetch}.
+   */
   public void onFetched(long peer) {
     if (state.isLeader()) {
       replication.onFetched(peer);
     }
   }
 
-  /** Messages to the peer are being lost. */
+  /** Reports that messages to the peer are being lost. */
   public void reportUnreachable(long peer) {
     if (state.isLeader()) {
       hibernation.wake();
@@ -328,8 +341,8 @@ public final class RaftNode {
   }
 
   /**
-   * Tells how sending a snapshot ended. To be called for every snapshot message, or its peer waits
-   * for ever.
+   * Reports the outcome of sending a snapshot. Must be called for every snapshot message; otherwise
+   * replication to the peer stalls indefinitely.
    */
   public void reportSnapshot(long peer, boolean delivered) {
     if (state.isLeader()) {
@@ -345,7 +358,7 @@ public final class RaftNode {
     return state.role;
   }
 
-  /** The leader of this term; 0 if unknown. */
+  /** Returns the leader of the current term, or 0 if unknown. */
   public long leaderId() {
     return state.leaderId;
   }
@@ -358,7 +371,10 @@ public final class RaftNode {
     return state.log.applied();
   }
 
-  /** Whether a snapshot was accepted that {@link #onPersisted} has not been told of. */
+  /**
+   * Returns whether a snapshot has been accepted but not yet reported as durable through {@link
+   * #onPersisted}.
+   */
   public boolean awaitsSnapshot() {
     return state.log.hasPendingSnapshot();
   }
@@ -367,15 +383,18 @@ public final class RaftNode {
     return state.tracker.membership();
   }
 
-  /** Whether an entry of this node's term is committed: before that a leader confirms no read. */
+  /**
+   * Returns whether an entry of the current term is committed. A leader confirms no reads until
+   * then.
+   */
   public boolean hasCommittedInTerm() {
     return state.hasCommittedInTerm();
   }
 
   /**
-   * Entries of the log, cut at the byte limit but for the first.
+   * Returns log entries up to the byte limit. The first entry is included regardless of its size.
    *
-   * @param low not compacted
+   * @param low inclusive; must not be compacted
    * @param high exclusive; at most one past the last entry
    */
   public List<Entry> entries(long low, long high, long bytesMax) {

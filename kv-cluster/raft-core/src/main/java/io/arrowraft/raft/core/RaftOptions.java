@@ -1,27 +1,32 @@
 package io.arrowraft.raft.core;
 
 /**
- * @param peerId this replica's id; not 0 and never reused in the group. New ones are positive, but
- *     a placement driver has once run past the end of the numbers, and what it made then lives on
- * @param electionTicks a follower that hears nothing for this long (randomised up to twice as long)
- *     stands for election, and for this long after a heartbeat it votes for nobody else. Since the
- *     first tick may follow at once, the promise lasts {@code electionTicks - 1} tick intervals
- * @param heartbeatTicks less than {@code electionTicks}
- * @param messageBytesMax entries in one append request; a single larger entry still goes
- * @param committedBytesMax committed entries in one Ready; a single larger entry still goes
- * @param applyingBytesMax committed entries handed out and not reported applied
- * @param inflightMessagesMax append requests sent to one peer and not acknowledged
- * @param inflightBytesMax bytes of entries sent to one peer and not acknowledged
- * @param uncommittedBytesMax proposals in the leader's log and not committed
- * @param pendingReadsMax reads waiting for confirmation
- * @param votePauseAfterStart vote for nobody within one election timeout of the start, because
- *     before a restart this replica may have acknowledged a heartbeat on which a lease rests. Off
- *     for a replica that never ran before
- * @param lazyCommitNotice followers hear of a commit index with the next entries, or with the
- *     leader's next tick, instead of by a message of its own at once. They apply later by as much,
- *     and each round of replication costs half the messages. Membership changes, reads of followers
- *     and what {@link RaftNode#announceCommit} names are told at once all the same
- * @param applied the index that the state machine has applied durably
+ * Configuration of a Raft node.
+ *
+ * @param peerId this replica's ID; nonzero and never reused within the group. New IDs are positive,
+ *     but negative IDs from a past overflow in a placement driver may still exist
+ * @param electionTicks the election timeout, randomized up to twice this value. A follower also
+ *     rejects other candidates for this long after a heartbeat. Because the first tick may come
+ *     immediately, that guarantee lasts {@code electionTicks - 1} tick intervals
+ * @param heartbeatTicks the heartbeat interval; less than {@code electionTicks}
+ * @param messageBytesMax maximum size of the entries in one append request; a single larger entry
+ *     is still sent
+ * @param committedBytesMax maximum size of the committed entries in one Ready; a single larger
+ *     entry is still returned
+ * @param applyingBytesMax maximum size of the committed entries returned but not yet reported as
+ *     applied
+ * @param inflightMessagesMax maximum number of unacknowledged append requests per peer
+ * @param inflightBytesMax maximum size of the unacknowledged entries per peer
+ * @param uncommittedBytesMax maximum size of the uncommitted proposals in the leader's log
+ * @param pendingReadsMax maximum number of reads waiting for confirmation
+ * @param votePauseAfterStart whether to withhold votes for one election timeout after startup,
+ *     because a lease may depend on a heartbeat that this replica acknowledged before it restarted.
+ *     Disabled for a replica that has never run
+ * @param lazyCommitNotice whether to send a new commit index with the next entries or on the next
+ *     tick, instead of immediately in a separate message. This delays applying on followers, but
+ *     halves the messages per replication round. The commit index is still sent immediately for
+ *     membership changes, follower reads and {@link RaftNode#announceCommit}
+ * @param applied the index that the state machine has durably applied
  */
 public record RaftOptions(
     long peerId,

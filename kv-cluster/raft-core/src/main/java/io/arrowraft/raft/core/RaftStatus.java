@@ -3,11 +3,12 @@ package io.arrowraft.raft.core;
 import java.util.List;
 
 /**
- * A snapshot of the node for its owner and for people.
+ * A point-in-time view of a node's state, for its owner and for diagnostics.
  *
- * @param leaderId 0 if unknown
- * @param transferTo the peer to which leadership is being handed over; 0 for none
- * @param peers replication progress, in ascending order of peer; empty unless this node leads
+ * @param leaderId the current leader, or 0 if unknown
+ * @param transferTo the target of a leadership transfer in progress, or 0 if none
+ * @param peers replication progress in ascending order of peer ID; empty unless this node is the
+ *     leader
  */
 public record RaftStatus(
     long peerId,
@@ -26,18 +27,20 @@ public record RaftStatus(
   }
 
   public enum PeerMode {
-    /** One message at a time, to find out where the logs agree. */
+    /** The leader sends one message at a time to find the index at which the logs match. */
     PROBE,
     /** Messages are pipelined. */
     REPLICATE,
-    /** A snapshot is on its way; no entries are sent. */
+    /** A snapshot is in flight, and no entries are sent. */
     SNAPSHOT
   }
 
   /**
-   * @param match the highest index known to be durable at the peer
+   * The replication status of one peer.
+   *
+   * @param match the highest index known to be durable on the peer
    * @param next the next index to send
-   * @param active heard from within one election timeout
+   * @param active whether the peer has responded within the last election timeout
    */
   public record PeerStatus(long peer, PeerMode mode, long match, long next, boolean active) {}
 }

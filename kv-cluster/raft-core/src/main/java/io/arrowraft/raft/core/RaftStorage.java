@@ -4,55 +4,57 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The core's view of the durable log. It only reads, and only what it was told is durable: entries
- * above that live in the core until {@link RaftNode#onPersisted}. Appending entries at index {@code
- * i} removes all at {@code i} and above.
+ * The Raft core's read-only view of the durable log. The core reads only entries that have been
+ * reported as durable, and keeps later entries in memory until {@link RaftNode#onPersisted} is
+ * called. Appending entries at index {@code i} removes all existing entries at {@code i} and above.
  */
 public interface RaftStorage {
   /**
-   * Where the log of a new group begins: its first members start with a log compacted up to this
-   * index. A newcomer's log begins at 0, so the leader has no entry for it to start from and must
-   * send a snapshot, which is how the newcomer learns who the members are.
+   * The index up to which the log of a group's initial members counts as compacted. The log of a
+   * peer added later starts at 0, which forces the leader to send it a snapshot. The new peer
+   * learns the membership from that snapshot.
    */
   long BOOTSTRAP_INDEX = 5;
 
-  /** The term of the entry at {@link #BOOTSTRAP_INDEX}, and the least term of a group. */
+  /** The term of the entry at {@link #BOOTSTRAP_INDEX}, which is the lowest term of any group. */
   long BOOTSTRAP_TERM = 5;
 
   InitialState initialState();
 
   /**
-   * The entries {@code [low, high)}, cut short when {@code bytesMax} is passed but never before the
-   * first one. The core asks only inside {@code [firstIndex, lastIndex]}.
+   * Returns the entries in {@code [low, high)}, limited to {@code bytesMax} but always including
+   * the first one. The core requests only entries within {@code [firstIndex, lastIndex]}.
    */
   List<Entry> entries(long low, long high, long bytesMax);
 
   /**
-   * Whether the entries from {@code low} on, which a peer wants, can be read without waiting for
-   * the disk. If not, the storage begins to read them, and whoever drives the core calls {@link
-   * RaftNode#onFetched} once they are there; until then the core sends the peer none.
+   * Returns whether the entries from {@code low}, which are needed for a peer, can be read without
+   * blocking on disk. If not, the storage starts reading them in the background, and the core's
+   * driver must call {@link RaftNode#onFetched} when they are available. Until then the core sends
+   * no entries to that peer.
    */
   default boolean fetch(long peer, long low, long bytesMax) {
     return true;
   }
 
   /**
-   * The term of an entry in {@code [firstIndex - 1, lastIndex]}; the one below the first index is
-   * the last compacted one, 0 for a log never compacted.
+   * Returns the term of an entry in {@code [firstIndex - 1, lastIndex]}. For {@code firstIndex - 1}
+   * this is the term of the last compacted entry, or 0 if the log has never been compacted.
    */
   long term(long index);
 
-  /** The first index kept; 1 in a log never compacted. */
+  /** Returns the first retained index, which is 1 if the log has never been compacted. */
   long firstIndex();
 
-  /** The last index kept; {@code firstIndex - 1} when the log is empty. */
+  /** Returns the last retained index, or {@code firstIndex - 1} if the log is empty. */
   long lastIndex();
 
   /**
-   * A snapshot for {@code peer}, or empty while none is ready, in which case the core asks again
-   * later.
+   * Returns a snapshot for {@code peer}, or empty if none is ready yet, in which case the core
+   * retries later.
    *
-   * @param indexMin the snapshot must not be older, or the log after it is already gone
+   * @param indexMin the minimum snapshot index; the entries that follow an older snapshot are
+   *     already compacted
    */
   Optional<Snapshot> snapshot(long peer, long indexMin);
 }

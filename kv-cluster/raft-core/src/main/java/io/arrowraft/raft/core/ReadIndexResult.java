@@ -1,13 +1,13 @@
 package io.arrowraft.raft.core;
 
 /**
- * Result of asking for a read index: whether the request is under way. Only a {@link ReadState}
- * with its context confirms a read.
+ * Indicates whether a read index request was started. The read is confirmed only when a {@link
+ * ReadState} with the request's context is returned.
  */
 public sealed interface ReadIndexResult {
   record Started() implements ReadIndexResult {}
 
-  /** Nobody is known to lead. */
+  /** No leader is known. */
   record NoLeader() implements ReadIndexResult {}
 
   record TooManyPending(int pending) implements ReadIndexResult {}

@@ -3,8 +3,9 @@ package io.arrowraft.raft.core;
 import java.util.ArrayDeque;
 
 /**
- * Linearizable reads without a log entry (dissertation, 6.4): note the commit index, then wait
- * until a quorum has answered a heartbeat that was sent after the read arrived.
+ * Implements linearizable reads without a log entry (read index; Raft dissertation, section 6.4).
+ * The leader records its commit index, then waits until a quorum acknowledges a heartbeat sent
+ * after the read arrived.
  */
 final class Reads {
   private record Waiting(long from, byte[] context) {}
@@ -14,16 +15,16 @@ final class Reads {
   private final NodeState state;
 
   /**
-   * Until an entry of this term is committed the commit index may lag behind what an earlier leader
-   * acknowledged.
+   * Reads that wait for the first commit of this term. Until then, the commit index may not cover
+   * all writes that an earlier leader acknowledged.
    */
   private final ArrayDeque<Waiting> waitingForCommit = new ArrayDeque<>();
 
   private final ArrayDeque<Confirming> confirming = new ArrayDeque<>();
 
   /**
-   * Reads wait for a round that is not sent yet; one round serves all that arrive before the next
-   * Ready.
+   * Whether reads are waiting for a heartbeat round that has not been sent yet. One round confirms
+   * all reads that arrive before the next Ready.
    */
   private boolean roundWanted;
 
@@ -89,7 +90,10 @@ final class Reads {
     }
   }
 
-  /** The acknowledgements counted so far belong to another membership: ask again. */
+  /**
+   * Requests a new heartbeat round, because the acknowledgements so far were counted against the
+   * old membership.
+   */
   void onMembershipChanged() {
     if (!confirming.isEmpty()) {
       roundWanted = true;
@@ -100,7 +104,7 @@ final class Reads {
     if (from == state.self()) {
       state.readStates.add(new ReadState(index, context));
     } else {
-      // The follower can serve the read only when it knows that the index is committed.
+      // The follower can serve the read only after it learns that the index is committed.
       state.commitToSend |= state.commitUntold;
       state.messages.add(
           new Message.ReadIndexResponse(state.self(), from, state.term, index, context));

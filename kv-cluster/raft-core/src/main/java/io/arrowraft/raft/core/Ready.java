@@ -5,41 +5,43 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * All that a node wants done since the last one. It is accepted by being returned: the node hands
- * out nothing twice. The fields, and what must be durable before what:
+ * The work that a node has produced since the previous Ready. The node returns each item only once,
+ * so the caller must process all of it. The fields have the following meanings and ordering
+ * requirements:
  *
  * <ul>
- *   <li>{@code messages} may leave at once, before anything in this Ready is durable: a leader's
- *       appends, heartbeats, pre-vote requests. They should leave in order; the protocol tolerates
- *       loss, reordering and duplication.
- *   <li>{@code snapshot}, {@code hardState} and {@code entries} are to be written, in one batch or
- *       in this order. The snapshot's state replaces the owner's state and the whole log; entries
- *       replace whatever the log holds at their first index and above. Writes of successive Readys
- *       reach the disk in order.
- *   <li>{@code persist}, when present, names that write. When the write, <em>all earlier ones</em>,
- *       and (if there is a snapshot) its installation in the state machine are durable, first send
- *       {@code messagesAfterPersist}, then call {@link RaftNode#onPersisted}. Every name is handed
- *       back once, in order, even if the Ready had nothing to write.
- *   <li>{@code mustSync} says whether that write needs a sync. It does not when only the commit
- *       index moved: then there may be no {@code persist} at all, and the hard state may ride on a
- *       later write. A restarted node may therefore know an older commit index than the one it once
- *       acted upon; it serves no read before it has caught up, because a leader confirms reads only
- *       after an entry of its own, new term.
- *   <li>{@code messagesAfterPersist} are votes, vote requests and append acknowledgements:
- *       promises, which must not leave before what they promise is durable.
- *   <li>{@code committedEntries} are to be applied, in order, after those of earlier Readys and
- *       after any earlier snapshot. They are durable already, and limited in bytes; report progress
- *       by {@link RaftNode#onApplied}. The state machine may become durable whenever it likes, as
- *       long as the log is not compacted past its durable part.
- *   <li>{@code readStates} are confirmed reads, to be served once the applied index has reached
- *       theirs.
- *   <li>{@code roundStarted} is the heartbeat round that begins with this Ready, 0 for none: note
- *       the monotonic time <em>before</em> sending its messages. {@code leaseRound} is the latest
- *       round that a quorum has acknowledged, 0 for none: each of them promised, when it received
- *       that round, to elect nobody for one election timeout. A leader's lease runs from the noted
- *       time of that round. It drops to 0 when leadership is being transferred and after a
- *       membership change.
- *   <li>{@code role}, {@code leaderId} and {@code term} describe the node now; they need no action.
+ *   <li>{@code messages} (a leader's appends, heartbeats and pre-vote requests) may be sent
+ *       immediately, before anything in this Ready is durable. They should be sent in order,
+ *       although the protocol tolerates loss, reordering and duplication.
+ *   <li>{@code snapshot}, {@code hardState} and {@code entries} must be written either in one batch
+ *       or in this order. A snapshot replaces the state machine's state and the whole log. Entries
+ *       replace any existing entries at or above their first index. The writes of successive Readys
+ *       must reach the disk in order.
+ *   <li>{@code persist}, if present, identifies that write. Once the write, <em>all earlier
+ *       writes</em> and the installation of any snapshot are durable, first send {@code
+ *       messagesAfterPersist}, then call {@link RaftNode#onPersisted}. Report every {@code persist}
+ *       exactly once and in order, even if the Ready had nothing to write.
+ *   <li>{@code mustSync} indicates whether the write must be synced. It is false if only the commit
+ *       index changed. In that case {@code persist} may be absent, and the hard state may be
+ *       included in a later write. A node may therefore restart with an older commit index than it
+ *       had used before. It serves no reads until it has caught up, because a leader confirms reads
+ *       only after committing an entry in its new term.
+ *   <li>{@code messagesAfterPersist} are votes, vote requests and append acknowledgements. They
+ *       must not be sent until the state that they report is durable.
+ *   <li>{@code committedEntries} must be applied in order, after the entries of earlier Readys and
+ *       after any earlier snapshot. They are already durable, and their total size is limited.
+ *       Report progress with {@link RaftNode#onApplied}. The state machine may be persisted at any
+ *       time, provided that the log is not compacted past its durable state.
+ *   <li>{@code readStates} are confirmed reads. Each may be served once the applied index reaches
+ *       its read index.
+ *   <li>{@code roundStarted} is the heartbeat round that starts with this Ready, or 0 if none.
+ *       Record the monotonic time <em>before</em> sending its messages.
+ *   <li>{@code leaseRound} is the latest round acknowledged by a quorum, or 0 if none. Each member
+ *       of that quorum withholds its vote for one election timeout after receiving the round, so
+ *       the leader's lease starts at the time recorded for it. The value drops to 0 during a
+ *       leadership transfer and after a membership change.
+ *   <li>{@code role}, {@code leaderId} and {@code term} describe the node's current state and
+ *       require no action.
  * </ul>
  */
 public record Ready(

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Turns pending work into a {@link Ready}, and remembers which writes are on their way. */
+/** Collects pending work into a {@link Ready} and tracks the writes in flight. */
 final class ReadyIssuer {
   private final NodeState state;
   private final Replication replication;

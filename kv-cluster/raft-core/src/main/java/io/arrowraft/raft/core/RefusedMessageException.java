@@ -1,8 +1,8 @@
 package io.arrowraft.raft.core;
 
 /**
- * A message says what no peer that keeps to the protocol can say. It was refused before it changed
- * anything: who sent it is wrong, not this node.
+ * Thrown for a message that a correct peer cannot have sent. The message is rejected before it
+ * changes any state. The fault is in the sender, and this node remains usable.
  */
 public final class RefusedMessageException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -4,7 +4,10 @@ import io.arrowraft.raft.core.RaftStatus.PeerMode;
 import java.util.List;
 import java.util.Optional;
 
-/** The leader's side of the log: appending, sending, counting. */
+/**
+ * The leader side of log replication: appends entries, sends them to followers and advances the
+ * commit index.
+ */
 final class Replication {
   private final NodeState state;
 
@@ -16,7 +19,10 @@ final class Replication {
     state.self(state.tracker).becomeReplicate();
   }
 
-  /** Appends to the own log; the acknowledgement counts when {@link #onOwnPersisted} says so. */
+  /**
+   * Appends an entry to the leader's log. The local copy counts toward the quorum only after {@link
+   * #onOwnPersisted}.
+   */
   Entry append(EntryType type, byte[] data) {
     Entry entry = new Entry(state.term, state.log.lastIndex() + 1, type, data);
     state.log.appendOwn(List.of(entry));
@@ -26,19 +32,26 @@ final class Replication {
   }
 
   boolean hasRoomFor(int bytes) {
-    // One proposal always fits, however large, and so does the empty entry of a new leader.
+    // Always admit a new leader's empty entry, and a proposal of any size if nothing else is
+    // uncommitted.
     return bytes == 0
         || state.uncommittedBytes == 0
         || state.uncommittedBytes + bytes <= state.options.uncommittedBytesMax();
   }
 
-  /** Whether the commit index moved. */
+  /**
+   * Records that the leader's log is durable up to {@code index}, and returns whether the commit
+   * index advanced.
+   */
   boolean onOwnPersisted(long index) {
     Progress own = state.self(state.tracker);
     return own != null && own.acknowledged(index) && advanceCommit();
   }
 
-  /** Commits by counting, which is only sound for entries of the own term. */
+  /**
+   * Advances the commit index by counting replicas, which is safe only for entries of the current
+   * term.
+   */
   boolean advanceCommit() {
     long index = state.tracker.committed();
     if (index <= state.log.committed() || state.log.term(index) != state.term) {
@@ -55,7 +68,7 @@ final class Replication {
     return true;
   }
 
-  /** Sends a commit index that followers have not been told of with the next Ready. */
+  /** Schedules any unsent commit index to be sent to followers with the next Ready. */
   void tellCommit() {
     state.commitToSend |= state.commitUntold;
   }
@@ -64,7 +77,7 @@ final class Replication {
     return state.isLeader() && (state.entriesToSend || state.commitToSend);
   }
 
-  /** Sends everybody what was appended and committed since the last time. */
+  /** Sends newly appended entries and the new commit index to all peers. */
   void broadcastNews() {
     for (long peer : state.tracker.peers().keySet()) {
       if (peer != state.self()) {
@@ -88,8 +101,8 @@ final class Replication {
         .forEach(
             (peer, progress) -> {
               if (peer != state.self()) {
-                // Not past what the peer surely has: it could commit an entry of its own that was
-                // never chosen.
+                // Cap the commit index at the peer's match index. Otherwise the peer could commit a
+                // divergent entry in its own log.
                 long commit = Math.min(progress.match(), state.log.committed());
                 state.messages.add(
                     new Message.HeartbeatRequest(
@@ -99,7 +112,7 @@ final class Replication {
   }
 
   /**
-   * Sends the next entries, or a snapshot, unless flow control forbids; says whether anything was
+   * Sends the next entries, or a snapshot, if flow control permits. Returns whether a message was
    * sent.
    */
   boolean send(long peer, boolean evenIfEmpty) {
@@ -150,7 +163,7 @@ final class Replication {
     return true;
   }
 
-  /** Whether the commit index moved. */
+  /** Handles an append response and returns whether the commit index advanced. */
   boolean onAppendResponse(Message.AppendResponse response) {
     Progress progress = state.tracker.peer(response.from());
     if (progress == null) {
@@ -178,7 +191,7 @@ final class Replication {
     }
     boolean committed = advanceCommit();
     if (!committed && wasPaused) {
-      // The peer may have missed a commit index while nothing could be sent.
+      // The peer may have missed a commit index update while it was paused.
       send(response.from(), true);
     }
     boolean more = true;
@@ -215,7 +228,7 @@ final class Replication {
     }
   }
 
-  /** What the peer wants can be read now. */
+  /** Resumes replication to a peer after its entries have been read from disk. */
   void onFetched(long peer) {
     boolean more = true;
     while (more) {
@@ -226,7 +239,7 @@ final class Replication {
   void onUnreachable(long peer) {
     Progress progress = state.tracker.peer(peer);
     if (progress != null && progress.mode() == PeerMode.REPLICATE) {
-      // What is in flight is probably lost.
+      // The messages in flight have probably been lost.
       progress.becomeProbe();
     }
   }
@@ -240,7 +253,7 @@ final class Replication {
       progress.snapshotFailed();
     }
     progress.becomeProbe();
-    // Wait for its acknowledgement, or for the next heartbeat's.
+    // Pause until the peer acknowledges the snapshot or responds to the next heartbeat.
     progress.pause();
   }
 }

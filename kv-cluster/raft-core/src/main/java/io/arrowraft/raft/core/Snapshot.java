@@ -4,8 +4,9 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * The state after applying {@code index}, by name: {@code data} is a small descriptor that the
- * owner understands; the bulk travels outside the message.
+ * Describes a snapshot of the state after applying {@code index}. {@code data} is a small,
+ * application-defined descriptor. The snapshot's contents are transferred separately from the Raft
+ * message.
  */
 public record Snapshot(long index, long term, Membership membership, byte[] data) {
   public Snapshot {

@@ -1,17 +1,19 @@
 package io.arrowraft.raft.core;
 
 /**
- * Result of a request to transfer leadership: whether the transfer began. It ends with another
- * leader, or after one election timeout.
+ * Indicates whether a leadership transfer was started. A transfer completes when another leader is
+ * elected, or is aborted after one election timeout.
  */
 public sealed interface TransferResult {
   record Started() implements TransferResult {}
 
   /**
-   * @param leaderId who the leader is believed to be; 0 if unknown
+   * This node is not the leader.
+   *
+   * @param leaderId the last known leader, or 0 if unknown
    */
   record NotLeader(long leaderId) implements TransferResult {}
 
-  /** The peer has no vote, or leads already. */
+  /** The target is not a voter, or is already the leader. */
   record NotEligible(long peer) implements TransferResult {}
 }

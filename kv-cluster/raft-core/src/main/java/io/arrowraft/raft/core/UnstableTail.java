@@ -4,18 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The end of the log that is not known to be durable, and a snapshot that is not known to be
- * installed.
+ * Holds the log entries that are not yet known to be durable, and any snapshot that is not yet
+ * known to be installed.
  */
 final class UnstableTail {
   private Snapshot snapshot;
   private boolean snapshotIssued;
   private final ArrayList<Entry> entries = new ArrayList<>();
 
-  /** The index of the first entry here; everything below is durable. */
+  /** The index of the first unstable entry. All entries below it are durable. */
   private long offset;
 
-  /** Entries below were handed out in a Ready; at least {@code offset}. */
+  /** Entries below this index have been returned in a Ready. Never less than {@code offset}. */
   private long issuedEnd;
 
   UnstableTail(long offset) {
@@ -31,12 +31,17 @@ final class UnstableTail {
     return snapshot;
   }
 
-  /** The last index of the whole log: with nothing here, that of its durable part. */
+  /**
+   * Returns the last index of the whole log, which is the last durable index if the tail is empty.
+   */
   long lastIndex() {
     return offset + entries.size() - 1;
   }
 
-  /** The term at the index, or {@link RaftLog#UNKNOWN} if it is not here. */
+  /**
+   * Returns the term at the index, or {@link RaftLog#UNKNOWN} if the tail does not contain the
+   * index.
+   */
   long term(long index) {
     if (index >= offset && index <= lastIndex()) {
       return entries.get((int) (index - offset)).term();
@@ -66,7 +71,7 @@ final class UnstableTail {
     return snapshot;
   }
 
-  /** Puts the entries at their place, dropping what was at and after it. */
+  /** Appends the entries, first discarding any existing entries at or after their first index. */
   void replaceFrom(List<Entry> tail) {
     long from = tail.get(0).index();
     if (from <= offset) {
@@ -76,7 +81,7 @@ final class UnstableTail {
       InvariantViolation.check(from <= lastIndex() + 1, "gap in the log", lastIndex(), from);
       entries.subList((int) (from - offset), entries.size()).clear();
     }
-    // Cut entries must be issued again with their replacement.
+    // Entries that replace truncated ones must be issued in the next Ready.
     issuedEnd = Math.min(issuedEnd, from);
     entries.addAll(tail);
   }
@@ -100,7 +105,8 @@ final class UnstableTail {
   }
 
   /**
-   * The snapshot, if it is the one that was waited for; null if a newer one has taken its place.
+   * Clears and returns the pending snapshot if it has this index. Returns null if a newer snapshot
+   * has superseded it.
    */
   Snapshot snapshotInstalled(long index) {
     if (snapshot == null || snapshot.index() != index) {

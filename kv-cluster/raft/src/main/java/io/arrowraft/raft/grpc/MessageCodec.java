@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The messages of the core as protobuf, and back. Arrays are shared, not copied, where that is
+ * Converts Raft messages to and from protobuf. Shares arrays instead of copying them where that is
  * safe.
  */
 final class MessageCodec {

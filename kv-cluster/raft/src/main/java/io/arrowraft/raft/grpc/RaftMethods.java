@@ -8,7 +8,7 @@ import io.arrowraft.proto.raft.StreamClosed;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.rpc.RpcMethod;
 
-/** The methods of the transport's service. */
+/** Method descriptors of the Raft transport service. */
 final class RaftMethods {
   static final RpcMethod<MessageBatch, StreamClosed> SEND =
       RpcMethods.of(RaftTransportGrpc.getSendMethod());

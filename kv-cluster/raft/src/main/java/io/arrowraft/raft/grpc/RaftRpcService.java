@@ -11,23 +11,31 @@ import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
 import java.util.function.LongSupplier;
 
-/** The receiving half, as a service to be bound with the others of a node. */
+/**
+ * The receiving side of the Raft transport, an RPC service that is bound alongside the node's other
+ * services.
+ */
 public final class RaftRpcService {
-  /** Batches that may be on their way to one stream's receiver. */
+  /** Flow control window of one stream, in batches. */
   private static final int BATCHES_REQUESTED = 16;
 
   private RaftRpcService() {}
 
   /**
-   * @param storeId this store, or member: streams meant for another are refused
+   * Creates the service.
+   *
+   * @param storeId the ID of this store or placement driver member; streams addressed to another ID
+   *     are rejected
    */
   public static RpcService of(long storeId, RaftReceiver receiver) {
     return of(() -> storeId, receiver);
   }
 
   /**
-   * @param storeId as above, asked at each stream; 0 while it is not known, and then all streams
-   *     are refused
+   * Creates the service for a node whose ID may not be known yet.
+   *
+   * @param storeId queried for each new stream; returns 0 while the ID is unknown, in which case
+   *     all streams are rejected
    */
   public static RpcService of(LongSupplier storeId, RaftReceiver receiver) {
     return RpcService.named(RaftMethods.SEND.service()).stream(
@@ -94,7 +102,7 @@ public final class RaftRpcService {
 
     @Override
     public void onError(RpcException failure) {
-      // The sender opens a new stream, and Raft repeats what was lost.
+      // The sender opens a new stream, and Raft retransmits the lost messages.
       over = true;
     }
   }

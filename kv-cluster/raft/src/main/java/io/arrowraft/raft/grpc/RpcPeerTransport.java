@@ -20,9 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * The sending half: a stream to each store, opened when first needed. Messages go into their stream
- * on the caller's thread; the transport's loop only opens and mends streams. Safe for use by any
- * thread.
+ * The sending side of the Raft transport, with one lazily opened stream per store. Messages are
+ * written to their stream on the caller's thread; the transport's loop opens and reconnects
+ * streams. Thread-safe.
  */
 public final class RpcPeerTransport implements PeerTransport {
   private final long storeId;
@@ -37,9 +37,11 @@ public final class RpcPeerTransport implements PeerTransport {
   private volatile boolean closed;
 
   /**
-   * @param storeId this store, or member
-   * @param loop on which streams are opened and snapshots sent
-   * @param unreachable told of each peer whose messages are dropped
+   * Creates the transport.
+   *
+   * @param storeId the ID of this store or placement driver member
+   * @param loop the loop that opens streams and sends snapshots
+   * @param unreachable notified of each peer whose messages are dropped
    */
   public RpcPeerTransport(
       long storeId,
@@ -74,7 +76,7 @@ public final class RpcPeerTransport implements PeerTransport {
       }
       touched.add(stream);
     }
-    // A stream made while the transport closes must not outlive it.
+    // A stream created concurrently with close() must not outlive the transport.
     touched.forEach(closed ? StoreStream::close : StoreStream::flush);
   }
 
@@ -118,14 +120,14 @@ public final class RpcPeerTransport implements PeerTransport {
                 }));
   }
 
-  /** Ends all streams; what is sent afterwards is dropped. */
+  /** Closes all streams. Messages sent afterwards are dropped. */
   public void close() {
     loop.execute(
         () -> {
           closed = true;
           streams.values().forEach(StoreStream::close);
           streams.clear();
-          // They hold the engine's old data, and with it the engine, open.
+          // Abort snapshot transfers, because they pin old data and keep the storage engine open.
           new ArrayList<>(sendings).forEach(sending -> sending.fail(closing()));
         });
   }

@@ -4,12 +4,15 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * @param queuedMax messages that wait for the stream to one store
- * @param queuedBytesMax their bytes
- * @param batchBytesMax messages in one batch; a single larger one still goes
- * @param reconnectDelay a broken stream is opened again no sooner
- * @param snapshotsMax snapshots being sent at a time; further ones are refused, and asked for again
- * @param snapshotTimeout a snapshot that takes longer is given up
+ * Limits and timeouts of the Raft transport.
+ *
+ * @param queuedMax maximum number of messages queued for one store
+ * @param queuedBytesMax maximum total size of the messages queued for one store
+ * @param batchBytesMax maximum size of a batch; a single larger message is still sent
+ * @param reconnectDelay minimum delay before a broken stream is reopened
+ * @param snapshotsMax maximum number of concurrent outgoing snapshots; further ones are rejected
+ *     and retried later
+ * @param snapshotTimeout time after which a snapshot transfer is aborted
  */
 public record RpcTransportOptions(
     int queuedMax,

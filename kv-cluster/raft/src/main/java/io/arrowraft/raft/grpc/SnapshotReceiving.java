@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One snapshot on its way in. The next piece is requested when the sink has taken the last one, so
- * callbacks of the stream and of the sink alternate; the lock makes what one did visible to the
- * other, and lets a broken stream in at any time.
+ * Receives one snapshot. The next chunk is requested only after the sink has stored the previous
+ * one, so stream and sink callbacks alternate. The lock provides visibility between them and allows
+ * a stream error to be handled at any time.
  */
 final class SnapshotReceiving implements RpcReceiver<SnapshotPiece> {
   private static final Logger log = LoggerFactory.getLogger(SnapshotReceiving.class);
@@ -146,7 +146,7 @@ final class SnapshotReceiving implements RpcReceiver<SnapshotPiece> {
 
   @Override
   public void onComplete() {
-    // The last piece says whether the content is complete, not the end of the stream.
+    // Completeness is signaled by the END message, not by the end of the stream.
   }
 
   @Override

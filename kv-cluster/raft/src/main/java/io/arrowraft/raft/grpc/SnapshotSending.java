@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One snapshot on its way out: a piece is read when the stream has room for it. Lives on the
+ * Sends one snapshot, reading each chunk only when the stream is ready for it. Confined to the
  * transport's loop.
  */
 final class SnapshotSending implements RpcReceiver<SnapshotReceipt> {
@@ -39,7 +39,9 @@ final class SnapshotSending implements RpcReceiver<SnapshotReceipt> {
   private long bytes;
 
   /**
-   * @param delivered told once, on the loop, how it ended
+   * Creates a snapshot transfer.
+   *
+   * @param delivered called once, on the loop, with the outcome
    */
   SnapshotSending(
       EventLoop loop, SnapshotSource source, BiConsumer<SnapshotSending, Boolean> delivered) {

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stream to one store, and what waits for it. Safe for use by any thread: whoever has messages
- * encodes and sends them; the transport's loop opens the stream and hears of its end.
+ * The stream to one store and its queue of outgoing messages. Thread-safe: calling threads encode
+ * and send messages, and the transport's loop opens the stream and handles its termination.
  */
 final class StoreStream {
   private static final Logger log = LoggerFactory.getLogger(StoreStream.class);
@@ -28,7 +28,7 @@ final class StoreStream {
     IDLE,
     CONNECTING,
     OPEN,
-    /** Broken a moment ago; everything is dropped until the delay is over. */
+    /** The stream broke recently. All messages are dropped until the reconnect delay has passed. */
     RESTING,
     CLOSED
   }
@@ -49,7 +49,10 @@ final class StoreStream {
   private State state = State.IDLE;
   private RpcStream<MessageBatch> stream;
 
-  /** Tells late events of an earlier stream from those of the present one. */
+  /**
+   * Incremented for each connection attempt, so that late events from an earlier stream can be
+   * ignored.
+   */
   private int generation;
 
   StoreStream(
@@ -69,7 +72,7 @@ final class StoreStream {
     this.unreachable = unreachable;
   }
 
-  /** Whether there was room. */
+  /** Queues a message. Returns false if the queue is full or the stream is unavailable. */
   boolean enqueue(RaftEnvelope envelope) {
     Envelope encoded = MessageCodec.encode(envelope);
     return enqueue(envelope, encoded, encoded.getSerializedSize());
@@ -87,7 +90,10 @@ final class StoreStream {
     return true;
   }
 
-  /** What fails here ends this stream; its messages count as lost. */
+  /**
+   * Sends queued messages, connecting first if necessary. Any failure breaks the stream, and its
+   * messages are treated as lost.
+   */
   synchronized void flush() {
     int attempt = generation;
     try {

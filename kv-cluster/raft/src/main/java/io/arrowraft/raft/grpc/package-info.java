@@ -1,20 +1,20 @@
 /**
- * Carries Raft messages between stores, over the RPC port of {@code runtime}: gRPC in production,
- * the simulated network in the simulator.
+ * Transports Raft messages between stores over the RPC interface of {@code runtime}, which is gRPC
+ * in production and the simulated network in the simulator.
  *
  * <ol>
- *   <li>One stream per direction and pair of stores, for all groups; messages that wait together
- *       leave as one batch.
- *   <li>Sending never blocks. What does not fit, and what waits when a stream breaks, is dropped,
- *       and the groups concerned are told.
- *   <li>A store that is addressed by another store's id refuses the stream: addresses can be taken
- *       over, ids cannot.
- *   <li>A snapshot's message is delivered only after its whole content has arrived with the right
+ *   <li>All groups share one stream per direction and pair of stores. Queued messages are sent as
+ *       one batch.
+ *   <li>Sending never blocks. Messages that overflow the queue, or are queued when a stream breaks,
+ *       are dropped, and the affected groups are notified.
+ *   <li>A store rejects a stream addressed to another store ID, because network addresses can be
+ *       reused but IDs cannot.
+ *   <li>A snapshot message is delivered only after all its contents have arrived with valid
  *       checksums.
  * </ol>
  *
- * <p>Threading: {@link io.arrowraft.raft.grpc.RpcPeerTransport} works on a loop of its own; calls
- * come from any thread. The service is called by the transport's threads and hands over to the
- * receiver, which must not block.
+ * <p>Threading: {@link io.arrowraft.raft.grpc.RpcPeerTransport} has a dedicated loop and may be
+ * called from any thread. The service runs on the transport's threads and calls the receiver, which
+ * must not block.
  */
 package io.arrowraft.raft.grpc;

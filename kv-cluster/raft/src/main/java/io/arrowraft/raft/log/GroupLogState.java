@@ -5,19 +5,19 @@ import io.arrowraft.raft.core.RaftStorage;
 import java.util.Objects;
 
 /**
- * All that a log store keeps for a group besides its entries.
+ * The metadata that a log store keeps for a group in addition to its entries.
  *
- * @param truncatedIndex entries up to here are gone; their effect is in the state machine
- * @param truncatedTerm the term of the entry there
- * @param lastIndex the last entry; at least {@code truncatedIndex}. Entries stored above it are
- *     leftovers of a truncation and do not exist
+ * @param truncatedIndex entries up to this index have been applied and compacted
+ * @param truncatedTerm the term of the entry at {@code truncatedIndex}
+ * @param lastIndex the index of the last entry; at least {@code truncatedIndex}. Entries stored
+ *     above it are left over from a truncation and are ignored
  */
 public record GroupLogState(
     HardState hardState, long truncatedIndex, long truncatedTerm, long lastIndex) {
-  /** The log of a newcomer, to be filled by a snapshot. */
+  /** The log of a newly added peer, which is initialized by a snapshot. */
   public static final GroupLogState EMPTY = new GroupLogState(HardState.INITIAL, 0, 0, 0);
 
-  /** The log of one of the first members of a group. */
+  /** The log of an initial member of a group. */
   public static final GroupLogState BOOTSTRAP =
       startingAt(RaftStorage.BOOTSTRAP_INDEX, RaftStorage.BOOTSTRAP_TERM);
 
@@ -29,7 +29,7 @@ public record GroupLogState(
     }
   }
 
-  /** An empty log after the given entry. */
+  /** Returns the state of an empty log that follows the given entry. */
   public static GroupLogState startingAt(long index, long term) {
     return new GroupLogState(new HardState(term, 0, index), index, term, index);
   }

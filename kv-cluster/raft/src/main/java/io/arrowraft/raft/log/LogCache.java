@@ -3,9 +3,8 @@ package io.arrowraft.raft.log;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bound on the memory that the recent entries of all groups of a node hold together. Each group has
- * a bound of its own beside it; this one keeps thousands of groups with little each from holding
- * much together. Safe for use by any thread.
+ * Limits the total memory that all groups of a node use to cache recent entries. Each group also
+ * has its own limit, but thousands of small caches could still add up to too much. Thread-safe.
  */
 public final class LogCache {
   private final long bytesMax;
@@ -18,7 +17,7 @@ public final class LogCache {
     this.bytesMax = bytesMax;
   }
 
-  /** Bytes held now. */
+  /** Returns the number of bytes currently cached. */
   public long bytes() {
     return bytes.get();
   }
@@ -27,7 +26,10 @@ public final class LogCache {
     bytes.addAndGet(delta);
   }
 
-  /** Whether groups should let go of what they can read from the store. */
+  /**
+   * Returns whether the limit is exceeded, in which case groups should evict entries that can be
+   * read from the store.
+   */
   public boolean isOver() {
     return bytes.get() > bytesMax;
   }

@@ -6,38 +6,40 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The logs of all groups of a node. Writes are collected into batches with one sync each; a batch
- * is atomic, and batches reach the disk in the order of {@link #submit}. A failed write stops the
- * node through its fault handler; nothing is reported to the groups, which must not go on. Safe for
- * use by any thread.
+ * Stores the Raft logs of all groups of a node. Writes are grouped into atomic batches with one
+ * sync each, and reach the disk in {@link #submit} order. A failed write stops the node through its
+ * fault handler; it is never reported to the groups, which must not proceed. Thread-safe.
  */
 public interface LogStore {
   /** Queues a write. */
   void submit(LogWrite write);
 
   /**
-   * Has {@code hook} run after each batch, once every {@link LogWrite#durable} of it has run, on
-   * the same thread. Called once, before anything is submitted.
+   * Registers a hook that runs after each batch, on the same thread as the batch's {@link
+   * LogWrite#durable} callbacks and after all of them. Called once, before the first write is
+   * submitted.
    *
-   * @return false if there are no batches: each write ends by itself
+   * @return false if this store does not batch, so that each write completes individually
    */
   default boolean afterEachBatch(Runnable hook) {
     return false;
   }
 
-  /** The stored state of a group; empty if it never wrote, or was destroyed. */
+  /**
+   * Returns the stored state of a group, or empty if the group has never written or was destroyed.
+   */
   Optional<GroupLogState> load(long groupId);
 
   /**
-   * The stored entries {@code [low, high)}, cut short when {@code bytesMax} is passed, but never
-   * before the first one. Called only for entries that were reported durable.
+   * Returns the stored entries in {@code [low, high)}, limited to {@code bytesMax} but always
+   * including the first one. Called only for entries that have been reported as durable.
    */
   List<Entry> entries(long groupId, long low, long high, long bytesMax);
 
   /**
-   * As {@link #entries}, without keeping the caller waiting for the disk. By default it does.
+   * Asynchronous variant of {@link #entries}. The default implementation reads synchronously.
    *
-   * @param withPrevious whether the term of the entry before {@code low} is wanted too
+   * @param withPrevious whether to also return the term of the entry before {@code low}
    */
   default CompletableFuture<StoredEntries> fetch(
       long groupId, long low, long high, long bytesMax, boolean withPrevious) {
@@ -46,17 +48,20 @@ public interface LogStore {
         new StoredEntries(previousTerm, entries(groupId, low, high, bytesMax)));
   }
 
-  /** The groups that have state, in ascending order. */
+  /** Returns the IDs of the groups that have stored state, in ascending order. */
   List<Long> groups();
 
-  /** Counts what the groups of this store keep in memory. By default each for itself. */
+  /**
+   * Returns the shared limit for the entry caches of this store's groups. By default there is no
+   * shared limit.
+   */
   default LogCache cache() {
     return new LogCache(Long.MAX_VALUE);
   }
 
   /**
-   * How near the store is to making {@link #submit} slower than its disk: 0 far away, 1 there. May
-   * touch the disk.
+   * Returns how close the store is to throttling {@link #submit}, from 0 (far from it) to 1
+   * (throttling). May perform disk I/O.
    */
   default double strain() {
     return 0;

@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * One group's share of a batch. Within it deletions come before entries.
+ * One group's part of a log batch. Deletions are applied before entries are written.
  *
- * @param state replaces the stored state; meaningless when {@code destroy} is set
- * @param entries to put, in ascending order of index; they replace what is stored there
- * @param deleteFrom first entry to delete
- * @param deleteTo first entry after that to keep; nothing is deleted if it is not above {@code
- *     deleteFrom}
- * @param destroy delete everything of the group instead
- * @param sync whether {@code durable} may run only after a sync
- * @param durable runs when this write and all earlier ones of the group are as durable as asked; on
- *     any thread
+ * @param state replaces the stored state; ignored if {@code destroy} is set
+ * @param entries the entries to write, in ascending index order; they overwrite existing entries
+ * @param deleteFrom the first index to delete
+ * @param deleteTo the exclusive end of the range to delete; nothing is deleted unless it is greater
+ *     than {@code deleteFrom}
+ * @param destroy whether to delete all of the group's data instead
+ * @param sync whether the write must be synced before {@code durable} runs
+ * @param durable runs, on any thread, when this write and all earlier writes of the group have
+ *     reached the requested durability
  */
 public record LogWrite(
     long groupId,

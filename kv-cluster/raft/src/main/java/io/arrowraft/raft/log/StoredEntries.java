@@ -4,9 +4,9 @@ import io.arrowraft.raft.core.Entry;
 import java.util.List;
 
 /**
- * A run of entries from a log store.
+ * Contiguous entries read from a log store.
  *
- * @param previousTerm term of the entry before the first; 0 if it was not asked for
+ * @param previousTerm the term of the entry before the first one, or 0 if it was not requested
  */
 public record StoredEntries(long previousTerm, List<Entry> entries) {
   public StoredEntries {

@@ -1,12 +1,11 @@
 /**
- * The port of the log that all groups of a process share: {@code LogStore}, and the values that
- * pass it. The module {@code storage} implements it.
+ * Defines {@code LogStore}, the interface of the Raft log that all groups of a process share, and
+ * its value types. The {@code storage} module implements it.
  *
  * <ol>
- *   <li>Nobody waits for the disk to write: a {@code LogWrite} names what to run when it is
- *       durable.
+ *   <li>Writes are asynchronous: each {@code LogWrite} has a callback that runs when it is durable.
  * </ol>
  *
- * <p>Threading: a log store is safe for use by any thread.
+ * <p>Threading: a log store is thread-safe.
  */
 package io.arrowraft.raft.log;

@@ -8,8 +8,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Gathers what groups send in one turn of a thread, and hands it on together from that thread: one
- * batch for each store, and no other thread to wake. Messages may only be sent from that thread.
+ * Buffers the messages that groups send on one thread and flushes them together from that thread.
+ * This produces one batch per store without waking another thread. Messages must be sent only from
+ * that thread.
  */
 public final class BatchingTransport implements PeerTransport {
   private final PeerTransport transport;
@@ -21,12 +22,18 @@ public final class BatchingTransport implements PeerTransport {
     this.endOfTurn = endOfTurn;
   }
 
-  /** For the groups of one loop: a turn ends when the loop has worked off what is queued. */
+  /**
+   * Creates a transport for the groups of one loop. It flushes after the tasks already queued on
+   * the loop have run.
+   */
   public static BatchingTransport of(EventLoop loop, PeerTransport transport) {
     return new BatchingTransport(transport, loop::execute);
   }
 
-  /** For what is sent when a write is durable: a turn is a batch of the log. */
+  /**
+   * Creates a transport for messages that are sent when a write becomes durable. It flushes after
+   * each log batch.
+   */
   public static PeerTransport of(LogStore logs, PeerTransport transport) {
     BatchingTransport turn = new BatchingTransport(transport, flush -> {});
     return logs.afterEachBatch(turn::flush) ? turn : transport;

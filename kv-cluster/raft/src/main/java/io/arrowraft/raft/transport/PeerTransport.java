@@ -4,24 +4,24 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Carries messages between stores. It never blocks and promises nothing: what does not fit or
- * cannot be delivered is dropped, and the sending group is told by {@link
- * RaftGroup#reportUnreachable}. Safe for use by any thread.
+ * Sends Raft messages to other stores. Sending never blocks and is best-effort: messages that
+ * overflow a queue or cannot be delivered are dropped, and the sending group is notified through
+ * {@link RaftGroup#reportUnreachable}. Thread-safe.
  */
 public interface PeerTransport {
   void send(RaftEnvelope envelope);
 
-  /** Sends messages that came together, in order, as few batches. */
+  /** Sends the messages in order, in as few batches as possible. */
   default void sendAll(List<RaftEnvelope> envelopes) {
     envelopes.forEach(this::send);
   }
 
   /**
-   * Streams the content of a snapshot, and after it the envelope, which carries the message that
-   * announces it.
+   * Streams the contents of a snapshot. The envelope, which carries the snapshot's Raft message, is
+   * delivered after the contents.
    *
-   * @param source closed by the transport in any case
-   * @param delivered told once whether the receiver has it all; on any thread
+   * @param source always closed by the transport
+   * @param delivered called once, on any thread, with whether the whole snapshot was received
    */
   void sendSnapshot(RaftEnvelope envelope, SnapshotSource source, Consumer<Boolean> delivered);
 }

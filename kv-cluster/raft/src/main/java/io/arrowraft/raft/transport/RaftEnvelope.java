@@ -6,13 +6,13 @@ import io.arrowraft.raft.core.Message;
 import java.util.Objects;
 
 /**
- * A message between two replicas of a group, with its addresses.
+ * A Raft message with its routing information.
  *
- * @param owner what the sending owner attached, such as the region's epoch
+ * @param owner metadata attached by the sender's state machine, such as the region's epoch
  */
 public record RaftEnvelope(
     long groupId, long fromStore, long toStore, Message message, Bytes owner) {
-  /** About what a message holds beside its entries. */
+  /** Estimated size of a message without its entries. */
   private static final long OVERHEAD_BYTES = 128;
 
   public RaftEnvelope {
@@ -20,7 +20,7 @@ public record RaftEnvelope(
     Objects.requireNonNull(owner, "owner");
   }
 
-  /** About the memory that the message holds, for bounds on queues. */
+  /** Returns the estimated memory size of the message, for enforcing queue limits. */
   public long byteSize() {
     return OVERHEAD_BYTES
         + (message instanceof Message.AppendRequest append ? Entry.sizeBytes(append.entries()) : 0);

@@ -2,17 +2,19 @@ package io.arrowraft.raft.transport;
 
 import java.util.Optional;
 
-/** Receiver of what arrives from other stores. Called from any thread; must not block. */
+/**
+ * Receives Raft messages and snapshots from other stores. Called from any thread; must not block.
+ */
 public interface RaftReceiver {
-  /** Takes a message, or drops it. */
+  /** Handles a message. The implementation may drop it. */
   void receive(RaftEnvelope envelope);
 
   /**
-   * The content of a snapshot is about to arrive.
+   * Called before the contents of a snapshot arrive.
    *
-   * @param envelope carries the message that announces the snapshot; it is passed to {@link
-   *     #receive} after the content
-   * @return where to put the content; empty to refuse
+   * @param envelope carries the snapshot's Raft message, which is passed to {@link #receive} after
+   *     the contents
+   * @return the sink for the contents, or empty to reject the snapshot
    */
   Optional<SnapshotSink> receiveSnapshot(RaftEnvelope envelope);
 }

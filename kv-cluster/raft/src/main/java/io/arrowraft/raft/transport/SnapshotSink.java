@@ -2,17 +2,20 @@ package io.arrowraft.raft.transport;
 
 import java.util.concurrent.CompletionStage;
 
-/** Takes the content of a snapshot that arrives. Ended by {@link #finish} or {@link #abort}. */
+/**
+ * Stores the contents of an incoming snapshot. A transfer ends with {@link #finish} or {@link
+ * #abort}.
+ */
 public interface SnapshotSink {
-  /** Keeps a piece; the next one comes when this has completed. */
+  /** Stores a chunk. The next chunk is passed only after the returned stage completes. */
   CompletionStage<Void> write(byte[] piece);
 
   /**
-   * The content is complete and its checksums are right. When this has completed the message is
-   * delivered.
+   * Called when all chunks have arrived with valid checksums. The snapshot message is delivered
+   * after the returned stage completes.
    */
   CompletionStage<Void> finish();
 
-  /** The stream broke: what has arrived is of no use. */
+  /** Discards the received chunks because the transfer failed. */
   void abort();
 }

@@ -3,14 +3,15 @@ package io.arrowraft.raft.transport;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The content of a snapshot, piece by piece. Used by one caller at a time. */
+/** Reads the contents of a snapshot in chunks. Must be used by one caller at a time. */
 public interface SnapshotSource extends AutoCloseable {
   /**
-   * The next piece, of at most 1 MiB; empty at the end. Not called again before it has completed.
+   * Returns the next chunk of at most 1 MiB, or empty at the end. Must not be called again until
+   * the returned stage completes.
    */
   CompletionStage<Optional<byte[]>> next();
 
-  /** Idempotent. */
+  /** Releases the snapshot's resources. Idempotent. */
   @Override
   void close();
 }

@@ -1,7 +1,8 @@
 package io.arrowraft.raft.transport;
 
 /**
- * Told by a transport that messages of a group to a peer are being lost. Called from any thread.
+ * Callback through which a transport reports that a group's messages to a peer are being lost.
+ * Called from any thread.
  */
 @FunctionalInterface
 public interface StoreUnreachable {

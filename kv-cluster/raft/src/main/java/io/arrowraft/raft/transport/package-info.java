@@ -1,13 +1,13 @@
 /**
- * The ports between the replicas of a group: {@code PeerTransport} on the way out, {@code
- * RaftReceiver} on the way in, and the two ends of a snapshot's stream. The package {@code grpc}
- * carries them over the network.
+ * Interfaces for communication between the replicas of a group: {@code PeerTransport} for sending,
+ * {@code RaftReceiver} for receiving, and the source and sink of a snapshot stream. The {@code
+ * grpc} package implements them over the network.
  *
  * <ol>
- *   <li>Messages may be lost; those that do not fit a queue are dropped and reported ({@code
- *       StoreUnreachable}).
+ *   <li>Messages may be lost. Messages that overflow a queue are dropped and reported to {@code
+ *       StoreUnreachable}.
  * </ol>
  *
- * <p>Threading: a transport to other stores is safe for use by any thread.
+ * <p>Threading: a transport to other stores is thread-safe.
  */
 package io.arrowraft.raft.transport;

@@ -15,9 +15,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Call as gRPC knows it, in the port's words. Safe for use by any thread. */
+/** Adapts a gRPC server call to {@link RpcCall}. Thread-safe. */
 final class GrpcCall implements RpcCall {
-  /** Checking a name takes longer than finding it; few are ever asked for. */
+  /**
+   * Cached header keys. Creating a key validates its name, which is slower than a lookup, and only
+   * a few names are used.
+   */
   private static final Map<String, Metadata.Key<String>> HEADERS = new ConcurrentHashMap<>();
 
   private final ServerCall<?, ?> call;
@@ -84,12 +87,12 @@ final class GrpcCall implements RpcCall {
     inbound().expedite();
   }
 
-  /** That of the connection on which the call came. */
+  /** Returns the read limits of the connection on which the call arrived. */
   InboundShare inbound() {
     return call.getAttributes().get(InboundShares.SHARE);
   }
 
-  /** gRPC tells of it when the end of the call has been written, or cannot be any more. */
+  /** Called when gRPC has finished writing the call's response, or can no longer write it. */
   void end() {
     ended.open();
   }

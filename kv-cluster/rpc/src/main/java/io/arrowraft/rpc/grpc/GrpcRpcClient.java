@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Calls other nodes over gRPC, with one channel to each address. Safe for use by any thread. */
+/** A gRPC client with one channel per address. Thread-safe. */
 public final class GrpcRpcClient implements RpcClient, AutoCloseable {
   private final GrpcTransportOptions options;
   private final IoThreads ioThreads;
@@ -33,7 +33,9 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param name put before the names of the I/O threads
+   * Creates a client that owns its I/O threads.
+   *
+   * @param name the prefix of the I/O threads' names
    */
   public GrpcRpcClient(String name, GrpcTransportOptions options) {
     this(
@@ -44,7 +46,9 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
   }
 
   /**
-   * @param ioThreads outlive this client
+   * Creates a client on shared I/O threads.
+   *
+   * @param ioThreads must outlive this client
    */
   public GrpcRpcClient(IoThreads ioThreads, GrpcTransportOptions options) {
     this(tls(options), ioThreads, options, false);
@@ -131,7 +135,7 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
     ClientCall<Q, R> call = channel.newCall(descriptor(method), options(timeout));
     call.start(new StreamAnswers<>(responses, method + " at " + address), headers);
     ClientStream<Q> stream = new ClientStream<>(call);
-    // Their answers may take minutes, so no deadline tells a frozen peer from one that works.
+    // A streamed response may take minutes, so its deadline cannot detect a frozen server.
     if (method.kind() == RpcMethod.Kind.SERVER_STREAM) {
       channel
           .handshake()
@@ -169,7 +173,7 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
     }
   }
 
-  /** Cancels what runs and closes every channel. */
+  /** Cancels all calls in progress and closes every channel. */
   @Override
   public void close() {
     closed = true;
@@ -195,7 +199,7 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
 
   @SuppressWarnings("unchecked")
   private <Q, R> MethodDescriptor<Q, R> descriptor(RpcMethod<Q, R> method) {
-    // The value was made from the key, so their type arguments agree.
+    // Each value is derived from its key, so their type arguments match.
     return (MethodDescriptor<Q, R>) descriptors.computeIfAbsent(method, RpcMethods::descriptor);
   }
 
@@ -256,7 +260,7 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
     }
   }
 
-  /** gRPC's calls are not safe for several senders; the lock makes this one so. */
+  /** Synchronizes a gRPC call, which does not support concurrent senders. */
   private static final class ClientStream<Q> implements RpcStream<Q> {
     private final ClientCall<Q, ?> call;
     private boolean ended;

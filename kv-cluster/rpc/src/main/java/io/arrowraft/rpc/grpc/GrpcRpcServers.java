@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Serves over gRPC. Safe for use by any thread. */
+/** Creates gRPC servers. Thread-safe. */
 public final class GrpcRpcServers implements RpcServers {
   private final String name;
   private final GrpcTransportOptions options;
@@ -33,12 +33,14 @@ public final class GrpcRpcServers implements RpcServers {
   private final Optional<HttpHandler> http;
   private final Optional<MeterRegistry> meters;
 
-  /** Empty: each bound server has threads of its own. */
+  /** The shared I/O threads. If empty, each server starts its own. */
   private final Optional<IoThreads> shared;
 
   /**
-   * @param name put before the names of the I/O threads
-   * @param time the clock on which callers' deadlines are expressed to handlers
+   * Creates a server factory.
+   *
+   * @param name the prefix of the I/O threads' names
+   * @param time the clock in which callers' deadlines are passed to handlers
    */
   public GrpcRpcServers(String name, GrpcTransportOptions options, TimeSource time) {
     this(name, options, time, Optional.empty(), Optional.empty(), Optional.empty());
@@ -59,17 +61,17 @@ public final class GrpcRpcServers implements RpcServers {
     this.shared = shared;
   }
 
-  /** The same on threads that outlive its servers. */
+  /** Returns a copy whose servers use the given threads, which must outlive them. */
   public GrpcRpcServers withThreads(IoThreads threads) {
     return new GrpcRpcServers(name, options, time, http, meters, Optional.of(threads));
   }
 
-  /** The same, with HTTP/1.1 on each port beside gRPC. */
+  /** Returns a copy whose servers also serve HTTP/1.1 on their gRPC port. */
   public GrpcRpcServers withHttp(HttpHandler handler) {
     return new GrpcRpcServers(name, options, time, Optional.of(handler), meters, shared);
   }
 
-  /** The same, which counts and times the calls of each method. */
+  /** Returns a copy whose servers record call counts and latencies per method. */
   public GrpcRpcServers withMeters(MeterRegistry registry) {
     return new GrpcRpcServers(name, options, time, http, Optional.of(registry), shared);
   }

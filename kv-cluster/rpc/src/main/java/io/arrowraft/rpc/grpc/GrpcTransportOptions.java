@@ -7,20 +7,21 @@ import java.util.Objects;
 /**
  * Settings of the gRPC transport.
  *
- * @param ioThreads threads that read and write sockets
- * @param inboundMessageBytesMax the largest message taken
- * @param flowControlWindowBytes how much may be under way on one stream
- * @param requestWindowBytes the same from a client to a server. What a server has not read grows
- *     old unseen: with more of it than is done within a deadline, a full server answers nobody in
- *     time, however long it works. What waits at the client is given up when it is late
- * @param callsPerConnectionMax calls that one client connection may have under way at a server; the
- *     client refuses to send further unary ones, which could only wait there until they are late.
- *     Peers share the I/O threads with clients, so that what clients have under way must be read
- *     within a fraction of an election's time, and answered well within its deadline: four times as
- *     many took two seconds on a machine that was short of processors, and every answer came late
- * @param keepAlive how often an idle connection is probed
+ * @param ioThreads number of threads for socket I/O
+ * @param inboundMessageBytesMax maximum size of a received message
+ * @param flowControlWindowBytes flow control window of one stream
+ * @param requestWindowBytes flow control window from a client to a server. Keep it small: if an
+ *     overloaded server buffers more unread requests than it can process within their deadline,
+ *     every response is late. Requests that wait on the client instead are dropped when they time
+ *     out
+ * @param callsPerConnectionMax maximum number of concurrent calls per connection. The client
+ *     rejects further unary calls, which would only time out on the server. Peers share the I/O
+ *     threads with clients, so all outstanding client calls must be read within a fraction of an
+ *     election timeout and completed well within their deadline. With four times the default, that
+ *     took two seconds on a CPU-starved machine, and every response was late
+ * @param keepAlive interval between keepalive pings on an idle connection
  * @param shutdownBound how long closing waits for channels and threads
- * @param security of every connection
+ * @param security TLS settings for all connections
  */
 public record GrpcTransportOptions(
     int ioThreads,
@@ -46,12 +47,15 @@ public record GrpcTransportOptions(
     }
   }
 
-  /** Processors for each I/O thread: a process has several groups of them, and other work to do. */
+  /**
+   * CPU cores per I/O thread. A process has several I/O thread groups and also needs CPU for other
+   * work.
+   */
   private static final int PROCESSORS_PER_IO_THREAD = 4;
 
   /**
-   * Messages of up to 64 MiB, windows of 4 MiB and 64 KiB, a probe each 10 s, and as few I/O
-   * threads as the machine needs: what arrives on one thread is read, and answered, with fewer
+   * Returns the defaults: messages of up to 64 MiB, windows of 4 MiB and 64 KiB, a keepalive ping
+   * every 10 s, and few I/O threads. Concentrating traffic on fewer threads reduces the number of
    * system calls.
    */
   public static GrpcTransportOptions defaults() {

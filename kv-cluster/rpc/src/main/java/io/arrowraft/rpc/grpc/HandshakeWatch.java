@@ -7,9 +7,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Watch on the time that a channel takes to connect. The kernel accepts connections for a process
- * that is frozen, gRPC sends no probe before the other side has greeted, and it has no bound for
- * that: calls would wait until their deadlines. Safe for use by any thread.
+ * Enforces a timeout on establishing a channel's connection. The kernel accepts connections even
+ * for a frozen process, and gRPC has no handshake timeout and sends no keepalive pings before the
+ * handshake. Calls would therefore hang until their deadlines. Thread-safe.
  */
 final class HandshakeWatch {
   private final ManagedChannel channel;
@@ -38,8 +38,8 @@ final class HandshakeWatch {
   }
 
   /**
-   * Runs {@code giveUp} if the connection that is being made takes longer than the bound, soon if
-   * it has already. The attempt goes on, so that the other side is reached as soon as it wakes up.
+   * Runs {@code giveUp} once the current connection attempt has exceeded the timeout. The attempt
+   * itself continues, so that the server is reached as soon as it resumes.
    */
   void ifOverdue(Runnable giveUp) {
     if (channel.getState(false) != ConnectivityState.READY) {

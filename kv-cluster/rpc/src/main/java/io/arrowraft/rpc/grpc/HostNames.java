@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Resolves names that gRPC's own resolver refuses, since a URI may not have them as its host though
- * DNS knows them: those with an underscore.
+ * Resolves host names that contain an underscore. They are valid in DNS but not in URIs, so gRPC's
+ * default resolver rejects them.
  */
 final class HostNames extends NameResolverProvider {
   private static final String SCHEME = "host";
 
-  /** Asks who a name is; may block. */
+  /** Resolves a host name to its addresses. May block. */
   @FunctionalInterface
   interface Lookup {
     InetAddress[] find(String host) throws UnknownHostException;
@@ -36,12 +36,12 @@ final class HostNames extends NameResolverProvider {
     this.lookup = lookup;
   }
 
-  /** Whether gRPC would refuse the name. */
+  /** Returns whether gRPC's default resolver would reject the host name. */
   static boolean isNeededFor(RpcAddress address) {
     return address.host().indexOf('_') >= 0;
   }
 
-  /** What the channel is told to connect to. */
+  /** Returns the channel target that selects this resolver. */
   String target() {
     return SCHEME + ":///" + address;
   }
@@ -66,12 +66,15 @@ final class HostNames extends NameResolverProvider {
     return new Resolver(args.getOffloadExecutor(), args.getSynchronizationContext());
   }
 
-  /** Asked again by the channel whenever a connection has broken or could not be made. */
+  /**
+   * The resolver of one channel, which refreshes it whenever a connection breaks or cannot be
+   * established.
+   */
   private final class Resolver extends NameResolver {
     private final Executor blocking;
     private final SynchronizationContext context;
 
-    // What follows belongs to the context.
+    // The following fields are confined to the synchronization context.
     private Listener2 listener;
     private boolean asking;
     private boolean over;

@@ -42,8 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One HTTP/1.1 request and its answer, after which the connection is closed: operators ask rarely,
- * and a connection that ends needs no further bounds.
+ * Handles one HTTP/1.1 request and then closes the connection. Operator requests are infrequent,
+ * and short-lived connections need no further resource limits.
  */
 final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
@@ -52,7 +52,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
   /** Enough for two keys and the rest of the path. */
   private static final int REQUEST_LINE_BYTES_MAX = 3 * Limit.of(BytesLimit.HTTP_KEY).max();
 
-  /** How long a request may take to arrive and to be answered. */
+  /** Timeout in seconds for receiving and handling a request. */
   private static final int SECONDS_MAX = 30;
 
   private final HttpHandler handler;
@@ -64,7 +64,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     this.caller = caller;
   }
 
-  /** What a connection needs, in the order of its pipeline. */
+  /** Returns the channel handlers for an HTTP connection, in pipeline order. */
   static List<ChannelHandler> handlers(HttpHandler handler, Caller caller) {
     return List.of(
         new ReadTimeoutHandler(SECONDS_MAX, TimeUnit.SECONDS),
@@ -77,7 +77,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, FullHttpRequest message) {
     if (asked) {
-      // Sent after the first request without waiting for its answer, which closes the connection.
+      // Ignore pipelined requests. The response to the first request closes the connection.
       return;
     }
     asked = true;
@@ -157,7 +157,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     return response;
   }
 
-  /** Netty's own response to an oversized body does not name the limit. */
+  /** Replaces Netty's default response to an oversized body, which does not state the limit. */
   private static final class LimitedBody extends HttpObjectAggregator {
     LimitedBody() {
       super(BODY.max());

@@ -19,13 +19,15 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Serves HTTP on a port of its own. Safe for use by any thread. */
+/** Creates HTTP servers on dedicated ports. Thread-safe. */
 public final class HttpServers {
   private final String name;
   private final GrpcTransportOptions options;
 
   /**
-   * @param name put before the names of the I/O threads
+   * Creates a server factory.
+   *
+   * @param name the prefix of the I/O threads' names
    */
   public HttpServers(String name, GrpcTransportOptions options) {
     this.name = name;
@@ -33,9 +35,9 @@ public final class HttpServers {
   }
 
   /**
-   * Listens. Blocks until the port is open.
+   * Starts a server, blocking until the port is bound.
    *
-   * @param port 0: any free one
+   * @param port the port, or 0 for any free port
    * @throws RpcException if the port is in use
    */
   public RpcServer bind(String host, int port, HttpHandler handler) {
@@ -81,7 +83,7 @@ public final class HttpServers {
     HttpExchange.handlers(handler, caller).forEach(channel.pipeline()::addLast);
   }
 
-  /** Lets the exchange begin when it is known who asks. */
+  /** Installs the HTTP handlers once the TLS handshake has identified the caller. */
   private static final class AfterHandshake extends ChannelInboundHandlerAdapter {
     private final ServerTls tls;
     private final HttpHandler handler;

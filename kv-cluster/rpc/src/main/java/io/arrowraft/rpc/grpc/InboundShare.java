@@ -10,12 +10,12 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Share of one connection that a server takes: a piece at each turn of its I/O thread, and a small
- * window on each stream.
+ * Limits how much a server reads from one connection: one buffer per iteration of the I/O thread,
+ * and a small flow control window per stream.
  *
- * <p>A peer of the same cluster may send more than such a share, since it passes on what many
- * clients write. Its connection is read to the end, and has a large window: otherwise an overload
- * lets its messages pile up for seconds, until a leader is taken for dead.
+ * <p>A peer in the same cluster needs more, because it replicates the writes of many clients. Its
+ * connection is expedited: it is drained on each iteration and has a large window. Otherwise
+ * overload would delay its messages by seconds and cause healthy leaders to be considered failed.
  */
 final class InboundShare {
   private final ReadTurn turn = new ReadTurn();
@@ -31,7 +31,7 @@ final class InboundShare {
     channel.config().setRecvByteBufAllocator(turn);
   }
 
-  /** From the next turn on. Safe for use by any thread. */
+  /** Raises the limits, starting with the next iteration. May be called from any thread. */
   void expedite() {
     if (expedited.compareAndSet(false, true)) {
       turn.readWhole();
@@ -46,7 +46,7 @@ final class InboundShare {
   private void widen() {
     ChannelHandlerContext context = channel.pipeline().context(connection);
     if (context == null) {
-      return; // closed meanwhile
+      return; // The connection has already been closed.
     }
     connection
         .encoder()
@@ -54,7 +54,7 @@ final class InboundShare {
             context,
             new Http2Settings().initialWindowSize(expeditedWindowBytes),
             context.newPromise());
-    // The connection has a window of its own, which the settings leave as it is.
+    // The settings change only the stream windows, so widen the connection window separately.
     Http2LocalFlowController flow = connection.connection().local().flowController();
     Http2Stream whole = connection.connection().connectionStream();
     try {

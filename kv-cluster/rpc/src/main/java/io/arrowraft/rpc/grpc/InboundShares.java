@@ -11,8 +11,8 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 
 /**
- * Gives each connection of a server its own {@link InboundShare}, which the calls on it find among
- * their attributes.
+ * Creates an {@link InboundShare} for each server connection and exposes it to calls as a transport
+ * attribute.
  */
 final class InboundShares implements InternalProtocolNegotiator.ProtocolNegotiator {
   static final Attributes.Key<InboundShare> SHARE = Attributes.Key.create("inbound-share");
@@ -40,7 +40,10 @@ final class InboundShares implements InternalProtocolNegotiator.ProtocolNegotiat
     next.close();
   }
 
-  /** Stands before the real negotiation, and leaves when that begins. */
+  /**
+   * Precedes the actual negotiation handler in the pipeline, and removes itself when negotiation
+   * starts.
+   */
   private final class Begin extends ChannelInboundHandlerAdapter {
     private final ChannelHandler negotiation;
     private final GrpcHttp2ConnectionHandler connection;

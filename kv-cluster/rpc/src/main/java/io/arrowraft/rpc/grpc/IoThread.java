@@ -8,17 +8,17 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One of the threads that read and write sockets. What clients ask of it takes no more than a short
- * while at a time; the rest waits until the thread has looked at all its connections again. Else
- * one turn takes on what many clients have sent meanwhile, and a peer's messages, which need many
- * turns when they are large, wait for seconds.
+ * A socket I/O thread that limits the time spent on client requests per event loop iteration
+ * (turn). Remaining requests wait until the thread has polled all its connections again. Without
+ * the limit, one iteration would process the backlog of many clients, and large messages from
+ * peers, which take many iterations to read, would be delayed by seconds.
  */
 final class IoThread implements Executor {
   private static final long REQUESTS_NANOS_MAX = 1_000_000;
 
   private final EventExecutor thread;
 
-  // What follows is the thread's own.
+  // The following fields are confined to the I/O thread.
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private long spentNanos;
   private boolean turnEnds;
@@ -32,7 +32,10 @@ final class IoThread implements Executor {
     return thread.inEventLoop();
   }
 
-  /** Runs a task soon; at once when the thread has ended. */
+  /**
+   * Queues a task on the I/O thread, or runs it on the calling thread if the I/O thread has
+   * stopped.
+   */
   @Override
   public void execute(Runnable task) {
     try {
@@ -43,8 +46,8 @@ final class IoThread implements Executor {
   }
 
   /**
-   * Serves a client's request, at once or in a later turn; requests keep their order. On the
-   * thread.
+   * Runs a client request now, or in a later iteration if the time budget is used up. Preserves
+   * request order. Must be called on the I/O thread.
    */
   void serve(Runnable request) {
     if (!serving && waiting.isEmpty() && spentNanos < REQUESTS_NANOS_MAX) {
@@ -74,10 +77,11 @@ final class IoThread implements Executor {
     turnEnds = !waiting.isEmpty();
     if (turnEnds) {
       try {
-        // A timer is looked at after the connections, a task before them.
+        // Use a timer, because timers run after the connections are polled and plain tasks run
+        // before.
         thread.schedule(this::nextTurn, 1, TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException ended) {
-        waiting.clear(); // and so have the connections on which they came
+        waiting.clear(); // The thread has stopped, so the connections of these requests are closed.
       }
     }
   }

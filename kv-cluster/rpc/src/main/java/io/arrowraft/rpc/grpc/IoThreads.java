@@ -21,15 +21,15 @@ import java.util.logging.Logger;
 import java.util.stream.StreamSupport;
 
 /**
- * The threads that read and write sockets. A process lets its client and its servers share them: a
- * thread that is awake for what arrives writes what is to go out as well. Whoever starts them
- * closes them, after all that use them.
+ * The threads that perform socket I/O. A process shares them between its client and its servers, so
+ * that a thread woken for incoming data also writes outgoing data. The creator must close them
+ * after all their users.
  */
 public final class IoThreads implements AutoCloseable {
   /**
-   * Held here, since a logger that nobody holds forgets its level. For every answer that a lost
-   * connection leaves behind it writes a stack trace, on the I/O thread: seconds, in which peers
-   * are not heard.
+   * A strong reference, because a garbage-collected logger loses its level. This logger is silenced
+   * because it logs a stack trace, on the I/O thread, for every response pending on a lost
+   * connection. That can block messages from peers for seconds.
    */
   private static final Logger STREAM_ERRORS =
       Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
@@ -45,7 +45,9 @@ public final class IoThreads implements AutoCloseable {
   }
 
   /**
-   * @param name put before the names of the threads
+   * Starts the I/O threads.
+   *
+   * @param name the prefix of the threads' names
    */
   public static IoThreads start(String name, GrpcTransportOptions options) {
     return start(name + "-io", options.ioThreads(), options.shutdownBound());
@@ -63,7 +65,7 @@ public final class IoThreads implements AutoCloseable {
     return group;
   }
 
-  /** The one that calls this. */
+  /** Returns the calling I/O thread. */
   IoThread here() {
     for (IoThread thread : threads) {
       if (thread.isHere()) {
@@ -85,7 +87,7 @@ public final class IoThreads implements AutoCloseable {
     return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 
-  /** Waits, within a bound, for what the threads still do. */
+  /** Stops the threads, waiting a limited time for their remaining work. */
   @Override
   public void close() {
     group

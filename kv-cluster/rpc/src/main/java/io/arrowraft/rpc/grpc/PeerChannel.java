@@ -18,15 +18,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The channel to one address, tried again soon after its peer came back. */
+/** The gRPC channel to one address. Reconnects quickly after the peer restarts. */
 final class PeerChannel {
   private static final long RECONNECT_INTERVAL_NANOS = Duration.ofMillis(200).toNanos();
   private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
   /**
-   * How long the other side may leave a probe unanswered. gRPC makes this the time, too, after
-   * which the kernel gives up a connection on which nothing is taken: a process that is short of
-   * processors may well not read for seconds, and with its connection all calls on it are lost.
+   * Timeout for a keepalive ping. gRPC also uses it as the TCP user timeout, after which the kernel
+   * drops a connection whose data is not being accepted. It must be generous, because a CPU-starved
+   * process may not read for seconds, and dropping the connection fails all its calls.
    */
   private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 6;
 
@@ -45,8 +45,10 @@ final class PeerChannel {
   }
 
   /**
-   * @param tls empty: none
-   * @throws RpcException if {@code address} cannot be one
+   * Opens a channel to the address.
+   *
+   * @param tls empty for plaintext
+   * @throws RpcException if {@code address} is malformed
    */
   static PeerChannel open(
       String address, IoThreads ioThreads, GrpcTransportOptions options, Optional<ClientTls> tls) {
@@ -85,7 +87,10 @@ final class PeerChannel {
     return handshake;
   }
 
-  /** Takes room for a unary call, to be given back by {@link #leave}; false if there is none. */
+  /**
+   * Reserves a slot for a unary call, which {@link #leave} releases. Returns false if the limit is
+   * reached.
+   */
   boolean enter() {
     if (unaryCalls.incrementAndGet() <= callsMax) {
       return true;
@@ -110,7 +115,7 @@ final class PeerChannel {
     }
   }
 
-  @SuppressWarnings("deprecation") // The registry that replaces it is one for the whole process.
+  @SuppressWarnings("deprecation") // Its replacement is a process-wide registry.
   private static NettyChannelBuilder builder(RpcAddress address) {
     if (HostNames.isNeededFor(address)) {
       HostNames names = new HostNames(address, InetAddress::getAllByName);

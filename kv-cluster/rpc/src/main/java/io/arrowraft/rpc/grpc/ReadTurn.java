@@ -3,10 +3,9 @@ package io.arrowraft.rpc.grpc;
 import io.grpc.netty.shaded.io.netty.channel.AdaptiveRecvByteBufAllocator;
 
 /**
- * Allocator that bounds how much of one connection an I/O thread reads before it looks at the next:
- * a piece of up to 64 KiB. With the usual sixteen pieces, one client that floods its connection
- * keeps a thread busy for thousands of requests before a peer's heartbeat is read, which arrived on
- * another.
+ * Limits an I/O thread to one read of up to 64 KiB per connection before it moves to the next. With
+ * Netty's default of 16 reads, one client that floods its connection can make the thread process
+ * thousands of requests before it reads a peer's heartbeat from another connection.
  */
 final class ReadTurn extends AdaptiveRecvByteBufAllocator {
   private static final int WHOLE = 16;
@@ -15,7 +14,10 @@ final class ReadTurn extends AdaptiveRecvByteBufAllocator {
     maxMessagesPerRead(1);
   }
 
-  /** From the next turn on. Safe for use by any thread. */
+  /**
+   * Restores the default of 16 reads, starting with the next iteration. May be called from any
+   * thread.
+   */
   void readWhole() {
     maxMessagesPerRead(WHOLE);
   }

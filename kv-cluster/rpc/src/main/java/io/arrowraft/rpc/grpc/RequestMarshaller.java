@@ -19,7 +19,7 @@ import java.io.InputStream;
  * UNKNOWN}, without its message.
  */
 final class RequestMarshaller<Q> implements Marshaller<RequestMarshaller.Parsed<Q>> {
-  /** A request or the reason for rejecting it; the other one is null. */
+  /** Either a request or the reason for rejecting it. The other component is null. */
   record Parsed<Q>(Q request, RpcException rejection) {
     Q orThrow() {
       if (rejection != null) {
@@ -43,14 +43,16 @@ final class RequestMarshaller<Q> implements Marshaller<RequestMarshaller.Parsed<
             : null;
   }
 
-  /** The same method with this marshaller for its requests. */
+  /** Returns a copy of the method that parses its requests with this marshaller. */
   static <Q, R> MethodDescriptor<Parsed<Q>, R> checked(MethodDescriptor<Q, R> method) {
     return method.toBuilder(
             new RequestMarshaller<>(method.getRequestMarshaller()), method.getResponseMarshaller())
         .build();
   }
 
-  /** Adds the check to one of gRPC's own services. It reports a rejection as {@code UNKNOWN}. */
+  /**
+   * Adds the check to one of gRPC's built-in services, which reports rejections as {@code UNKNOWN}.
+   */
   static ServerServiceDefinition checked(ServerServiceDefinition service) {
     ServerServiceDefinition.Builder checked =
         ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
@@ -103,7 +105,10 @@ final class RequestMarshaller<Q> implements Marshaller<RequestMarshaller.Parsed<
     }
   }
 
-  /** Unlike {@code readAllBytes}, this allocates the array only once. */
+  /**
+   * Reads exactly {@code size} bytes. Unlike {@code readAllBytes}, this allocates the array only
+   * once.
+   */
   private static byte[] read(InputStream bytes, int size) throws IOException {
     byte[] encoded = new byte[size];
     if (bytes.readNBytes(encoded, 0, size) != size) {

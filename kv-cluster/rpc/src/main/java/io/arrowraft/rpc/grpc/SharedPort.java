@@ -15,9 +15,9 @@ import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.util.List;
 
 /**
- * Lets gRPC and HTTP/1.1 share a port. The first bytes of a connection tell which it is: HTTP/2
- * begins with a preface whose first word, {@code PRI}, is no method of HTTP/1.1 (RFC 9113, section
- * 3.4).
+ * Serves gRPC and HTTP/1.1 on the same port, detecting the protocol from the first bytes of a
+ * connection. The HTTP/2 preface begins with {@code PRI}, which is not an HTTP/1.1 method (RFC
+ * 9113, section 3.4).
  */
 final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator {
   private final InternalProtocolNegotiator.ProtocolNegotiator grpc =
@@ -44,8 +44,8 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
   }
 
   /**
-   * Waits for the first bytes, puts the right handlers behind itself and leaves; what it has read
-   * goes to them. A connection on which nothing comes is ended by gRPC's bound on handshakes.
+   * Inspects the first bytes, installs the handlers for the detected protocol, and removes itself,
+   * passing on the buffered bytes. gRPC's handshake timeout closes a connection that sends nothing.
    */
   private final class Sniffer extends ByteToMessageDecoder {
     private static final String PREFACE = "PRI ";
@@ -57,7 +57,9 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
       this.connection = connection;
     }
 
-    /** gRPC starts its negotiation with an event, which is kept until it is known to be gRPC. */
+    /**
+     * Holds back the event that starts gRPC's negotiation until the connection is known to be gRPC.
+     */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
       if (event instanceof ProtocolNegotiationEvent first) {
@@ -76,7 +78,8 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         context.pipeline().addAfter(context.name(), null, grpc.newHandler(connection));
         context.fireUserEventTriggered(begin);
       } else {
-        // Not at the end: there gRPC's own last handler takes whatever reaches it for an error.
+        // Do not append to the pipeline: gRPC's last handler treats any data that reaches it as an
+        // error.
         String place = context.name();
         for (ChannelHandler next : HttpExchange.handlers(http, caller())) {
           context.pipeline().addAfter(place, null, next);

@@ -10,11 +10,11 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
-/** The two vocabularies of failure, each in the other's words. */
+/** Converts between gRPC statuses and {@link RpcException}. */
 final class Statuses {
   /**
-   * Bytes that a text may have in a response's header. Callers allow 8 KiB for all of it, and what
-   * is beyond ends every call of the connection.
+   * Maximum encoded size of a status description, in bytes. Clients allow 8 KiB for all response
+   * headers, and exceeding that fails every call on the connection.
    */
   private static final int TEXT_MAX = 4 << 10;
 
@@ -28,7 +28,7 @@ final class Statuses {
     String detail = status.getDescription() == null ? "" : ": " + status.getDescription();
     String cause = status.getCause() == null ? "" : " (" + status.getCause().getMessage() + ")";
     String message = where + detail + cause;
-    // Only this side's transport gives a cause: the words of the other side come without one.
+    // Only failures in the local transport have a cause. A status from the server has none.
     return status.getCause() instanceof ConnectException
             || status.getCause() instanceof NoRouteToHostException
         ? RpcException.unreached(message, status.getCause())
@@ -53,13 +53,17 @@ final class Statuses {
       root = root.getCause();
     }
     String message = where + ": no connection over TLS: " + root.getMessage();
-    // An alert may come on a connection that has carried requests.
+    // Only a handshake failure proves that the request was not sent. Other TLS alerts can arrive on
+    // a connection that has already carried requests.
     return failure instanceof SSLHandshakeException
         ? RpcException.unreached(message, failure)
         : new RpcException(RpcStatus.ofCode(status.getCode().value()), message, failure);
   }
 
-  /** As above, without saying where: for a server's own words, which clients match on. */
+  /**
+   * Converts a failure to a status without adding context, because clients match on the server's
+   * message.
+   */
   static Status toStatus(Throwable failure) {
     if (failure instanceof RpcException rpc) {
       return Status.fromCodeValue(rpc.status().code()).withDescription(fitting(rpc.getMessage()));
@@ -74,7 +78,7 @@ final class Statuses {
     int bytes = 0;
     for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
       int c = text.codePointAt(at);
-      // Whatever is no printable ASCII travels as %XX for each byte of its UTF-8.
+      // Characters other than printable ASCII are sent as %XX for each UTF-8 byte.
       bytes += c >= ' ' && c < 0x7f && c != '%' ? 1 : c < 0x80 ? 3 : c < 0x800 ? 6 : 12;
       if (bytes > TEXT_MAX) {
         return text.substring(0, at) + "... (" + text.length() + " characters)";

@@ -13,7 +13,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import java.util.concurrent.Executor;
 
-/** Serves one method in which a side streams. */
+/** Serves one streaming method. */
 final class StreamServerCall<Q, R> implements ServerCallHandler<Parsed<Q>, R> {
   private final RpcService.StreamHandler<Q, R> handler;
   private final TimeSource time;
@@ -96,7 +96,10 @@ final class StreamServerCall<Q, R> implements ServerCallHandler<Parsed<Q>, R> {
         }
       }
 
-      /** In a later turn gRPC does not see what an event throws. */
+      /**
+       * Fails the stream if the event throws, because gRPC cannot catch exceptions from deferred
+       * events.
+       */
       private void guarded(Runnable event) {
         try {
           event.run();
@@ -107,7 +110,7 @@ final class StreamServerCall<Q, R> implements ServerCallHandler<Parsed<Q>, R> {
     };
   }
 
-  /** gRPC's calls are not safe for several senders; the lock makes this one so. */
+  /** Synchronizes a gRPC call, which does not support concurrent senders. */
   private static final class ServerStream<R> implements RpcStream<R> {
     private final ServerCall<?, R> call;
     private final Executor writer;

@@ -17,8 +17,8 @@ import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import javax.net.ssl.SSLSession;
 
 /**
- * Begins each connection of a server with TLS; what comes out of it is gRPC or HTTP, as without.
- * Calls find the {@link Caller} among their attributes.
+ * Performs the TLS handshake on each server connection, then continues with the same gRPC or HTTP
+ * negotiation as for plaintext. Exposes the {@link Caller} to calls as a transport attribute.
  */
 final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
   static final Attributes.Key<Caller> CALLER = Attributes.Key.create("caller");
@@ -46,7 +46,7 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
     next.close();
   }
 
-  /** Stands behind TLS until the handshake is over, then lets the next negotiation begin. */
+  /** Waits for the TLS handshake to complete, then starts the next negotiation step. */
   private final class Handshake extends ChannelInboundHandlerAdapter {
     private final ChannelHandler negotiation;
     private ProtocolNegotiationEvent begin;

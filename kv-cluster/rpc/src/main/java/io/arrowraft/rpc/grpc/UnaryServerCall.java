@@ -26,7 +26,7 @@ final class UnaryServerCall<Q, R> implements ServerCallHandler<Parsed<Q>, R> {
   @Override
   public ServerCall.Listener<Parsed<Q>> startCall(ServerCall<Parsed<Q>, R> call, Metadata headers) {
     GrpcCall context = new GrpcCall(call, headers, time);
-    // Two, so that the end of the request direction is seen without another round.
+    // Request two messages, so that the half-close is delivered without another request.
     call.request(2);
     return new ServerCall.Listener<>() {
       private Parsed<Q> request;
@@ -48,7 +48,7 @@ final class UnaryServerCall<Q, R> implements ServerCallHandler<Parsed<Q>, R> {
       }
 
       private void serve() {
-        // Nobody may be waiting for it any more when its turn comes.
+        // The call may have been cancelled while it was queued.
         if (!call.isCancelled()) {
           invoke(request, context).whenComplete((answer, failure) -> answer(call, answer, failure));
         }

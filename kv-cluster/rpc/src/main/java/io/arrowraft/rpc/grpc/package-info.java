@@ -1,17 +1,18 @@
 /**
- * The RPC port over gRPC, and HTTP beside it: one of the shells.
+ * The production implementation of the RPC interface over gRPC, and the HTTP server.
  *
  * <ol>
- *   <li>Callbacks run on the transport's threads; nothing here or in a handler blocks them.
- *   <li>A channel that lost its peer is tried again within {@code RECONNECT_INTERVAL}, not after
- *       gRPC's back-off of up to two minutes: a restarted store is found again in less than a
- *       second.
- *   <li>No client keeps an I/O thread to itself, and what peers send does not wait until all
- *       clients are read: else an overload votes leaders out. Little of what clients send waits
- *       unread: there it would grow old, and the server would work for callers who have given up.
- *   <li>HTTP shares a port with gRPC without either noticing the other, and ends each connection
- *       after one answer.
- *   <li>Every server answers the standard health service with SERVING while it is bound.
+ *   <li>Callbacks run on the transport's threads, which neither this package nor a handler may
+ *       block.
+ *   <li>A disconnected channel reconnects within {@code RECONNECT_INTERVAL} instead of using gRPC's
+ *       backoff of up to two minutes, so a restarted store is reachable in under a second.
+ *   <li>No client can monopolize an I/O thread, and messages from peers do not queue behind client
+ *       requests. Otherwise overload would trigger leader elections. Few client requests are
+ *       buffered unread, because the server would end up processing requests that have already
+ *       timed out.
+ *   <li>HTTP and gRPC share a port transparently. Each HTTP connection is closed after one
+ *       response.
+ *   <li>Every server reports SERVING through the standard health service while it is bound.
  * </ol>
  */
 package io.arrowraft.rpc.grpc;

@@ -4,11 +4,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Keeps web pages from changing anything here. A browser on this machine reaches every port of it,
- * and sends what any page asks it to, for example a form as {@code text/plain}; all it does is to
- * say in {@code Origin} where the page comes from. Pages that this server gave out itself may ask.
- * Their host must be an address, since a name can be made to lead here by whoever owns it. Programs
- * send no {@code Origin} and are not concerned.
+ * Protects against cross-site request forgery. A browser on this machine can reach every local
+ * port, and any web page can make it send a request such as a {@code text/plain} form post. Only
+ * the {@code Origin} header reveals the page.
+ *
+ * <p>Modifying requests are therefore accepted only from pages served by this server. The host must
+ * be an IP address or {@code localhost}, to prevent DNS rebinding. Clients other than browsers send
+ * no {@code Origin} and are unaffected.
  */
 public final class ForeignPage {
   private static final Pattern ADDRESS =
@@ -17,10 +19,10 @@ public final class ForeignPage {
   private ForeignPage() {}
 
   /**
-   * A refusal, if the request comes from such a page.
+   * Returns an error response if the request is a modifying request from a foreign page.
    *
-   * @param host the header {@code Host}, or null
-   * @param origin the header {@code Origin}, or null
+   * @param host the {@code Host} header, or null
+   * @param origin the {@code Origin} header, or null
    */
   public static Optional<HttpAnswer> refuse(String method, String host, String origin) {
     boolean reads = method.equals("GET") || method.equals("HEAD") || method.equals("OPTIONS");

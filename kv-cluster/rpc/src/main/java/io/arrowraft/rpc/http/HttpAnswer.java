@@ -4,17 +4,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
- * A whole answer.
+ * A fully buffered HTTP response.
  *
- * @param status such as 200
- * @param contentType such as {@code application/json}
- * @param body in UTF-8 on the wire
+ * @param status the status code, such as 200
+ * @param contentType the media type, such as {@code application/json}
+ * @param body the body, sent as UTF-8
  */
 public record HttpAnswer(int status, String contentType, String body) {
   private static final String JSON = "application/json; charset=UTF-8";
   private static final String TEXT = "text/plain; charset=UTF-8";
 
-  /** What Prometheus expects of its text format. */
+  /** The content type of the Prometheus text format. */
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
 
   public HttpAnswer {
@@ -25,27 +25,27 @@ public record HttpAnswer(int status, String contentType, String body) {
     }
   }
 
-  /** Done, with JSON. */
+  /** Creates a 200 response with a JSON body. */
   public static HttpAnswer json(String json) {
     return new HttpAnswer(200, JSON, json);
   }
 
-  /** Done, with metrics in Prometheus' text format. */
+  /** Creates a 200 response with metrics in the Prometheus text format. */
   public static HttpAnswer metrics(String exposition) {
     return new HttpAnswer(200, METRICS, exposition);
   }
 
-  /** Done, with text for people. */
+  /** Creates a 200 response with a plain text body. */
   public static HttpAnswer text(String text) {
     return new HttpAnswer(200, TEXT, text);
   }
 
-  /** Not done, and why. */
+  /** Creates an error response with a plain text message. */
   public static HttpAnswer error(int status, String message) {
     return new HttpAnswer(status, TEXT, message + "\n");
   }
 
-  /** The body as it goes over the wire. */
+  /** Returns the body encoded as UTF-8. */
   public byte[] bytes() {
     return body.getBytes(StandardCharsets.UTF_8);
   }

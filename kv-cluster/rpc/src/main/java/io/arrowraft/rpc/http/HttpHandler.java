@@ -2,13 +2,13 @@ package io.arrowraft.rpc.http;
 
 import java.util.concurrent.CompletionStage;
 
-/** Answers HTTP requests. Safe for use by any thread; never blocks. */
+/** Handles HTTP requests. Implementations must be thread-safe and must not block. */
 @FunctionalInterface
 public interface HttpHandler {
   /**
-   * Answers one request.
+   * Handles one request.
    *
-   * @return the answer; a failure becomes status 500 with the failure's words
+   * @return the response; a failed stage produces status 500 with the failure's message
    */
   CompletionStage<HttpAnswer> handle(HttpRequest request);
 }

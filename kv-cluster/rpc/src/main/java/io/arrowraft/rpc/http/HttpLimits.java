@@ -18,9 +18,8 @@ import java.util.Optional;
  * Checks the path parameters, query parameters and JSON body of an HTTP request against their
  * limits, which are declared here by field name.
  *
- * <p>A field cannot be left without a limit: a string that is not listed has the limit {@code NAME}
- * and a collection that is not listed has {@code JSON_ITEMS}. The elements of an array have the
- * name of the array.
+ * <p>Every field has a limit: unlisted strings default to {@code NAME}, and unlisted collections to
+ * {@code JSON_ITEMS}. Array elements are checked under the name of their array.
  */
 final class HttpLimits {
   private static final Map<String, BytesLimit> STRINGS =

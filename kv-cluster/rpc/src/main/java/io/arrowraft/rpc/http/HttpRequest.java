@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A whole request.
+ * A fully buffered HTTP request.
  *
- * @param method in upper case
- * @param segments of the path, still percent-encoded, empty ones left out
- * @param query decoded; of a name that comes twice the last counts
- * @param body as text
+ * @param method the method, in upper case
+ * @param segments the non-empty path segments, still percent-encoded
+ * @param query the decoded query parameters; for a repeated name, the last value wins
+ * @param body the body as a string
  */
 public record HttpRequest(
     String method, List<String> segments, Map<String, String> query, String body) {
@@ -28,10 +28,10 @@ public record HttpRequest(
   }
 
   /**
-   * Takes a request's target apart.
+   * Creates a request by parsing its URI.
    *
    * @param uri path and query, such as {@code /pd/api/v1/regions?limit=10}
-   * @throws IllegalArgumentException if the percent-encoding of the query is broken
+   * @throws IllegalArgumentException if the query has invalid percent-encoding
    */
   public static HttpRequest of(String method, String uri, String body) {
     int mark = uri.indexOf('?');
@@ -55,7 +55,7 @@ public record HttpRequest(
     return new HttpRequest(method, segments, query, body);
   }
 
-  /** A parameter of the query. */
+  /** Returns the value of a query parameter. */
   public Optional<String> parameter(String name) {
     return Optional.ofNullable(query.get(name));
   }

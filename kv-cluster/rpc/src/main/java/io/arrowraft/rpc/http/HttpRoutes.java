@@ -8,19 +8,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Finds who answers a request by its method and path. A pattern's segment in braces, such as {@code
- * /store/{id}}, stands for any one segment, which the route is given still percent-encoded. The
- * first pattern that fits wins.
+ * Routes requests by method and path. A pattern segment in braces, as in {@code /store/{id}},
+ * matches any single segment, which is passed to the route still percent-encoded. The first
+ * matching pattern is used.
  */
 public final class HttpRoutes implements HttpHandler {
 
-  /** Answers requests of one pattern. */
+  /** Handles the requests that match one pattern. */
   @FunctionalInterface
   public interface Route {
     /**
-     * Answers one request.
+     * Handles one request.
      *
-     * @param parts what stood at the places in braces, in their order
+     * @param parts the values of the path parameters, in order
      */
     CompletionStage<HttpAnswer> answer(HttpRequest request, List<String> parts);
   }
@@ -40,7 +40,7 @@ public final class HttpRoutes implements HttpHandler {
   @Override
   public CompletionStage<HttpAnswer> handle(HttpRequest request) {
     boolean known = false;
-    // What answers GET answers HEAD; the shell leaves the body out.
+    // GET routes also serve HEAD. The server omits the body.
     String method = request.method().equals("HEAD") ? "GET" : request.method();
     for (Entry entry : entries) {
       List<String> parts = match(entry.pattern(), request.segments());
@@ -65,7 +65,7 @@ public final class HttpRoutes implements HttpHandler {
             : HttpAnswer.error(404, "there is no " + path));
   }
 
-  /** What there is to ask for, one line for each route. */
+  /** Returns an index page that lists the routes, one per line. */
   private HttpAnswer index() {
     StringBuilder lines = new StringBuilder();
     for (Entry entry : entries) {
@@ -75,7 +75,7 @@ public final class HttpRoutes implements HttpHandler {
     return HttpAnswer.text(lines.toString());
   }
 
-  /** What stands at the places in braces, or null if the path does not fit. */
+  /** Returns the values of the path parameters, or null if the path does not match the pattern. */
   static List<String> match(List<String> pattern, List<String> segments) {
     if (pattern.size() != segments.size()) {
       return null;
@@ -91,7 +91,7 @@ public final class HttpRoutes implements HttpHandler {
     return parts;
   }
 
-  /** Collects routes. Not for use by several threads. */
+  /** Builds a routing table. Not thread-safe. */
   public static final class Builder {
     private final List<Entry> entries = new ArrayList<>();
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Lets callers ask over HTTP what their role allows. Looked at before a request goes anywhere. */
+/** Authorizes HTTP requests by the caller's role, before they are routed or forwarded. */
 public final class RouteRoles {
   private static final RouteRoles INSTANCE = new RouteRoles(RoleTable.instance());
 
@@ -29,16 +29,17 @@ public final class RouteRoles {
             });
   }
 
-  /** A refusal, if {@code caller} may not ask this. */
+  /** Returns an error response if {@code caller} is not allowed to make the request. */
   public static Optional<HttpAnswer> refuse(Caller caller, HttpRequest request) {
-    // Without TLS there is nothing to tell callers apart by.
+    // Without TLS, callers cannot be authenticated.
     return caller.equals(Caller.UNCHECKED) ? Optional.empty() : INSTANCE.look(caller, request);
   }
 
   private Optional<HttpAnswer> look(Caller caller, HttpRequest request) {
     String method = request.method().equals("HEAD") ? "GET" : request.method();
     String call = method + " /" + String.join("/", request.segments());
-    // A path may fit several patterns; the strictest holds, whichever of them answers.
+    // If the path matches several patterns, require the highest role, regardless of which route
+    // handles it.
     Optional<Role> needed =
         routes.stream()
             .filter(route -> route.method().equals(method))

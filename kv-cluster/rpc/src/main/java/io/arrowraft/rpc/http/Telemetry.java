@@ -5,10 +5,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * The metrics of a node, and how they are shown.
+ * A node's metrics registry and its Prometheus exporter.
  *
- * @param meters where they are registered
- * @param exposition all of them in Prometheus' text format
+ * @param meters the registry
+ * @param exposition renders all metrics in the Prometheus text format
  */
 public record Telemetry(MeterRegistry meters, Supplier<String> exposition) {
   public Telemetry {
@@ -16,7 +16,7 @@ public record Telemetry(MeterRegistry meters, Supplier<String> exposition) {
     Objects.requireNonNull(exposition, "exposition");
   }
 
-  /** Metrics that are read by the program itself and shown to nobody. */
+  /** Returns telemetry whose metrics are only read in-process and are not exported. */
   public static Telemetry unexposed(MeterRegistry meters) {
     return new Telemetry(meters, () -> "");
   }

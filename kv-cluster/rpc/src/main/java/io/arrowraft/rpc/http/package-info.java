@@ -1,15 +1,16 @@
 /**
- * What operators ask over HTTP, as values: a request goes in, an answer comes out, and whoever
- * answers knows nothing of sockets. The shell that serves it is {@code io.arrowraft.rpc.grpc}.
+ * Request, response and handler types for the HTTP API for operators, independent of sockets.
+ * {@code io.arrowraft.rpc.grpc} contains the server.
  *
  * <ol>
- *   <li>A handler never blocks the thread that calls it.
- *   <li>Every answer carries a status that a script can rely on, and an error says in words what to
- *       do.
- *   <li>Answers and requests are whole and in memory; requests are bounded by the shell, answers by
- *       their handlers.
+ *   <li>A handler never blocks the calling thread.
+ *   <li>Every response has a status code that scripts can rely on, and every error message explains
+ *       what to do.
+ *   <li>Requests and responses are fully buffered in memory. The server limits the size of
+ *       requests, and handlers limit the size of their responses.
  * </ol>
  *
- * <p>Threading: handlers are called by any thread and may complete their answers on any other.
+ * <p>Threading: handlers may be called from any thread and may complete their responses on any
+ * thread.
  */
 package io.arrowraft.rpc.http;

@@ -19,17 +19,17 @@ public record Limit(ProtocolMessageEnum kind, Definition definition) {
         kind, kind.getValueDescriptor().getOptions().getExtension(LimitOptions.definition));
   }
 
-  /** The limit on the size of a string or bytes field, if it declares one. */
+  /** Returns the size limit of a string or bytes field, if it declares one. */
   public static Optional<Limit> bytesOf(FieldDescriptor field) {
     return declared(field.getOptions().getExtension(LimitOptions.bytes));
   }
 
-  /** The limit on the elements of a repeated or map field, if it declares one. */
+  /** Returns the limit on the number of elements of a repeated or map field, if it declares one. */
   public static Optional<Limit> itemsOf(FieldDescriptor field) {
     return declared(field.getOptions().getExtension(LimitOptions.items));
   }
 
-  /** The kind of an integer field, if it declares one. */
+  /** Returns the kind of an integer field, if it declares one. */
   public static Optional<Limit> numberOf(FieldDescriptor field) {
     return declared(field.getOptions().getExtension(LimitOptions.number));
   }
@@ -38,24 +38,24 @@ public record Limit(ProtocolMessageEnum kind, Definition definition) {
     return kind.getNumber() == 0 ? Optional.empty() : Optional.of(of(kind));
   }
 
-  /** The largest valid size, count or value. */
+  /** Returns the largest valid size, count or value. */
   public int max() {
     return Math.toIntExact(definition.getMax());
   }
 
-  /** False for a kind of number whose whole range is valid. */
+  /** Returns false if this is a kind of number for which every value is valid. */
   public boolean hasMax() {
     return definition.getMax() != 0;
   }
 
-  /** The violation, if {@code actual} (unsigned) exceeds this limit. */
+  /** Returns a violation if {@code actual}, compared as unsigned, exceeds this limit. */
   public Optional<Violation> check(String field, long actual) {
     return Long.compareUnsigned(actual, max()) > 0
         ? Optional.of(new Violation(this, field, actual))
         : Optional.empty();
   }
 
-  /** A size, count or value with the unit of this limit, such as {@code 512 bytes}. */
+  /** Formats a size, count or value with the unit of this limit, such as {@code 512 bytes}. */
   String quantity(long value) {
     String unit =
         kind instanceof BytesLimit ? " bytes" : kind instanceof ItemsLimit ? " items" : "";

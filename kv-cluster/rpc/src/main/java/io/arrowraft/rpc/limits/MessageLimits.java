@@ -28,7 +28,7 @@ final class MessageLimits {
   /** A message of this type whose encoding is no larger than this is valid. */
   private int safeBytes = Integer.MAX_VALUE;
 
-  /** A field with something to check. The limits that do not apply are null. */
+  /** A field that needs checking. Limits that do not apply are null. */
   private static final class Field {
     private FieldDescriptor descriptor;
     private Limit items;
@@ -74,7 +74,7 @@ final class MessageLimits {
         field.nested = compile(descriptor.getMessageType(), compiled);
       }
       if (field.element != null) {
-        // The encoded size says nothing about the value of a number.
+        // The encoded size does not bound the value of a number, so always check it.
         field.safeBytes = number.isPresent() ? 0 : field.element.max();
       }
       if (field.items != null) {
@@ -98,7 +98,7 @@ final class MessageLimits {
     return safeBytes != before;
   }
 
-  /** The first violation in {@code message}, or null. */
+  /** Returns the first violation in {@code message}, or null if there is none. */
   Violation check(Message message) {
     int size = message.getSerializedSize();
     if (size <= safeBytes) {

@@ -7,8 +7,9 @@ import io.arrowraft.runtime.rpc.RpcStream;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A server's stream that accepts no further requests while the client does not read its responses.
- * The transport buffers unsent responses without a limit.
+ * A server-side stream that applies backpressure: it accepts no further requests while the client
+ * is not reading responses. This is needed because the transport buffers unsent responses without
+ * limit.
  */
 public final class PacedStream<R> implements RpcStream<R> {
   private final RpcStream<R> responses;
@@ -19,7 +20,7 @@ public final class PacedStream<R> implements RpcStream<R> {
     this.responses = responses;
   }
 
-  /** The same handler, with paced streams. */
+  /** Wraps a handler so that its streams are paced. */
   public static <Q, R> RpcService.StreamHandler<Q, R> of(RpcService.StreamHandler<Q, R> handler) {
     return (responses, call) -> {
       PacedStream<R> paced = new PacedStream<>(responses);

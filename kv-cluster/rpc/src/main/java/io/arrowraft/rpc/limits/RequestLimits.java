@@ -28,7 +28,7 @@ public final class RequestLimits {
     InBand NEVER = (violation, empty) -> Optional.empty();
 
     /**
-     * The response, or empty for the status {@code INVALID_ARGUMENT}.
+     * Returns the error response, or empty to fail the call with {@code INVALID_ARGUMENT}.
      *
      * @param empty the default instance of the method's response type
      */
@@ -37,7 +37,9 @@ public final class RequestLimits {
 
   private RequestLimits() {}
 
-  /** The first field of {@code request} that exceeds its limit. */
+  /**
+   * Returns the violation for the first field of {@code request} that exceeds its limit, if any.
+   */
   public static Optional<Violation> check(Message request) {
     Descriptor type = request.getDescriptorForType();
     MessageLimits limits = COMPILED.get(type);
@@ -49,14 +51,14 @@ public final class RequestLimits {
   }
 
   /**
-   * The same services with the check in front of each handler. A violation fails a unary call, or
-   * the whole of a stream, with {@code INVALID_ARGUMENT}.
+   * Wraps the services so that each request is checked before its handler runs. A violation fails
+   * the unary call or the entire stream with {@code INVALID_ARGUMENT}.
    */
   public static List<RpcService> guard(List<RpcService> services, InBand inBand) {
     return services.stream().map(service -> guard(service, inBand)).toList();
   }
 
-  /** As {@link #guard(List, InBand)} for one service. */
+  /** Like {@link #guard(List, InBand)}, for a single service. */
   public static RpcService guard(RpcService service, InBand inBand) {
     RpcService.Builder guarded = RpcService.named(service.name());
     service.bindings().values().forEach(binding -> add(guarded, binding, inBand));

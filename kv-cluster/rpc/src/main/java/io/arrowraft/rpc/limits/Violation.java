@@ -10,12 +10,12 @@ import io.arrowraft.runtime.rpc.RpcStatus;
  * @param actual the field's size, count or value, unsigned
  */
 public record Violation(Limit limit, String field, long actual) {
-  /** The same violation as seen from an enclosing message. */
+  /** Returns this violation with its field path prefixed by the enclosing message. */
   Violation inside(String parent) {
     return new Violation(limit, parent + "." + field, actual);
   }
 
-  /** Names the field, its size, the limit and the remedy. */
+  /** Returns an error message that states the field, its size, the limit and the remedy. */
   public String message() {
     if (!limit.definition().getProtocolError().isEmpty()) {
       return limit.definition().getProtocolError();

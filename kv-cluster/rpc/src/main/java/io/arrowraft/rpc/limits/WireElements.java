@@ -10,24 +10,32 @@ import io.arrowraft.runtime.rpc.RpcStatus;
 import java.io.IOException;
 
 /**
- * Limits the objects that parsing a request allocates. The limits of fields are checked after
- * parsing, which is too late for this: an empty nested message takes two bytes on the wire and at
- * least 32 bytes of heap.
+ * Limits the number of objects that parsing a request allocates. Field limits are checked only
+ * after parsing, which is too late to protect the heap: an empty nested message takes two bytes on
+ * the wire but at least 32 bytes in memory.
  */
 public final class WireElements {
   /** A message up to this size cannot exceed the limit, and need not be checked. */
   public static final int UNCHECKED_BYTES_MAX = 1 << 20;
 
-  /** Nested messages, strings and byte arrays. A request of 262,144 mutations has 786,432. */
+  /**
+   * Maximum number of nested messages, strings and byte arrays. A request with 262,144 mutations
+   * has 786,432.
+   */
   private static final int ELEMENTS_MAX = 2 << 20;
 
-  /** The parser keeps an unknown field in a map entry with several lists. */
+  /**
+   * The cost of an unknown field in elements. The parser stores each in a map entry with several
+   * lists.
+   */
   private static final int UNKNOWN_FIELD_ELEMENTS = 4;
 
-  /** The parser's own limit. */
+  /** The protobuf parser's recursion limit. */
   private static final int DEPTH_MAX = 100;
 
-  /** A number in a list takes at least one byte on the wire, and a quarter of an element. */
+  /**
+   * A number in a list takes at least one byte on the wire and counts as a quarter of an element.
+   */
   private static final int NUMBERS_PER_ELEMENT = 4;
 
   private final CodedInputStream in;

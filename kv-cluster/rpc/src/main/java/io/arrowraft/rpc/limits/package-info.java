@@ -6,13 +6,13 @@
  *
  * <ol>
  *   <li>No handler receives a message that exceeds a declared limit. Every node binds its services
- *       through {@link io.arrowraft.rpc.limits.RequestLimits#guard}, above the RPC port, so gRPC
- *       and the simulator run the same check.
+ *       through {@link io.arrowraft.rpc.limits.RequestLimits#guard}, independently of the
+ *       transport, so gRPC and the simulator run the same check.
  *   <li>Every string, bytes, repeated, map and integer field that a request can contain declares a
  *       limit. {@code DeclaredLimitsTest} fails otherwise.
  *   <li>A rejected request has no effect.
  * </ol>
  *
- * <p>All classes are safe for use by any thread.
+ * <p>All classes are thread-safe.
  */
 package io.arrowraft.rpc.limits;

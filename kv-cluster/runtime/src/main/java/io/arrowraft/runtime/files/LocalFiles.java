@@ -20,10 +20,11 @@ public final class LocalFiles {
   private LocalFiles() {}
 
   /**
-   * Returns the path, unless it was a URL or a remote location such as {@code host:/backups}.
-   * {@link Path} turns {@code s3://bucket} into the relative path {@code s3:/bucket}.
+   * Checks that the path is local and returns it. The check is needed because {@link Path} silently
+   * turns {@code s3://bucket} into the relative path {@code s3:/bucket}.
    *
-   * @throws IllegalArgumentException if it was
+   * @throws IllegalArgumentException if the path looks like a URL or a remote location such as
+   *     {@code host:/backups}
    */
   public static Path requireLocal(Path path) {
     if (looksLikeUrl(path)) {

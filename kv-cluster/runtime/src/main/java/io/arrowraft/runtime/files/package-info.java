@@ -1,5 +1,5 @@
 /**
- * Rules for paths that users supply: they are local, and what is created there is private to the
- * user who runs the process. Stateless and thread-safe.
+ * Handling of user-supplied paths. Paths must be local, and files created under them are accessible
+ * only to the user who runs the process. Stateless and thread-safe.
  */
 package io.arrowraft.runtime.files;

@@ -2,18 +2,18 @@ package io.arrowraft.runtime.rpc;
 
 import java.util.regex.Pattern;
 
-/** The address that others are told for a server, which need not be the one that it listens at. */
+/** Validates and builds a server's advertised address, which may differ from its listen address. */
 public final class AdvertisedAddress {
-  /** Every address of the machine, in the ways in which people write it. */
+  /** Matches the common spellings of the wildcard address. */
   private static final Pattern WILDCARD = Pattern.compile("|0\\.0\\.0\\.0|\\[?(::|0(:0){7})]?|\\*");
 
   private AdvertisedAddress() {}
 
   /**
-   * Refuses a server that nobody could reach by what they are told.
+   * Checks that the advertised host is a valid host name or address and not a wildcard.
    *
-   * @param host where it listens
-   * @param advertisedHost what others are told; empty: {@code host}
+   * @param host the listen host
+   * @param advertisedHost the advertised host; if empty, {@code host} is advertised
    */
   public static void require(String host, String advertisedHost) {
     String told = advertisedHost.isEmpty() ? host : advertisedHost;
@@ -33,10 +33,11 @@ public final class AdvertisedAddress {
   }
 
   /**
-   * What others are told.
+   * Returns the {@code host:port} to advertise.
    *
-   * @param bound {@code host:port} where the server listens; empty if the endpoint is disabled
-   * @param advertisedHost in place of its host; empty: none
+   * @param bound the {@code host:port} on which the server listens; empty if the endpoint is
+   *     disabled
+   * @param advertisedHost replaces the host of {@code bound}, unless empty
    */
   public static String of(String bound, String advertisedHost) {
     return advertisedHost.isEmpty() || bound.isEmpty()

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Moment that comes once, such as the end of a call, with what is to be done then. Safe for use by
- * any thread.
+ * A one-shot event, such as the end of a call, that runs registered callbacks when it fires.
+ * Thread-safe.
  */
 public final class CallbackLatch {
   private final List<Runnable> actions = new ArrayList<>(1);
   private boolean open;
 
-  /** Runs {@code action} once the moment has come: at once if it has. */
+  /** Runs {@code action} when the latch opens, or immediately if it is already open. */
   public void whenOpen(Runnable action) {
     synchronized (this) {
       if (!open) {
@@ -22,7 +22,7 @@ public final class CallbackLatch {
     action.run();
   }
 
-  /** The moment has come. Again, it changes nothing. */
+  /** Opens the latch and runs the registered actions. Idempotent. */
   public void open() {
     List<Runnable> due;
     synchronized (this) {
@@ -37,7 +37,7 @@ public final class CallbackLatch {
     return open;
   }
 
-  /** How many actions wait. */
+  /** Returns the number of actions that are waiting for the latch to open. */
   public synchronized int waiting() {
     return actions.size();
   }

@@ -8,28 +8,34 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * To which cluster a node belongs: it says so with each call that it makes, and demands it of each
- * call to the protocols that nodes have among themselves. Addresses come to be used by others, and
- * stores, regions and members of two clusters have the same ids; the cluster's id is drawn once.
+ * Attaches a node's cluster ID to outgoing calls and verifies it on incoming calls between nodes.
+ * This prevents traffic between clusters: network addresses get reused, and store, region and
+ * member IDs are the same in different clusters. The cluster ID is generated once, at random.
  *
- * <p>Whatever a service checks of its caller belongs in {@link #admit}, which no call gets past.
+ * <p>All checks on a service's callers belong in {@link #admit}, through which every call passes.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class ClusterIdentity {
-  /** Carries the cluster's id, in decimal, unsigned. */
+  /** The header that carries the cluster ID as an unsigned decimal number. */
   public static final String HEADER = "arrowraft-cluster-id";
 
-  /** Begins the names of services that nodes alone call; all others are published protocols. */
+  /**
+   * The name prefix of internal services, which only nodes call. All other services are public
+   * protocols.
+   */
   private static final String AMONG_NODES = "arrowraft.";
 
   private volatile long clusterId;
   private volatile boolean demanded;
 
-  /** Of a node that does not know its cluster yet: it says nothing, and takes every call. */
+  /**
+   * Creates the identity of a node whose cluster is not known yet. It sends no cluster ID and
+   * accepts any.
+   */
   public ClusterIdentity() {}
 
-  /** Of a node or tool that knows its cluster. */
+  /** Creates the identity of a node or tool whose cluster ID is known. */
   public static ClusterIdentity of(long clusterId) {
     ClusterIdentity identity = new ClusterIdentity();
     identity.belongTo(clusterId);
@@ -37,9 +43,9 @@ public final class ClusterIdentity {
   }
 
   /**
-   * This node belongs to a cluster from now on.
+   * Sets the cluster to which this node belongs.
    *
-   * @throws IllegalStateException if it belongs to another one
+   * @throws IllegalStateException if the node already belongs to another cluster
    */
   public synchronized void belongTo(long id) {
     if (clusterId != 0 && clusterId != id) {
@@ -51,8 +57,8 @@ public final class ClusterIdentity {
   }
 
   /**
-   * Nobody is left in the cluster whose release does not name it: calls among nodes that name none
-   * are refused from now on.
+   * Starts rejecting internal calls that carry no cluster ID. Call this once every node runs a
+   * release that sends it.
    */
   public void demand() {
     demanded = true;
@@ -62,7 +68,7 @@ public final class ClusterIdentity {
     return demanded;
   }
 
-  /** {@code client}, whose calls name this cluster. */
+  /** Returns a view of {@code client} that sends the cluster ID with each call. */
   public RpcClient speakFor(RpcClient client) {
     return client.withHeaders(this::headers);
   }
@@ -73,10 +79,10 @@ public final class ClusterIdentity {
   }
 
   /**
-   * The same services, which refuse whom they are not for.
+   * Wraps the services so that they reject unauthorized callers and callers from other clusters.
    *
-   * @param open services and methods of nodes, by full name, that may be called by who names no
-   *     cluster: newcomers have none, and clients name it in their requests
+   * @param open full names of the internal services and methods that may be called without the
+   *     cluster ID header: joining nodes have no ID yet, and clients send it in their requests
    */
   public List<RpcService> guard(List<RpcService> services, Set<String> open) {
     return services.stream().map(service -> guard(service, open)).toList();
@@ -94,9 +100,9 @@ public final class ClusterIdentity {
   }
 
   /**
-   * What a method asks of its callers.
+   * The requirements that a method places on its callers.
    *
-   * @param closed to those who name no cluster
+   * @param closed whether callers must send a cluster ID
    */
   private record Admission(String method, AccessRule needed, boolean closed) {}
 

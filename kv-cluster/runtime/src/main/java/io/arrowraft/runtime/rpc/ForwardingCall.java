@@ -5,7 +5,10 @@ import io.arrowraft.runtime.security.AccessRule;
 import io.arrowraft.runtime.security.Caller;
 import java.util.Optional;
 
-/** Call that leaves to another all that a subclass does not answer itself. */
+/**
+ * A call that forwards every method to a delegate. Subclasses override the methods that they
+ * change.
+ */
 public abstract class ForwardingCall implements RpcCall {
   private final RpcCall call;
 
@@ -13,7 +16,7 @@ public abstract class ForwardingCall implements RpcCall {
     this.call = call;
   }
 
-  /** The other one. */
+  /** Returns the delegate. */
   protected final RpcCall forwarded() {
     return call;
   }

@@ -5,19 +5,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Version of the protocol that a node speaks. The first two parts are the release of TiKV whose
- * protocol clients may count on; the last one grows with what our own nodes need to know of one
- * another.
+ * The protocol version that a node supports. The major and minor parts are the TiKV release with
+ * which clients can expect compatibility. The patch part increases with changes to the internal
+ * protocol between nodes.
  */
 public record ProtocolVersion(int major, int minor, int patch)
     implements Comparable<ProtocolVersion> {
-  /** What nodes of this release speak. */
+  /** The version of this release. */
   public static final ProtocolVersion CURRENT = new ProtocolVersion(6, 5, 1);
 
-  /** The first release; whoever says nothing speaks this at most. */
+  /** The version of the first release, assumed for nodes that report no version. */
   public static final ProtocolVersion FIRST = new ProtocolVersion(6, 5, 0);
 
-  /** From here on nodes name their cluster with each call ({@link ClusterIdentity}). */
+  /**
+   * The first version in which nodes send their cluster ID with each call ({@link
+   * ClusterIdentity}).
+   */
   public static final ProtocolVersion NAMES_CLUSTER = new ProtocolVersion(6, 5, 1);
 
   private static final Pattern FORM = Pattern.compile("v?(\\d{1,6})\\.(\\d{1,6})\\.(\\d{1,6}).*");
@@ -27,7 +30,7 @@ public record ProtocolVersion(int major, int minor, int patch)
           .thenComparingInt(ProtocolVersion::minor)
           .thenComparingInt(ProtocolVersion::patch);
 
-  /** The version that {@code text} begins with; {@link #FIRST} if it begins with none. */
+  /** Parses the version at the start of {@code text}. Returns {@link #FIRST} if there is none. */
   public static ProtocolVersion parse(String text) {
     Matcher parts = FORM.matcher(text);
     return parts.matches()

@@ -3,13 +3,13 @@ package io.arrowraft.runtime.rpc;
 import java.util.regex.Pattern;
 
 /**
- * Address at which a node can be called. Whoever takes an address from outside reads it here first,
- * so that none is kept that nobody could ever dial.
+ * The network address of a node. Parse every externally supplied address with this class, so that
+ * malformed addresses are never stored.
  *
- * @param host a name or an address; IPv6 without brackets
+ * @param host a host name or IP address; IPv6 without brackets
  */
 public record RpcAddress(String host, int port) {
-  /** With underscores, which DNS carries and Docker Compose puts into the names of its hosts. */
+  /** Matches host names. Allows underscores, which DNS permits and Docker Compose uses. */
   private static final Pattern NAME =
       Pattern.compile("(?=.{1,253}$)[A-Za-z0-9_-]{1,63}(\\.[A-Za-z0-9_-]{1,63})*\\.?");
 
@@ -17,9 +17,10 @@ public record RpcAddress(String host, int port) {
   private static final int PORT_MAX = 65_535;
 
   /**
-   * Reads {@code host:port}.
+   * Parses {@code host:port}.
    *
-   * @throws IllegalArgumentException saying what is expected
+   * @throws IllegalArgumentException if the address is malformed; the message describes the
+   *     expected format
    */
   public static RpcAddress parse(String text) {
     int colon = text.lastIndexOf(':');
@@ -35,7 +36,7 @@ public record RpcAddress(String host, int port) {
     return new RpcAddress(host, port);
   }
 
-  /** Whether others could reach a node by this name or address. */
+  /** Returns whether the string is a syntactically valid host name or IP address. */
   public static boolean isHost(String host) {
     return NAME.matcher(host).matches() || IPV6.matcher(host).matches();
   }

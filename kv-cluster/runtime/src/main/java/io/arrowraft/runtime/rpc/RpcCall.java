@@ -5,24 +5,26 @@ import io.arrowraft.runtime.security.AccessRule;
 import io.arrowraft.runtime.security.Caller;
 import java.util.Optional;
 
-/** Call as its server knows it, beside its messages. */
+/** The server-side context of a call: its deadline, caller, headers and cancellation state. */
 public interface RpcCall {
-  /** When the caller gives up, if it said so. */
+  /** Returns the call's deadline, if the caller set one. */
   Optional<Deadline> deadline();
 
-  /** Who calls, for logs. */
+  /** Returns a description of the remote peer, for logging. */
   String peer();
 
-  /** Who calls, by certificate; {@link Caller#UNCHECKED} where there is no TLS. */
+  /**
+   * Returns the caller as identified by its certificate, or {@link Caller#UNCHECKED} without TLS.
+   */
   default Caller caller() {
     return Caller.UNCHECKED;
   }
 
   /**
-   * Checks that the caller may do what the rule protects.
+   * Checks that the caller satisfies the access rule.
    *
    * @param what the call or action, for the error message
-   * @throws RpcException with status {@code PERMISSION_DENIED} otherwise
+   * @throws RpcException with status {@code PERMISSION_DENIED} if it does not
    */
   default void authorize(String what, AccessRule rule) {
     if (!caller().may(rule)) {
@@ -30,31 +32,32 @@ public interface RpcCall {
     }
   }
 
-  /** The value of a request header, such as {@code pd-forwarded-host}. */
+  /** Returns the value of a request header, such as {@code pd-forwarded-host}. */
   Optional<String> header(String name);
 
   /**
-   * Runs {@code action} once if the caller cancels or its deadline passes; at once if that has
-   * happened.
+   * Runs {@code action} once when the caller cancels or the deadline passes, or immediately if that
+   * has already happened.
    */
   void onCancel(Runnable action);
 
   boolean isCancelled();
 
   /**
-   * Runs {@code action} once when the call is over on this side: its answer has been written to the
-   * connection, to the last byte, or nobody takes it any more. At once if that has happened.
+   * Runs {@code action} once when the call ends on the server, that is, when the response has been
+   * fully written to the connection or can no longer be delivered. Runs it immediately if the call
+   * has already ended.
    *
-   * @throws UnsupportedOperationException of a call that no transport carries
+   * @throws UnsupportedOperationException if the call is not backed by a transport
    */
   default void onEnd(Runnable action) {
     throw new UnsupportedOperationException("a call by " + peer() + " has no end");
   }
 
   /**
-   * Has the caller's connection read to the end at each of its turns, while others take turns in
-   * small pieces. For what nodes of the same cluster send, which must not pile up when clients ask
-   * for more than the node can do.
+   * Prioritizes the caller's connection: it is drained completely on each read, whereas other
+   * connections are read in small chunks. Used for traffic between nodes, which must not back up
+   * when clients overload the node.
    */
   default void expedite() {}
 }

@@ -5,34 +5,35 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Calls other nodes. Safe for use by any thread. */
+/** Sends calls to other nodes. Thread-safe. */
 public interface RpcClient {
   /**
-   * A call with one request and one response.
+   * Starts a unary call.
    *
    * @param address {@code host:port}
-   * @param timeout after which the call fails with {@link RpcStatus#DEADLINE_EXCEEDED}
-   * @return fails with an {@link RpcException}; cancelling it cancels the call
+   * @param timeout time after which the call fails with {@link RpcStatus#DEADLINE_EXCEEDED}
+   * @return the response, or a failure with an {@link RpcException}; cancelling the future cancels
+   *     the call
    */
   <Q, R> CompletableFuture<R> call(
       String address, RpcMethod<Q, R> method, Q request, Duration timeout);
 
   /**
-   * Opens a stream. Nothing is delivered before {@link RpcStream#request}.
+   * Opens a stream. No responses are delivered until {@link RpcStream#request} is called.
    *
    * @param address {@code host:port}
-   * @param timeout of the whole stream; {@link Duration#ZERO} for a stream that lives as long as
-   *     both nodes
-   * @param responses takes what the server sends
-   * @throws RpcException if {@code address} cannot be one, or this client is closed
+   * @param timeout the timeout of the whole stream, or {@link Duration#ZERO} for none
+   * @param responses receives the server's messages
+   * @throws RpcException if {@code address} is malformed or this client is closed
    */
   <Q, R> RpcStream<Q> open(
       String address, RpcMethod<Q, R> method, Duration timeout, RpcReceiver<R> responses);
 
   /**
-   * This client with headers on each call, for use over the same connections and for as long.
+   * Returns a view of this client that adds headers to each call. The view shares this client's
+   * connections and lifetime.
    *
-   * @param headers asked at each call; names in lower case
+   * @param headers queried for each call; header names must be lower case
    */
   default RpcClient withHeaders(Supplier<Map<String, String>> headers) {
     throw new UnsupportedOperationException(getClass().getName() + " carries no headers");

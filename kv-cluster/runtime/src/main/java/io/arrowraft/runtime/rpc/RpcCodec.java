@@ -3,15 +3,15 @@ package io.arrowraft.runtime.rpc;
 import java.io.InputStream;
 
 /**
- * Turns a message into bytes and back, in the shape of gRPC's marshaller so that an adapter adds no
- * copy.
+ * Serializes and deserializes messages. Mirrors gRPC's marshaller interface, so that adapting it
+ * requires no copy.
  *
- * @param <T> an immutable message
+ * @param <T> an immutable message type
  */
 public interface RpcCodec<T> {
-  /** The bytes of {@code message}, as a stream that may be drained lazily. */
+  /** Serializes {@code message} to a stream, which may be consumed lazily. */
   InputStream encode(T message);
 
-  /** The message that {@code bytes} hold. */
+  /** Deserializes a message from {@code bytes}. */
   T decode(InputStream bytes);
 }

@@ -1,6 +1,6 @@
 package io.arrowraft.runtime.rpc;
 
-/** A call or stream that ended without its answer. */
+/** The failure of a call or stream. */
 public final class RpcException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -21,17 +21,23 @@ public final class RpcException extends RuntimeException {
     this.unreached = unreached;
   }
 
-  /** What comes by the thousand when there is too much to do must not cost a stack trace each. */
+  /**
+   * Returns whether this kind of failure occurs in large numbers under overload, which makes stack
+   * traces too expensive.
+   */
   private static boolean comesInCrowds(RpcStatus status, boolean unreached) {
     return unreached || status == RpcStatus.DEADLINE_EXCEEDED || status == RpcStatus.CANCELLED;
   }
 
-  /** A failure to reach the other side at all: it knows nothing of the request. */
+  /** Creates an exception for a request that never reached the server. */
   public static RpcException unreached(String message, Throwable cause) {
     return new RpcException(RpcStatus.UNAVAILABLE, message, cause, true);
   }
 
-  /** This side has too much under way to send the request: it can be sent later. */
+  /**
+   * Creates an exception for a request that was not sent because the client has too many requests
+   * in flight. It can be retried later.
+   */
   public static RpcException notSent(String message) {
     return new RpcException(RpcStatus.RESOURCE_EXHAUSTED, message, null, true);
   }
@@ -40,17 +46,20 @@ public final class RpcException extends RuntimeException {
     return status;
   }
 
-  /** Whether the request certainly did not reach the other side: it can be sent elsewhere. */
+  /**
+   * Returns whether the request definitely did not reach the server, so that it can safely be sent
+   * to another node.
+   */
   public boolean isUnreached() {
     return unreached;
   }
 
-  /** Whether this side refused to send the request, for want of room. */
+  /** Returns whether the client rejected the request locally because it was at capacity. */
   public boolean isNotSent() {
     return unreached && status == RpcStatus.RESOURCE_EXHAUSTED;
   }
 
-  /** Whether the request may have been carried out although no answer came. */
+  /** Returns whether the request may have been executed even though no response was received. */
   public boolean outcomeUnknown() {
     return !unreached
         && switch (status) {

@@ -13,7 +13,7 @@ import java.util.Objects;
  */
 public record RpcMethod<Q, R>(
     String service, String name, Kind kind, RpcCodec<Q> requests, RpcCodec<R> responses) {
-  /** Which sides of a call send more than one message. */
+  /** Which sides of a call may send more than one message. */
   public enum Kind {
     UNARY,
     CLIENT_STREAM,

@@ -1,20 +1,20 @@
 package io.arrowraft.runtime.rpc;
 
 /**
- * Takes the messages of one direction of a stream. Calls never overlap; exactly one of {@link
- * #onComplete} and {@link #onError} comes last.
+ * Receives the messages of one direction of a stream. Callbacks never overlap, and the last one is
+ * exactly one of {@link #onComplete} and {@link #onError}.
  *
- * @param <T> the messages
+ * @param <T> the message type
  */
 public interface RpcReceiver<T> {
   void onMessage(T message);
 
-  /** The other side has sent everything. */
+  /** Called when the remote side has finished sending. */
   void onComplete();
 
-  /** The stream broke or was cancelled. */
+  /** Called when the stream fails or is cancelled. */
   void onError(RpcException failure);
 
-  /** The sending side of this stream can take messages again. */
+  /** Called when the stream is ready for sending again. */
   default void onReady() {}
 }

@@ -2,12 +2,15 @@ package io.arrowraft.runtime.rpc;
 
 import java.time.Duration;
 
-/** A listening address and the services behind it. */
+/** A running server that listens on one address. */
 public interface RpcServer extends AutoCloseable {
-  /** {@code host:port}, with the port really taken. */
+  /** Returns the {@code host:port} that the server is bound to, with the actual port. */
   String address();
 
-  /** Refuses new calls, lets running ones end for at most {@code grace}, then cancels them. */
+  /**
+   * Rejects new calls, waits up to {@code grace} for running calls to complete, and then cancels
+   * the rest.
+   */
   void close(Duration grace);
 
   @Override

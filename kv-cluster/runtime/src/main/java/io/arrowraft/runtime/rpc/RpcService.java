@@ -9,7 +9,8 @@ import java.util.concurrent.CompletionStage;
  */
 public final class RpcService {
   /**
-   * Answers a unary call. A stage that fails with an {@link RpcException} answers with that status.
+   * Handles a unary call. If the stage fails with an {@link RpcException}, its status is sent to
+   * the caller.
    */
   @FunctionalInterface
   public interface UnaryHandler<Q, R> {
@@ -17,18 +18,19 @@ public final class RpcService {
   }
 
   /**
-   * Answers any other call: returns what takes the requests, and answers through {@code responses}.
+   * Handles a streaming call. Returns the receiver for the requests and sends responses through
+   * {@code responses}.
    */
   @FunctionalInterface
   public interface StreamHandler<Q, R> {
     /**
-     * Nothing is delivered to the returned receiver before {@code responses.request(n)}, which may
-     * be called here.
+     * Accepts a new stream. No requests are delivered to the returned receiver until {@code
+     * responses.request(n)} is called, which this method may do.
      */
     RpcReceiver<Q> accept(RpcStream<R> responses, RpcCall call);
   }
 
-  /** A method and what answers it; exactly one of the handlers is present. */
+  /** A method and its handler. Exactly one of the two handlers is non-null. */
   public record Binding<Q, R>(
       RpcMethod<Q, R> method, UnaryHandler<Q, R> unary, StreamHandler<Q, R> stream) {
     public Binding {
@@ -54,12 +56,11 @@ public final class RpcService {
     return name;
   }
 
-  /** Bindings by method name, in the order in which they were added. */
+  /** Returns the bindings by method name, in the order in which they were added. */
   public Map<String, Binding<?, ?>> bindings() {
     return bindings;
   }
 
-  /** Collects bindings. */
   public static final class Builder {
     private final String name;
     private final Map<String, Binding<?, ?>> bindings = new LinkedHashMap<>();

@@ -1,6 +1,6 @@
 package io.arrowraft.runtime.rpc;
 
-/** Kind of failure of a call, with gRPC's codes and meanings. */
+/** The status of a failed call. The codes and their meanings are gRPC's. */
 public enum RpcStatus {
   CANCELLED(1),
   UNKNOWN(2),
@@ -25,12 +25,14 @@ public enum RpcStatus {
     this.code = code;
   }
 
-  /** gRPC's number for this status. */
+  /** Returns the numeric gRPC status code. */
   public int code() {
     return code;
   }
 
-  /** The status with gRPC's number {@code code}; {@link #UNKNOWN} for a number that has none. */
+  /**
+   * Returns the status for a numeric gRPC code, or {@link #UNKNOWN} if the code is not recognized.
+   */
   public static RpcStatus ofCode(int code) {
     for (RpcStatus status : values()) {
       if (status.code == code) {

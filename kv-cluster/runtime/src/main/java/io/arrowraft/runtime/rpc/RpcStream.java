@@ -1,41 +1,42 @@
 package io.arrowraft.runtime.rpc;
 
 /**
- * The sending side of a stream, with control over what is received. Safe for use by any thread, but
- * messages sent by two threads at once arrive in no particular order.
+ * The sending side of a stream, which also controls the flow of incoming messages. Thread-safe, but
+ * messages sent concurrently by different threads arrive in unspecified order.
  *
- * @param <T> the messages sent
+ * @param <T> the type of the messages sent
  */
 public interface RpcStream<T> {
   /**
-   * Sends a message. On a stream that has ended it is dropped: the receiver has been or will be
-   * told the reason.
+   * Sends a message. If the stream has ended, the message is dropped; the reason is reported to the
+   * stream's {@link RpcReceiver}.
    */
   void send(T message);
 
   /**
-   * Whether a message sent now leaves without piling up here. {@link RpcReceiver#onReady} tells
-   * when that changes.
+   * Returns whether a message can be sent without excessive buffering. {@link RpcReceiver#onReady}
+   * is called when this becomes true again.
    */
   boolean isReady();
 
   /**
-   * Runs {@code task} soon, where the transport has one on the thread that writes this stream: who
-   * sends from there lets whatever gathers until then leave together. Tasks run in order; after the
-   * end of the stream they run all the same.
+   * Schedules {@code task} on the thread that writes this stream, if the transport has one. Sending
+   * from such a task batches the messages that have accumulated in the meantime. Tasks run in
+   * order, even after the stream has ended.
    */
   default void soon(Runnable task) {
     task.run();
   }
 
-  /** Lets the other side deliver {@code count} more messages. */
+  /** Requests {@code count} more messages from the remote side. */
   void request(int count);
 
-  /** Ends this direction after what was sent. */
+  /** Closes the sending direction after the messages already sent. */
   void complete();
 
   /**
-   * Ends the whole stream at once: a server answers with this failure, a client cancels the call.
+   * Terminates the stream immediately. On a server this sends the failure to the client; on a
+   * client it cancels the call.
    */
   void fail(RpcException failure);
 }

@@ -1,24 +1,24 @@
 /**
- * The RPC port: calls and streams between nodes as plain values, without gRPC. The gRPC adapters
- * implement it in production, the simulator implements it with delay, loss and reordering.
+ * A transport-independent interface for calls and streams between nodes. The gRPC adapters
+ * implement it in production, and the simulator implements it with delay, loss and reordering.
  *
  * <ol>
- *   <li>Every call carries its timeout as a value; a call always ends, by an answer or by an {@link
+ *   <li>Every call has an explicit timeout, and always completes with a response or an {@link
  *       io.arrowraft.runtime.rpc.RpcException}.
- *   <li>Messages are immutable. A codec turns them into bytes and back; the simulator uses it too,
- *       so what cannot cross a wire cannot cross the simulator.
+ *   <li>Messages are immutable and are serialized by a codec. The simulator uses the same codecs,
+ *       so a message that cannot be serialized fails there too.
  *   <li>A stream delivers only as many messages as its receiver has requested.
- *   <li>A node names its cluster with each call, and what nodes serve to one another alone, that is
- *       every service whose name begins with {@code arrowraft.}, takes no call that names another
- *       one or none ({@link io.arrowraft.runtime.rpc.ClusterIdentity}). Who may call it besides is
- *       listed where it is bound.
- *   <li>Each method is for callers with a certain role, or one above it ({@link
- *       io.arrowraft.runtime.security.RoleTable}).
- *   <li>What not every node knows yet is not demanded of any: the placement driver keeps the lowest
- *       version of all ({@link io.arrowraft.runtime.rpc.ProtocolVersion}), which never falls.
+ *   <li>A node sends its cluster ID with each call. Internal services, whose names begin with
+ *       {@code arrowraft.}, reject calls with a different or missing cluster ID ({@link
+ *       io.arrowraft.runtime.rpc.ClusterIdentity}). Exceptions are listed where the service is
+ *       bound.
+ *   <li>Each method requires a minimum role ({@link io.arrowraft.runtime.security.RoleTable}).
+ *   <li>A protocol feature is required only once every node supports it. The placement driver
+ *       tracks the lowest {@link io.arrowraft.runtime.rpc.ProtocolVersion} in the cluster, which
+ *       never decreases.
  * </ol>
  *
- * <p>Threading: callbacks arrive on any thread and must not block; a component hops to its own
+ * <p>Threading: callbacks may run on any thread and must not block. Components switch to their own
  * loop.
  */
 package io.arrowraft.runtime.rpc;

@@ -5,8 +5,9 @@ import java.util.Optional;
 /**
  * The authorization that a call requires: one line of {@code roles.txt}.
  *
- * @param effect required for the role client. For the role administrator, it is the permission that
- *     grants the call to clients; if it is empty, no setting does
+ * @param effect mandatory if the role is client. If the role is administrator, this is the
+ *     permission that grants the call to clients; if it is empty, the call cannot be granted to
+ *     clients
  */
 public record AccessRule(Role role, Optional<Effect> effect) {
   public AccessRule {

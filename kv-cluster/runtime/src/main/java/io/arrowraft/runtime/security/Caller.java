@@ -4,13 +4,16 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Caller, as the transport knows it.
+ * The authenticated identity and role of a caller.
  *
- * @param certificate common name of the certificate that was shown; empty: none was
+ * @param certificate the common name of the caller's certificate; empty if none was presented
  * @param permissions destructive effects that this node grants to the role client
  */
 public record Caller(String certificate, Role role, List<Effect> permissions) {
-  /** Somebody without TLS, where nobody can be told apart, or a part of the node itself. */
+  /**
+   * An unauthenticated caller with full access: any caller when TLS is disabled, or a component of
+   * the node itself.
+   */
   public static final Caller UNCHECKED = new Caller("", Role.MEMBER, List.of());
 
   public Caller {
@@ -30,7 +33,7 @@ public record Caller(String certificate, Role role, List<Effect> permissions) {
   }
 
   /**
-   * Returns the name under which this caller owns something, such as a service safe point. It is
+   * Returns the name under which this caller owns resources such as service safe points. It is
    * empty without TLS. All callers without a certificate share one identity.
    */
   public String identity() {
@@ -49,9 +52,9 @@ public record Caller(String certificate, Role role, List<Effect> permissions) {
   }
 
   /**
-   * Why this caller is refused, and what to do.
+   * Returns the error message for a caller that lacks the required role.
    *
-   * @param what the call
+   * @param what the rejected call
    */
   public String refusal(Object what, Role needed) {
     String who =

@@ -3,13 +3,15 @@ package io.arrowraft.runtime.security;
 import java.util.List;
 
 /**
- * Roles that the common names of certificates stand for.
+ * Maps the common names of certificates to roles.
  *
- * @param allowed may connect, as clients at least, beside those that have another role; empty: all
- *     that the cluster's authority has signed. TiKV's {@code security.cert-allowed-cn}
- * @param members nodes of the cluster; empty: those with the name of this node's own certificate
- * @param administrators may change how the cluster works
- * @param required whether callers without a certificate are refused; else they are clients
+ * @param allowed names that may connect as clients, in addition to members and administrators; if
+ *     empty, any certificate signed by the cluster's CA may connect. Corresponds to TiKV's {@code
+ *     security.cert-allowed-cn}
+ * @param members names of the cluster's nodes; if empty, the name in this node's own certificate
+ * @param administrators names that may perform administrative operations
+ * @param required whether callers without a certificate are rejected; otherwise they are treated as
+ *     clients
  * @param clientPermissions destructive effects that are granted to the role client
  */
 public record CertificateNames(
@@ -18,7 +20,7 @@ public record CertificateNames(
     List<String> administrators,
     boolean required,
     List<Effect> clientPermissions) {
-  /** Creates names that grant no destructive call to clients. */
+  /** Creates a mapping that grants no destructive calls to clients. */
   public CertificateNames(
       List<String> allowed, List<String> members, List<String> administrators, boolean required) {
     this(allowed, members, administrators, required, List.of());
@@ -36,16 +38,19 @@ public record CertificateNames(
     }
   }
 
-  /** Every certificate is let in, and there are nodes and clients. */
+  /**
+   * Returns a mapping that accepts every valid certificate, as a member or a client, and has no
+   * administrators.
+   */
   public static CertificateNames defaults() {
     return new CertificateNames(List.of(), List.of(), List.of(), true);
   }
 
   /**
-   * Who it is that shows a certificate.
+   * Returns the caller that a certificate identifies.
    *
-   * @param name the certificate's common name; empty: it has none, or there is none
-   * @param own that of this node's certificate
+   * @param name the certificate's common name; empty if it has none or no certificate was presented
+   * @param own the common name of this node's certificate
    */
   public Caller caller(String name, String own) {
     return new Caller(name, role(name, own), clientPermissions);

@@ -4,15 +4,21 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** The worst effect of a call that clients can use. It decides the role that the call requires. */
+/**
+ * The most severe effect that a client-accessible call can have. It determines the role that the
+ * call requires.
+ */
 public enum Effect {
   /** Changes no stored data. */
   READ(false),
-  /** Adds versions or locks, or replaces raw values, for keys that a client has named. */
+  /** Adds versions or locks, or replaces raw values, for keys that the client specifies. */
   WRITE(false),
   /** Changes where or how data is stored, but not the data. */
   ADVISE(false),
-  /** Takes timestamps or a service safe point. The handler limits it to the caller's own. */
+  /**
+   * Allocates timestamps or sets a service safe point. The handler restricts callers to their own
+   * safe points.
+   */
   RESERVE(false),
   /** Erases all versions in a key range. */
   DELETE_RANGE(true),

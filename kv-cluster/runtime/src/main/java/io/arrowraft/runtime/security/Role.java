@@ -3,20 +3,23 @@ package io.arrowraft.runtime.security;
 import java.util.Locale;
 
 /**
- * Role of a caller in the cluster. Each may do what those before it may: {@link RoleTable} says
- * which call needs which.
+ * The role of a caller. Each role includes the privileges of the roles declared before it. {@link
+ * RoleTable} defines the role that each call requires.
  */
 public enum Role {
-  /** Whose certificate is not on the list of those that may connect. */
+  /** A caller whose certificate is not on the allow list. */
   STRANGER,
-  /** Reads and writes data, and asks how the cluster is. */
+  /** May read and write data and query the cluster's status. */
   CLIENT,
-  /** Changes how the cluster works, and removes what only a backup brings back. */
+  /** May change the cluster's configuration and delete data irreversibly. */
   ADMINISTRATOR,
-  /** A store or a member of the placement driver: Raft, heartbeats and all else. */
+  /**
+   * A store or a placement driver member. May make all calls, including Raft messages and
+   * heartbeats.
+   */
   MEMBER;
 
-  /** The role with a name as the table has it. */
+  /** Parses a role name as written in {@code roles.txt}. */
   static Role parse(String name) {
     return valueOf(name.toUpperCase(Locale.ROOT));
   }

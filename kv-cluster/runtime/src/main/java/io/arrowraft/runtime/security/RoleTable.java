@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The role that each call needs, whether over gRPC or HTTP: {@code roles.txt}. What is not there is
- * served to nobody. Immutable.
+ * The role required by each gRPC and HTTP call, loaded from {@code roles.txt}. Unlisted calls are
+ * not served. Immutable.
  */
 public final class RoleTable {
   private static final String FILE = "roles.txt";
@@ -27,7 +27,9 @@ public final class RoleTable {
   private final Map<String, AccessRule> rules = new LinkedHashMap<>();
 
   /**
-   * @throws IllegalStateException if a line is malformed or gives a call too weak a role
+   * Parses the table.
+   *
+   * @throws IllegalStateException if a line is malformed or its role does not match its effect
    */
   RoleTable(List<String> lines) {
     for (String line : lines) {
@@ -58,10 +60,10 @@ public final class RoleTable {
   }
 
   /**
-   * Returns the rule for a method of a service.
+   * Returns the rule for a gRPC method.
    *
-   * @param method such as {@code tikvpb.Tikv/KvGet}
-   * @throws IllegalStateException if it has none
+   * @param method the full method name, such as {@code tikvpb.Tikv/KvGet}
+   * @throws IllegalStateException if the method has no rule
    */
   public AccessRule ofRpc(String method) {
     AccessRule rule = rules.get(method);
@@ -71,7 +73,10 @@ public final class RoleTable {
     return rule;
   }
 
-  /** All calls in the order of the file, routes as {@code GET /pd/api/v1/store/{id}}. */
+  /**
+   * Returns all rules in file order. HTTP routes have keys such as {@code GET
+   * /pd/api/v1/store/{id}}.
+   */
   public Map<String, AccessRule> all() {
     return Collections.unmodifiableMap(rules);
   }

@@ -4,16 +4,15 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 
 /**
- * Security settings of a node or a client: how it proves who it is, and whom it lets in. The files
- * are read again when they change.
+ * TLS and authorization settings of a node or a client. The files are reloaded when they change.
  *
- * @param caPath PEM file with the certificates of those who sign for this cluster; empty: no TLS.
+ * @param caPath PEM file with the cluster's CA certificates; empty disables TLS. Corresponds to
  *     TiKV's {@code security.ca-path}
- * @param certPath PEM file with the own certificate and what leads from it to the authority's;
- *     empty: a client that shows none
- * @param keyPath PEM file with the certificate's key in PKCS #8, not encrypted
- * @param names of the certificates of others; only servers look at them
- * @param insecure whether a server may listen without TLS where other machines reach it
+ * @param certPath PEM file with this process's certificate chain; empty for a client without a
+ *     certificate
+ * @param keyPath PEM file with the unencrypted PKCS #8 private key
+ * @param names maps callers' certificates to roles; used only by servers
+ * @param insecure whether a server may listen on a non-loopback address without TLS
  */
 public record SecurityOptions(
     String caPath, String certPath, String keyPath, CertificateNames names, boolean insecure) {
@@ -31,12 +30,12 @@ public record SecurityOptions(
     }
   }
 
-  /** Without TLS; servers listen on this machine alone. */
+  /** Returns options without TLS, with which servers may listen only on loopback addresses. */
   public static SecurityOptions none() {
     return of("", "", "");
   }
 
-  /** With TLS, unless {@code caPath} is empty. */
+  /** Returns options that enable TLS unless {@code caPath} is empty. */
   public static SecurityOptions of(String caPath, String certPath, String keyPath) {
     return new SecurityOptions(
         caPath, certPath, keyPath, CertificateNames.defaults(), /* insecure= */ false);
@@ -46,7 +45,7 @@ public record SecurityOptions(
     return new SecurityOptions(caPath, certPath, keyPath, others, insecure);
   }
 
-  /** The same for a server that may listen everywhere, whether it has TLS or not. */
+  /** Returns a copy that sets whether a server may listen on any address without TLS. */
   public SecurityOptions withInsecure(boolean allowed) {
     return new SecurityOptions(caPath, certPath, keyPath, names, allowed);
   }
@@ -55,15 +54,17 @@ public record SecurityOptions(
     return !caPath.isEmpty();
   }
 
-  /** What URLs of this node's address begin with. */
+  /** Returns the URL scheme of this node's endpoints. */
   public String scheme() {
     return hasTls() ? "https" : "http";
   }
 
   /**
-   * Refuses to serve whoever comes by.
+   * Checks that a server has a certificate if TLS is enabled, and otherwise that it listens on a
+   * loopback address or is explicitly marked insecure.
    *
-   * @param listening where a server is about to listen; at a name that is nobody's it cannot
+   * @param listening the address about to be bound; an unresolved address passes, because binding
+   *     it fails anyway
    */
   public void requireSafe(InetSocketAddress listening) {
     if (hasTls() && certPath.isEmpty()) {

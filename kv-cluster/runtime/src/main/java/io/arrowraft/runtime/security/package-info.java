@@ -1,21 +1,24 @@
 /**
- * Who may do what, as values: the role that a certificate's name stands for, and the role that each
- * call needs.
+ * The authorization model: maps certificate names to roles, and calls to the roles that they
+ * require.
  *
  * <pre>
- *   certificate 'spark'           CertificateNames: a client
- *   DELETE /pd/api/v1/store/4     RoleTable: for administrators
- *   refused                       "... needs the role administrator, and the certificate 'spark' has the role client"
+ * certificate 'spark'         CertificateNames: role client
+ * DELETE /pd/api/v1/store/4   RoleTable: requires role administrator
+ * rejected                    "... needs the role administrator, and the
+ *                             certificate 'spark' has the role client"
  * </pre>
  *
  * <ol>
- *   <li>Each call, over gRPC or HTTP, has its role in {@code roles.txt}; what is not there is not
- *       served.
- *   <li>A caller has a role by its certificate alone. Without TLS everybody may do everything, so
- *       servers without it listen on their own machine, unless told otherwise.
- *   <li>What a member passes on to another it has checked: the next one sees a member.
+ *   <li>{@code roles.txt} lists the required role of every gRPC and HTTP call. Unlisted calls are
+ *       not served.
+ *   <li>A caller's role is determined only by its certificate. Without TLS every caller has full
+ *       access, so by default such servers listen only on the loopback interface.
+ *   <li>A member authorizes a call before forwarding it, because the next node sees the member as
+ *       the caller.
  * </ol>
  *
- * <p>Certificates are read and checked by {@code io.arrowraft.rpc.grpc.tls}. Threading: values.
+ * <p>{@code io.arrowraft.rpc.grpc.tls} loads and verifies certificates. Threading: all types are
+ * immutable.
  */
 package io.arrowraft.runtime.security;

@@ -9,16 +9,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * The edge where a thread of the user waits for an asynchronous result. Never called from a loop.
+ * Blocks an application thread until an asynchronous result is available. Must never be called on
+ * an event loop.
  */
 public final class Blocking {
   private Blocking() {}
 
   /**
-   * Waits for {@code stage}.
+   * Waits for {@code stage} and returns its result.
    *
-   * @param onTimeout what to throw if {@code bound} passes first
-   * @throws RuntimeException the stage's own failure, with this call's stack added as suppressed
+   * @param onTimeout supplies the exception to throw if {@code bound} elapses first
+   * @throws RuntimeException the stage's failure, with the caller's stack trace added as a
+   *     suppressed exception
    */
   public static <T> T await(
       CompletionStage<T> stage, Duration bound, Supplier<? extends RuntimeException> onTimeout) {
@@ -42,7 +44,7 @@ public final class Blocking {
     }
   }
 
-  /** Marks in a stack trace which caller waited for the failed work. */
+  /** Records the stack trace of the thread that waited for the failed operation. */
   private static final class WaitedHere extends Exception {
     private static final long serialVersionUID = 1L;
 

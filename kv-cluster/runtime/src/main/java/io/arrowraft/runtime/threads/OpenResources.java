@@ -4,23 +4,23 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Resources that a process has opened, closed in the reverse order whatever fails on the way. For
- * one thread at a time.
+ * A stack of open resources that are closed in reverse order, even if some fail to close. Not
+ * thread-safe.
  */
 public final class OpenResources implements AutoCloseable {
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
-  /** Remembers {@code resource}, and returns it. */
+  /** Registers {@code resource} for closing and returns it. */
   public <T extends AutoCloseable> T add(T resource) {
     opened.push(resource);
     return resource;
   }
 
   /**
-   * Closes everything, the last added first. Idempotent.
+   * Closes all resources in reverse order of registration. Idempotent.
    *
-   * @throws IllegalStateException with the first failure as its cause and the others suppressed,
-   *     after all were tried
+   * @throws IllegalStateException after attempting to close all resources, if any failed; the first
+   *     failure is the cause and the others are suppressed
    */
   @Override
   public void close() {

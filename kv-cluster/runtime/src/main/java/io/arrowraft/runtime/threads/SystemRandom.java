@@ -5,7 +5,7 @@ import java.security.SecureRandom;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** Generators seeded by the operating system. */
+/** Creates random generators seeded by the operating system. */
 public final class SystemRandom implements RandomSource {
   private final SecureRandom seeds = new SecureRandom();
 

@@ -2,7 +2,7 @@ package io.arrowraft.runtime.threads;
 
 import io.arrowraft.runtime.TimeSource;
 
-/** The clocks of this machine. */
+/** A time source backed by the system clocks. */
 public enum SystemTime implements TimeSource {
   INSTANCE;
 

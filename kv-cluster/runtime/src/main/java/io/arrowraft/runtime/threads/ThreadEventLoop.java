@@ -11,17 +11,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * An event loop on a thread of its own: tasks from a lock-free queue, timers from a heap that the
- * thread owns.
+ * An event loop with a dedicated thread. Tasks are held in a lock-free queue, and timers in a heap
+ * that only the loop thread accesses.
  */
 final class ThreadEventLoop implements EventLoop, Runnable {
-  /** How many tasks run before timers are looked at again. */
+  /** Maximum number of tasks run between timer checks. */
   private static final int TASKS_BEFORE_TIMERS = 64;
 
-  /** A loop that sleeps no longer than this is not woken for tasks that are in no hurry. */
+  /** A loop that is parked for at most this long is not woken for lazy tasks. */
   private static final long NAP_NANOS_MAX = Duration.ofMillis(250).toNanos();
 
-  /** Fewer cancelled timers than this are left in the heap until they are due. */
+  /**
+   * Minimum number of cancelled timers that triggers a sweep. Fewer stay in the heap until they are
+   * due.
+   */
   private static final int SWEEP_MIN = 256;
 
   private final String name;
@@ -31,13 +34,13 @@ final class ThreadEventLoop implements EventLoop, Runnable {
   private final Thread thread;
   private volatile boolean sleeping;
 
-  /** Sleeping, and awake by itself before long. */
+  /** Whether the current sleep ends within {@code NAP_NANOS_MAX}. */
   private volatile boolean napping;
 
   private volatile boolean closed;
   private long timerSequence;
 
-  /** Cancelled timers that are still in the heap, or on their way there. */
+  /** The number of cancelled timers that are in the heap or queued to be added to it. */
   private final AtomicInteger cancelledTimers = new AtomicInteger();
 
   ThreadEventLoop(String name, FaultHandler faults) {
@@ -62,8 +65,8 @@ final class ThreadEventLoop implements EventLoop, Runnable {
       return;
     }
     tasks.add(task);
-    // The loop publishes "sleeping" before its last look at the queue, so either it sees this task
-    // or we see the flag.
+    // The loop sets "sleeping" before its final check of the queue, so either it sees this task or
+    // this thread sees the flag.
     if (sleeping) {
       LockSupport.unpark(thread);
     }
@@ -75,7 +78,7 @@ final class ThreadEventLoop implements EventLoop, Runnable {
       return;
     }
     tasks.add(task);
-    // Read in this order: a nap is begun before, and ended after, the sleep.
+    // Read "sleeping" first: the loop writes "napping" before it sets "sleeping".
     if (sleeping && !napping) {
       LockSupport.unpark(thread);
     }
@@ -113,7 +116,7 @@ final class ThreadEventLoop implements EventLoop, Runnable {
     LockSupport.unpark(thread);
   }
 
-  /** Waits for the thread to end; {@code false} if it did not within the bound. */
+  /** Waits for the thread to terminate. Returns {@code false} on timeout. */
   boolean awaitEnd(Duration bound) throws InterruptedException {
     if (inLoop()) {
       return true;
@@ -139,7 +142,8 @@ final class ThreadEventLoop implements EventLoop, Runnable {
   }
 
   /**
-   * Timers of calls that were answered in time would otherwise fill the heap until they are due.
+   * Removes cancelled timers. Otherwise the timeouts of completed calls would fill the heap until
+   * they are due.
    */
   private void sweepCancelledTimers() {
     int cancelled = cancelledTimers.get();
@@ -216,7 +220,10 @@ final class ThreadEventLoop implements EventLoop, Runnable {
       }
     }
 
-    /** Whether the task is to run; from now on it can no longer be cancelled. */
+    /**
+     * Marks the timer as started, after which it cannot be cancelled, and returns whether the task
+     * should run.
+     */
     private synchronized boolean begin() {
       started = true;
       return !cancelled;

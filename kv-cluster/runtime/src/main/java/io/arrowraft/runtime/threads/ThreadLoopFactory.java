@@ -10,7 +10,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loops and pools on real threads. Safe for use by any thread. */
+/** Creates event loops and worker pools backed by real threads. Thread-safe. */
 public final class ThreadLoopFactory implements LoopFactory, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ThreadLoopFactory.class);
   private static final Duration CLOSE_BOUND = Duration.ofSeconds(10);
@@ -21,8 +21,10 @@ public final class ThreadLoopFactory implements LoopFactory, AutoCloseable {
   private final List<ThreadWorkerPool> pools = new ArrayList<>();
 
   /**
-   * @param prefix put before each thread's name, such as {@code store-1}
-   * @param faults told of every exception that a task does not handle itself
+   * Creates a factory.
+   *
+   * @param prefix the prefix of each thread's name, such as {@code store-1}
+   * @param faults notified of every uncaught exception in a task
    */
   public ThreadLoopFactory(String prefix, FaultHandler faults) {
     this.prefix = prefix;
@@ -44,7 +46,7 @@ public final class ThreadLoopFactory implements LoopFactory, AutoCloseable {
     return pool;
   }
 
-  /** Ends every loop and pool; tasks that have not started are dropped. */
+  /** Stops all loops and pools. Tasks that have not started are dropped. */
   @Override
   public synchronized void close() {
     loops.forEach(ThreadEventLoop::close);

@@ -16,11 +16,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A pool of real threads. The executor is given a turn for each task; which task the turn goes to
- * is decided when it begins. Safe for use by any thread.
+ * A worker pool backed by real threads. Each submission queues one generic job (a turn) on the
+ * executor, which picks a task by priority when it starts. Thread-safe.
  */
 final class ThreadWorkerPool implements WorkerPool {
-  /** One turn in so many goes to the least urgent task that waits, so that none waits for ever. */
+  /** Every Nth turn runs the queued task with the lowest priority, to prevent starvation. */
   private static final int TURNS_PER_SHARE = 8;
 
   private final String name;
@@ -33,7 +33,9 @@ final class ThreadWorkerPool implements WorkerPool {
 
   private volatile boolean closed;
 
-  /** Counted by all threads without care: a turn more or less for a share does no harm. */
+  /**
+   * The number of turns started. Deliberately unsynchronized, because lost updates are harmless.
+   */
   private int begun;
 
   ThreadWorkerPool(String name, int threads, int queueMax, FaultHandler faults) {
@@ -88,7 +90,10 @@ final class ThreadWorkerPool implements WorkerPool {
     }
   }
 
-  /** There is one, since a task is queued before its turn is; null if the pool has closed. */
+  /**
+   * Returns the next task, or null if the pool has closed. A task is always available, because it
+   * is queued before its turn.
+   */
   private Runnable next() {
     boolean share = ++begun % TURNS_PER_SHARE == 0;
     int priorities = byPriority.size();
@@ -99,13 +104,14 @@ final class ThreadWorkerPool implements WorkerPool {
           return task;
         }
       }
-      // Another turn took what this one would have found, and left a task in a queue passed before.
+      // Another thread took the task that this scan would have found, leaving one in a queue
+      // already scanned. Retry.
       Thread.onSpinWait();
     }
     return null;
   }
 
-  /** Drops what waits, which lets go of what it holds, and interrupts what runs. */
+  /** Drops queued tasks, releasing their resources, and interrupts running tasks. */
   void close() {
     closed = true;
     turns.shutdownNow();

@@ -3,16 +3,14 @@ package io.arrowraft.server.apply;
 import io.arrowraft.proto.store.CommitMergeCommand;
 import java.util.List;
 
-/** Dependency of an entry: what must happen elsewhere on this store before it can be applied. */
+/** A condition that must be met elsewhere on this store before an entry can be applied. */
 public sealed interface ApplyDependency {
-  /**
-   * The replica here of the region that a merge takes in has to apply its log to the end, and stop.
-   */
+  /** The local replica of the merge's source region must apply the rest of its log and stop. */
   record Source(CommitMergeCommand merge) implements ApplyDependency {}
 
   /**
-   * Nobody else may make, change or remove replicas of the regions that a split creates, or their
-   * records would be written by two loops at once.
+   * The new regions of a split must be reserved, so that no other code path creates, changes or
+   * removes their replicas. Otherwise two event loops could write their records concurrently.
    */
   record Children(List<Long> regionIds) implements ApplyDependency {
     public Children {
@@ -21,8 +19,8 @@ public sealed interface ApplyDependency {
   }
 
   /**
-   * This replica lacks what the entry needs, and never gets it: nothing more is applied here, and
-   * the replica is to be replaced by one that gets its data from another.
+   * The entry needs data that this replica does not have and will never receive. The replica stops
+   * applying and must be replaced by a new one that copies its data from another replica.
    */
   record Replacement(String reason) implements ApplyDependency {}
 }

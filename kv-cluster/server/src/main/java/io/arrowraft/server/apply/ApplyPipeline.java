@@ -27,9 +27,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The half of a replica that its apply loop owns: applies what the group commits, waits where an
- * entry concerns other replicas of the store, and writes the replica's end. The region's loop hears
- * of it by immutable results alone.
+ * The part of a replica that runs on its apply loop. It applies committed entries, waits when an
+ * entry depends on other replicas on the store, and writes the tombstone when the replica is
+ * destroyed. It passes only immutable results to the region's event loop.
  */
 public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
   private static final long CATCH_UP_BYTES = 4L << 20;
@@ -40,32 +40,40 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
   private final Listener listener;
   private final ApplyQueue queue;
 
-  /** The merge whose source this replica is being brought to the end for; null if none is. */
+  /**
+   * Completes when this replica has caught up as the source of a merge; null if no catch-up has
+   * started.
+   */
   private CompletableFuture<MergeSource> catchingUp;
 
   /** Null while the replica has no data. */
   private RegionApplier applier;
 
-  /** The tombstone is written. */
+  /** Whether the tombstone has been written. */
   private boolean destroyed;
 
-  /** The parts of a store that all its pipelines share. */
+  /** Store components shared by all pipelines. */
   public record Wiring(
       ReplicaHost<?> host,
       ConsistencyListener consistency,
       SourceCatchUp sources,
       ExpectedChildren children) {}
 
-  /** Receiver of what applying did. On the region's loop. */
+  /** Receives apply results on the region's event loop. */
   public interface Listener {
     /**
-     * @param committed whose proposals wait for their outcomes; empty if they have been told
+     * Handles the result of applying a run of entries.
+     *
+     * @param committed entries whose proposals still await their outcomes; empty if the proposals
+     *     are already completed
      */
     void onApplied(ApplyResult result, List<CommittedEntry<Proposal>> committed);
   }
 
   /**
-   * @param start the replica's region, or empty while it waits for its first snapshot
+   * Creates the pipeline of a replica.
+   *
+   * @param start the replica's region, or empty if the replica is waiting for its first snapshot
    */
   public ApplyPipeline(
       Wiring store, Replica peer, Listener listener, Optional<Region> start, ApplyState applied) {
@@ -92,14 +100,14 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
   }
 
   /**
-   * The merge that the region is prepared for; whoever makes the pipeline may ask before it is
-   * used.
+   * Returns the merge that the region has prepared, if any. The thread that creates the pipeline
+   * may call this before the pipeline is in use.
    */
   public Optional<MergeState> merging() {
     return Optional.ofNullable(applier).flatMap(RegionApplier::merging);
   }
 
-  /** Any thread. */
+  /** Queues committed entries to be applied. May be called from any thread. */
   public void committed(List<CommittedEntry<Proposal>> entries) {
     meters().handedOver(entries);
     long handedOver = time().nanos();
@@ -147,12 +155,15 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
     }
   }
 
-  /** Returns how long applying has been suspended; zero if it is not. Any thread. */
+  /**
+   * Returns how long applying has been suspended, or zero if it is not. May be called from any
+   * thread.
+   */
   public Duration suspendedFor() {
     return queue.heldFor();
   }
 
-  /** Replaces the estimates by what a scan found. */
+  /** Replaces the estimated counts with the result of a scan. */
   public void correctCounts(Counts scanned) {
     applier.correctCounts(scanned);
   }
@@ -162,7 +173,7 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
     return destroyed || (applier != null && applier.isDestroyed());
   }
 
-  /** Removes the replica's data and leaves a tombstone with the epoch of {@code last}, durably. */
+  /** Durably deletes the replica's data and writes a tombstone with the epoch of {@code last}. */
   public void destroy(Region last) {
     if (applier != null) {
       applier.destroy(last);
@@ -172,13 +183,13 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
     destroyed = true;
   }
 
-  /** Another replica has written the tombstone. */
+  /** Closes the pipeline after another replica has written this replica's tombstone. */
   public void onBuried() {
     destroyed = true;
     close();
   }
 
-  /** Nothing is applied any more. On the apply loop. */
+  /** Stops applying entries. Must be called on the apply loop. */
   public void close() {
     queue.close();
   }
@@ -200,13 +211,14 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
   }
 
   /**
-   * Tells what applying did.
+   * Reports an apply result to the waiting proposals and the listener.
    *
-   * @param committed begins with the entries that were applied
+   * @param committed the committed entries, starting with the ones that were applied
    */
   private void tellApplied(ApplyResult result, List<CommittedEntry<Proposal>> committed) {
     if (result.changedDataOnly()) {
-      // Whoever reads from now on sees it, so nothing on the region's loop need come first.
+      // The writes are already visible to readers, so the proposals can complete without waiting
+      // for the region's event loop.
       peer.requests().settle(result.outcomes(), committed);
       peer.loop().executeLazily(() -> listener.onApplied(result, List.of()));
       if (peer.group().awaitsApplied()) {
@@ -229,7 +241,7 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
                 if (failure == null && !host.damaged().contains(sourceId)) {
                   queue.resume(() -> absorb(ready, rest));
                 } else {
-                  // What a damaged source holds must not become part of this region.
+                  // Data from a corrupt source must not be merged into this region.
                   replace("region " + sourceId + ", which it takes in, is no use here");
                 }
               });
@@ -243,7 +255,7 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
                       () -> split(children.regionIds(), rest, failure),
                       () -> store.children().done(children.regionIds())));
     } else if (awaited instanceof ApplyDependency.Replacement replacement) {
-      // Nothing goes on here.
+      // The queue is never resumed: this replica applies no further entries.
       replace(replacement.reason());
       if (catchingUp != null) {
         catchingUp.completeExceptionally(new IllegalStateException(replacement.reason()));
@@ -257,7 +269,7 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
 
   private void absorb(MergeSource ready, List<CommittedEntry<Proposal>> rest) {
     if (isDestroyed()) {
-      // The source has become part of a region that has left this store.
+      // The source was merged into a region that has since been removed from this store.
       store.sources().obsolete(ready.state());
       return;
     }
@@ -266,7 +278,9 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
   }
 
   /**
-   * @param failure why the children could not be reserved, or null; it restarts this replica
+   * Resumes applying at a split entry after the attempt to reserve its new regions.
+   *
+   * @param failure the reason the reservation failed, or null; a failure restarts this replica
    */
   private void split(List<Long> children, List<CommittedEntry<Proposal>> rest, Throwable failure) {
     try {
@@ -278,16 +292,19 @@ public final class ApplyPipeline implements SnapshotTraffic.Pipeline {
         apply(rest);
       }
     } finally {
-      // After the replicas that the split has made are known.
+      // Release the reservation only after the replicas created by the split are registered.
       peer.loop().execute(() -> store.children().done(children));
     }
   }
 
   /**
-   * Applies the rest of a source's log up to the entry that prepared its merge: from its own log
-   * what all replicas are known to have, then what the merge carries. The group is closed, and the
-   * log does not get what it lacks: if a crash comes before the source's end, its state is ahead of
-   * its log, as after a snapshot. Any thread.
+   * Applies the remaining log of a merge source, up to the entry that prepared the merge. Entries
+   * that all replicas are known to have are read from the local log, and the rest from the merge
+   * command. May be called from any thread.
+   *
+   * <p>The Raft group is closed, and missing entries are not appended to the log. If the store
+   * crashes before the source is destroyed, the source's state is ahead of its log, as it is after
+   * a snapshot.
    */
   public void catchUp(
       CommitMergeCommand merge, LogStore logs, CompletableFuture<MergeSource> done) {

@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 
 /**
- * The work of one replica on its apply loop, in order. It can be held up while something happens
- * elsewhere, without holding up the other replicas of the loop. Raft bounds what it hands over, so
- * what waits here is bounded too.
+ * Ordered task queue of one replica on its apply loop. The queue can be suspended without blocking
+ * the other replicas on the loop. Its size is bounded because Raft limits the entries that it hands
+ * over for applying.
  */
 final class ApplyQueue {
   private final EventLoop loop;
@@ -17,7 +17,7 @@ final class ApplyQueue {
 
   private boolean closed;
 
-  /** When the current hold began, or null. Read by any thread. */
+  /** Start time of the current suspension, or null if not suspended. Read by any thread. */
   private volatile Long heldSinceNanos;
 
   ApplyQueue(EventLoop loop, TimeSource time) {
@@ -25,13 +25,16 @@ final class ApplyQueue {
     this.time = time;
   }
 
-  /** Returns the duration of the current hold; zero if there is none. Any thread. */
+  /**
+   * Returns how long the queue has been suspended, or zero if it is not. May be called from any
+   * thread.
+   */
   Duration heldFor() {
     Long since = heldSinceNanos;
     return since == null ? Duration.ZERO : Duration.ofNanos(time.nanos() - since);
   }
 
-  /** Queues a task. Any thread. */
+  /** Queues a task. May be called from any thread. */
   void submit(Runnable task) {
     loop.execute(
         () -> {
@@ -42,24 +45,29 @@ final class ApplyQueue {
         });
   }
 
-  /** Within a task: this one comes before all that waits. */
+  /** Adds a task to the front of the queue. Must be called from a running task. */
   void next(Runnable task) {
     loop.requireInLoop();
     waiting.addFirst(task);
   }
 
-  /** Within a task: nothing else happens until {@link #resume}. */
+  /** Suspends the queue until {@link #resume} is called. Must be called from a running task. */
   void hold() {
     loop.requireInLoop();
     heldSinceNanos = time.nanos();
   }
 
-  /** Goes on after a {@link #hold}, with this task. Any thread. */
+  /**
+   * Resumes the queue after {@link #hold}, running {@code task} first. May be called from any
+   * thread.
+   */
   void resume(Runnable task) {
     resume(task, () -> {});
   }
 
-  /** The same, with what is to be done in the place of the task if nothing is done any more. */
+  /**
+   * Resumes the queue with {@code task}, or runs {@code ifClosed} instead if the queue is closed.
+   */
   void resume(Runnable task, Runnable ifClosed) {
     loop.execute(
         () -> {
@@ -73,7 +81,7 @@ final class ApplyQueue {
         });
   }
 
-  /** Drops what waits and takes nothing any more. On the loop. */
+  /** Discards queued tasks and ignores new ones. Must be called on the apply loop. */
   void close() {
     loop.requireInLoop();
     closed = true;

@@ -13,18 +13,20 @@ import java.util.Optional;
 /**
  * Result of applying a run of entries.
  *
- * @param region the region now
- * @param appliedIndex the last entry applied
- * @param outcomes one for each entry, in order
- * @param memberships changes that took effect, in order, with their indexes
+ * @param region the region after the run
+ * @param appliedIndex index of the last applied entry
+ * @param outcomes one outcome per applied entry, in order
+ * @param memberships membership changes that took effect, in order, with their indexes
  * @param children replicas that splits created on this store
- * @param removed this replica is no longer a member: its data is gone and its tombstone durable
- * @param merging the merge that the region is prepared for now
- * @param absorbed replicas whose data has become this one's; their tombstones are durable
- * @param awaited what the next entry waits for; entries from there on have no outcome yet
- * @param counts estimates of the region's data
- * @param bytesWritten put by these entries
- * @param keysWritten put or deleted by these entries
+ * @param removed whether this replica was removed from the region; if so, its data is deleted and
+ *     its tombstone is durable
+ * @param merging the merge that the region has prepared, if any
+ * @param absorbed source replicas that were merged into this one; their tombstones are durable
+ * @param awaited the dependency that blocks the next entry; that entry and later ones have no
+ *     outcome yet
+ * @param counts estimated size of the region's data
+ * @param bytesWritten bytes written by these entries
+ * @param keysWritten keys written or deleted by these entries
  */
 public record ApplyResult(
     Region region,
@@ -47,7 +49,7 @@ public record ApplyResult(
     absorbed = List.copyOf(absorbed);
   }
 
-  /** Whether every entry took effect, and changed nothing but data. */
+  /** Returns whether every entry took effect and changed only data. */
   public boolean changedDataOnly() {
     return !removed
         && outcomes.stream()

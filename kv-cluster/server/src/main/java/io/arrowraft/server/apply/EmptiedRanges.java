@@ -7,11 +7,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Ranges that a replica has deleted and that nothing was put into since. A client that has waited
- * in vain for a range to be deleted asks again, and again: to delete nothing costs nothing.
+ * Tracks key ranges that a replica has deleted and that have not been written since. A client whose
+ * range deletion times out retries it repeatedly; this class turns the retries into no-ops.
  *
- * <p>Not every range is known: a few are kept, and none across a restart. Belongs to the thread
- * that applies.
+ * <p>Only a few ranges are tracked, and they are not persisted. Confined to the apply thread.
  */
 final class EmptiedRanges {
   private static final int KEPT_MAX = 16;
@@ -24,7 +23,7 @@ final class EmptiedRanges {
 
   private final Deque<Emptied> ranges = new ArrayDeque<>();
 
-  /** Whether an operation has something to do, given that it is the next one to be applied. */
+  /** Records the next operation to be applied, and returns false if it can be skipped. */
   boolean changes(WriteBatch.Operation operation) {
     if (operation instanceof WriteBatch.Put put) {
       if (!ranges.isEmpty()) {
@@ -53,7 +52,7 @@ final class EmptiedRanges {
     return true;
   }
 
-  /** Data has come by other ways. */
+  /** Clears all ranges. Called when data arrives through a snapshot, a merge or an ingest. */
   void forget() {
     ranges.clear();
   }

@@ -16,23 +16,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Takes staged files into a region. The files' pairs cannot be in the batch of the applied index,
- * so the steps are such that a crash between any two of them is mended by applying the entry again:
+ * Ingests staged files into a region. The files' contents cannot be written in the same batch as
+ * the applied index, so the steps are ordered such that reapplying the entry recovers from a crash
+ * between any two of them:
  *
  * <table>
- *   <caption>What applying the entry again finds</caption>
- *   <tr><th>crash</th><th>found</th><th>done</th></tr>
- *   <tr><td>before the engine has taken all files in</td><td>the index before, which the engine made
- *       durable first; some of the pairs; all files and their records</td><td>all files are taken in,
- *       over what is there of them</td></tr>
- *   <tr><td>after that, before the index is durable</td><td>the same with all pairs</td><td>the
- *       same</td></tr>
- *   <tr><td>after the index, and with it the end of the records, is durable</td><td>files without
- *       records</td><td>the entry is not applied again; the files are deleted at start</td></tr>
+ * <caption>Recovery from a crash during ingestion</caption>
+ * <tr><th>Crash point</th><th>State after restart</th><th>Recovery</th></tr>
+ * <tr><td>before the engine has ingested all files</td>
+ * <td>the previous applied index, which the engine persisted first; some of the
+ * key-value pairs; all files and their records</td>
+ * <td>all files are ingested, overwriting the pairs already present</td></tr>
+ * <tr><td>after ingestion, before the applied index is durable</td>
+ * <td>as above, with all pairs</td><td>as above</td></tr>
+ * <tr><td>after the applied index and the deletion of the records are durable</td>
+ * <td>files without records</td>
+ * <td>the entry is not reapplied; the files are deleted at startup</td></tr>
  * </table>
  *
- * <p>Nothing that comes after the entry is durable before its index is, so what is applied again
- * never covers later writes.
+ * <p>No later entry becomes durable before this entry's index does, so reapplying never overwrites
+ * later writes.
  */
 final class IngestApply {
   private final Engine engine;
@@ -57,9 +60,10 @@ final class IngestApply {
   }
 
   /**
-   * Makes the files' pairs data, durably, together with everything that was written before.
+   * Durably ingests the files, which also makes all earlier writes durable.
    *
-   * @return what stands in the way: a file that is not here as the others have it
+   * @return a replacement dependency if a file is missing, unreadable or differs from the leader's;
+   *     otherwise empty
    */
   Optional<ApplyDependency> takeIn(IngestCommand command) {
     List<SortedFiles.Name> names = new ArrayList<>(command.getFilesCount());
@@ -88,12 +92,12 @@ final class IngestApply {
         new ApplyDependency.Replacement("file " + file.getName() + " to be ingested " + problem));
   }
 
-  /** Adds the end of the files' records to the batch of the applied index. */
+  /** Adds the deletion of the staged-file records to the batch that holds the applied index. */
   static void forget(WriteBatch batch, IngestCommand command) {
     command.getFilesList().forEach(file -> RegionRecords.deleteStagedFile(batch, file.getName()));
   }
 
-  /** After that batch is durable. */
+  /** Deletes the staged files. Call only after the batch passed to {@link #forget} is durable. */
   void deleteFiles(IngestCommand command) {
     command.getFilesList().forEach(file -> engine.sortedFiles().delete(file.getName()));
   }

@@ -36,7 +36,7 @@ import java.util.Optional;
 
 /** Applies the committed entries of one region replica, in order. Owned by its apply loop. */
 public final class RegionApplier {
-  /** A run of entries is cut into batches of about this many bytes. */
+  /** Approximate maximum size of a write batch. Longer runs of entries use several batches. */
   private static final long BATCH_BYTES_MAX = 4L << 20;
 
   private final Engine engine;
@@ -56,10 +56,10 @@ public final class RegionApplier {
   private Run run = new Run();
 
   /**
-   * The parts of a store that all its appliers share.
+   * Store components shared by all appliers.
    *
-   * @param safePoint what the store knows of garbage collection: raised by what is applied
-   * @param consistency told of consistency checks
+   * @param safePoint the store's GC safe point, which applied entries may advance
+   * @param consistency receives consistency check commands
    * @param faults notified of invalid entries, which no correct leader proposes
    */
   public record Wiring(
@@ -70,7 +70,7 @@ public final class RegionApplier {
       ConsistencyListener consistency,
       FaultHandler faults) {}
 
-  /** What one call gathers. */
+  /** Results accumulated during one call to {@link #apply}. */
   private static final class Run {
 
     private final List<ApplyResult.AppliedMembership> memberships = new ArrayList<>();
@@ -94,18 +94,18 @@ public final class RegionApplier {
     this.ingest = new IngestApply(engine);
   }
 
-  /** Starts over from a state that a snapshot has installed. */
+  /** Resets the applier to the state installed by a snapshot. */
   public void reset(Region region, ApplyState applied) {
     emptied.forget();
     context.reset(region, applied);
   }
 
-  /** The merge that the region is prepared for. */
+  /** Returns the merge that the region has prepared, if any. */
   public Optional<MergeState> merging() {
     return context.merging();
   }
 
-  /** Replaces the estimates by what a scan found. */
+  /** Replaces the estimated counts with the result of a scan. */
   public void correctCounts(Counts scanned) {
     context.setCounts(scanned.withGarbage(context.counts().garbage()));
   }
@@ -118,29 +118,30 @@ public final class RegionApplier {
     return context.appliedIndex();
   }
 
-  /** The replica as the source of a merge; nothing is to be applied to it any more. */
+  /** Returns this replica's state as a merge source. No entries may be applied afterwards. */
   public MergeSource asMergeSource() {
     return new MergeSource(context.state(), context.appliedIndex(), context.counts());
   }
 
-  /** What the entry that came last waits for: see {@link ApplyDependency.Source}. */
+  /** Satisfies the {@link ApplyDependency.Source} dependency of the waiting entry. */
   public void sourceIsReady(MergeSource ready) {
     merges.sourceIsReady(ready);
   }
 
-  /** What the entry that came last waits for: see {@link ApplyDependency.Children}. */
+  /** Satisfies the {@link ApplyDependency.Children} dependency of the waiting entry. */
   public void childrenAreReserved() {
     splits.childrenAreReserved();
   }
 
-  /** The entries of the source that a merge carries and that are not applied here. */
+  /** Returns the source entries carried by a merge command that this replica has not applied. */
   public List<Entry> missing(CommitMergeCommand merge) {
     return MergeApply.carried(merge, context.appliedIndex());
   }
 
   /**
-   * Applies entries that follow those of the last call. After a removal the rest is ignored. An
-   * entry that has to wait, and what follows it, is to be handed over again later.
+   * Applies entries, continuing from the previous call. Entries after this replica's removal are
+   * ignored. If an entry has an unmet dependency, the caller must resubmit it and the entries after
+   * it.
    */
   public ApplyResult apply(List<Entry> entries) {
     run = new Run();
@@ -155,7 +156,7 @@ public final class RegionApplier {
         reject(entry, invalid);
         continue;
       } catch (UnreadableEntryException unreadable) {
-        // The replica stops here. The entries before this one are applied.
+        // The replica stops at this entry. Flush the entries applied before it.
         context.flush(false);
         throw unreadable;
       }
@@ -209,7 +210,10 @@ public final class RegionApplier {
     faults.contained("entry " + entry.index() + " of region " + context.region().getId(), invalid);
   }
 
-  /** Commands that are refused do not wait. */
+  /**
+   * Returns the command's unmet dependency, if any. A command with a stale epoch is rejected
+   * without waiting.
+   */
   private Optional<ApplyDependency> awaits(RegionCommand command) {
     if (command == null || !context.hasEpoch(command.getEpoch())) {
       return Optional.empty();
@@ -263,7 +267,7 @@ public final class RegionApplier {
     applyOperations(entry, Mutations.decode(command.getData()));
   }
 
-  /** The safe point is raised before the engine can show that versions are missing. */
+  /** Applies a GC command. The safe point is raised before the deletions become visible. */
   private void applyCollect(Entry entry, RegionCommand command) {
     if (context.isMerging()
         || command.getEpoch().getVersion() != context.region().getRegionEpoch().getVersion()) {
@@ -310,7 +314,7 @@ public final class RegionApplier {
         && IngestApply.fits(command, context.region());
   }
 
-  /** The files are part of the data by now. */
+  /** Completes an ingest entry. Unless the entry is rejected, its files are already ingested. */
   private void applyIngest(Entry entry, RegionCommand command) {
     if (!ingests(command)) {
       context.refuse(entry);
@@ -352,7 +356,10 @@ public final class RegionApplier {
     }
   }
 
-  /** In the batch of the entries before, so that no crash finds the removal applied by half. */
+  /**
+   * Applies this replica's own removal. The tombstone is written in the same batch as the preceding
+   * entries, so that a crash cannot leave the removal partially applied.
+   */
   private void leave(Entry removal) {
     removed = true;
     destroyed = true;
@@ -365,9 +372,9 @@ public final class RegionApplier {
   }
 
   /**
-   * Removes the replica's data and leaves a tombstone, durably. Nothing is applied afterwards.
+   * Durably deletes the replica's data and writes a tombstone. No entries are applied afterwards.
    *
-   * @param last the newest description of the region, whose epoch the tombstone keeps
+   * @param last the latest region descriptor, whose epoch is stored in the tombstone
    */
   public void destroy(Region last) {
     if (destroyed) {
@@ -381,7 +388,10 @@ public final class RegionApplier {
     observers.publish(new RegionEvent.Destroyed(last));
   }
 
-  /** What is in the engine by then is what the log says up to this entry, and no more. */
+  /**
+   * Starts a consistency check on an engine snapshot that reflects the log up to exactly this
+   * entry.
+   */
   private void computeHash(Entry entry, boolean unhurried) {
     context.finish(entry, List.of());
     context.flush(false);

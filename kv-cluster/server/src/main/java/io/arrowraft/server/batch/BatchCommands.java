@@ -22,13 +22,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One stream of batched requests. Each request is answered on its own, as soon as it can be; what
- * is ready at one time leaves in one message. While too many requests are under way, or answers
- * pile up, no further batch is taken. A store that stops takes no more batches, answers what it has
- * taken, and then ends the stream in order: what a client has no answer to by then was not taken.
+ * Serves one stream of batched requests. Each response is sent as soon as it is ready, and
+ * responses that are ready together share a message. The stream stops reading batches while too
+ * many requests are in flight or too many responses are queued.
+ *
+ * <p>On shutdown, the stream stops reading batches, responds to all accepted requests and then
+ * closes gracefully. The client can then assume that any request without a response was not
+ * accepted.
  */
 final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
-  /** Requests under way, beyond which the stream takes no further batch. */
+  /**
+   * Limit on in-flight requests and queued responses, at which the stream stops reading batches.
+   */
   private static final int UNDER_WAY_MAX = 4096;
 
   private static final int ANSWERS_PER_MESSAGE = 256;
@@ -40,7 +45,7 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
   // Guarded by this.
   private final ArrayDeque<Answer> ready = new ArrayDeque<>();
 
-  /** Requests that have not been settled, in the order in which they came. */
+  /** In-flight requests, in arrival order. */
   private final Set<BatchedCall> underWay = new LinkedHashSet<>();
 
   private boolean sendQueued;
@@ -49,15 +54,15 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
   private boolean requestsEnded;
   private boolean stopping;
 
-  /** Some request will never be answered, though it may have had an effect. */
+  /** Whether a request that may have taken effect will never get a response. */
   private boolean lostResponses;
 
   private boolean ended;
 
-  /** Nothing leaves any more. */
+  /** Whether the call has ended, so that no more responses can be sent. */
   private boolean over;
 
-  /** Answered calls whose answers may not have left yet. */
+  /** Completed calls whose responses may still be buffered in the transport. */
   private List<BatchedCall> leaving = new ArrayList<>();
 
   private record Answer(long id, BatchCommandsResponse.Response response, BatchedCall call) {}
@@ -69,7 +74,7 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
     this.call = call;
   }
 
-  /** Serves a stream from now on. */
+  /** Starts serving a stream. */
   static BatchCommands serve(
       BatchedMethods methods, RpcStream<BatchCommandsResponse> responses, RpcCall call) {
     BatchCommands commands = new BatchCommands(methods, responses, call);
@@ -78,7 +83,7 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
     return commands;
   }
 
-  /** Ends the stream once what it has taken is answered. */
+  /** Closes the stream after responding to all accepted requests. */
   void stop() {
     synchronized (this) {
       stopping = true;
@@ -86,7 +91,7 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
     send();
   }
 
-  /** Whether nothing comes or goes on it any more. */
+  /** Returns whether the stream has stopped accepting requests and sending responses. */
   synchronized boolean hasEnded() {
     return ended;
   }
@@ -108,8 +113,8 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
     List<BatchedCall> calls = Stream.generate(() -> new BatchedCall(call)).limit(count).toList();
     synchronized (this) {
       if (ended) {
-        // Delivered while the stream was ending: the client learns from its end that it was not
-        // taken.
+        // The batch arrived while the stream was closing. The close signals to the client that the
+        // batch was not accepted.
         return;
       }
       underWay.addAll(calls);
@@ -124,7 +129,7 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
   private void serve(long id, BatchCommandsRequest.Request request, BatchedCall own) {
     FieldDescriptor kind = methods.kind(request);
     if (kind == null) {
-      // A kind of a later protocol: clients wait for an answer to each id.
+      // Unknown request type from a newer protocol version. Clients expect a response for every id.
       answered(new Answer(id, BatchCommandsResponse.Response.getDefaultInstance(), own));
     } else if (methods.isEmpty(kind)) {
       answered(
@@ -148,7 +153,7 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
     if (failure == null) {
       answered(new Answer(id, BatchedMethods.response(kind, answer), own));
     } else if (Async.cause(failure) instanceof RpcException rpc && rpc.outcomeUnknown()) {
-      // It may yet take effect, and a region error would say that it does not.
+      // The request may still take effect, but a region error would imply that it cannot.
       unanswered(own);
     } else {
       answered(new Answer(id, BatchedMethods.response(kind, failed(kind, failure)), own));
@@ -164,7 +169,10 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
     send();
   }
 
-  /** A status would end the stream for all: one request's failure goes into its own answer. */
+  /**
+   * Builds the error response for a failed request. A gRPC error status would fail the whole
+   * stream.
+   */
   private static Message failed(FieldDescriptor kind, Throwable failure) {
     Message.Builder answer = BatchedMethods.blank(kind);
     // Clients retry every region error, so a permanent failure uses the response's error field.
@@ -209,7 +217,10 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
     send();
   }
 
-  /** One thread at a time sends; what others have ready meanwhile goes with its next message. */
+  /**
+   * Sends ready responses. Only one thread sends at a time; responses that other threads queue
+   * meanwhile go into its next message.
+   */
   private void send() {
     synchronized (this) {
       if (sending) {
@@ -223,7 +234,7 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
       List<BatchedCall> left = List.of();
       synchronized (this) {
         if (!leaving.isEmpty() && responses.isReady()) {
-          // All but the last few kilobytes of what was sent have gone.
+          // The transport has flushed all but the last few kilobytes of the sent responses.
           left = leaving;
           leaving = new ArrayList<>();
         }
@@ -303,11 +314,13 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
       ready.clear();
       calls = List.copyOf(underWay);
     }
-    // Their answers go nowhere.
+    // Their responses can no longer be delivered.
     calls.forEach(BatchedCall::cancel);
   }
 
-  /** The stream has ended on this side, to the last byte: what its answers took is free. */
+  /**
+   * Releases the resources held by responses once the server side of the stream has fully closed.
+   */
   private void over() {
     List<BatchedCall> left;
     synchronized (this) {

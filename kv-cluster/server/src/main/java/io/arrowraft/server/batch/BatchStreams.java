@@ -9,13 +9,16 @@ import io.arrowraft.runtime.rpc.RpcStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The open streams of batches, which live until a side ends them. Safe for use by any thread. */
+/**
+ * Tracks the open {@code BatchCommands} streams, which last until either side closes them.
+ * Thread-safe.
+ */
 public final class BatchStreams {
   // Guarded by this.
   private final List<BatchCommands> open = new ArrayList<>();
   private boolean stopped;
 
-  /** The handler of streams whose requests go to the unary methods of a service. */
+  /** Returns a stream handler that dispatches requests to the unary methods of a service. */
   public RpcService.StreamHandler<BatchCommandsRequest, BatchCommandsResponse> over(
       RpcService unary) {
     BatchedMethods methods = new BatchedMethods(unary);
@@ -26,7 +29,7 @@ public final class BatchStreams {
       BatchedMethods methods, RpcStream<BatchCommandsResponse> responses, RpcCall call) {
     BatchCommands stream = BatchCommands.serve(methods, responses, call);
     if (!add(stream)) {
-      // In order, so that the client knows that nothing was taken.
+      // Close gracefully, which signals to the client that no request was accepted.
       stream.stop();
     }
     return stream;
@@ -34,14 +37,14 @@ public final class BatchStreams {
 
   private synchronized boolean add(BatchCommands stream) {
     if (!stopped) {
-      // Streams are few and end seldom: those of the past leave when a new one comes.
+      // Streams are few and rarely close, so closed ones are pruned only when a new one opens.
       open.removeIf(BatchCommands::hasEnded);
       open.add(stream);
     }
     return !stopped;
   }
 
-  /** No stream is begun any more, and each ends once what it has taken is answered. */
+  /** Stops accepting streams. Each open stream closes after responding to its accepted requests. */
   public void stop() {
     List<BatchCommands> ending;
     synchronized (this) {

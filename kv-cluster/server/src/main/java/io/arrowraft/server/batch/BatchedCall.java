@@ -5,8 +5,8 @@ import io.arrowraft.runtime.rpc.ForwardingCall;
 import io.arrowraft.runtime.rpc.RpcCall;
 
 /**
- * One request of a batch as a call of its own, so that what it wants to be told of is forgotten
- * with it: its stream may live for months. Safe for use by any thread.
+ * Represents one request of a batch as a separate call, so that its callbacks are released with the
+ * request instead of accumulating on a stream that may stay open for months. Thread-safe.
  */
 final class BatchedCall extends ForwardingCall {
   private final CallbackLatch cancelled = new CallbackLatch();
@@ -26,7 +26,7 @@ final class BatchedCall extends ForwardingCall {
     ended.whenOpen(action);
   }
 
-  /** Its answer has left, or goes nowhere. */
+  /** Ends the call after its response has been sent or discarded. */
   void end() {
     ended.open();
   }
@@ -36,7 +36,7 @@ final class BatchedCall extends ForwardingCall {
     return cancelled.isOpen();
   }
 
-  /** The stream has ended, and nobody waits for the answer any more. */
+  /** Cancels the call because its stream has closed. */
   void cancel() {
     cancelled.open();
   }

@@ -22,9 +22,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * The methods whose requests may come in batches: for each kind of request in the batch, the unary
- * method that takes it. Found from the descriptors, so that a kind added to the protocol needs no
- * line here. Immutable.
+ * Maps each type of batched request to the unary method that handles it. The mapping is derived
+ * from the protobuf descriptors, so new request types need no change here. Immutable.
  */
 final class BatchedMethods {
   private static final OneofDescriptor KINDS =
@@ -33,7 +32,7 @@ final class BatchedMethods {
       BatchCommandsRequest.Request.getDescriptor()
           .findFieldByNumber(BatchCommandsRequest.Request.EMPTY_FIELD_NUMBER);
 
-  /** Of each kind, the answer to which nothing is to be added: that of most writes. */
+  /** Prebuilt empty response for each request type. Most writes return an empty response. */
   private static final Map<Integer, BatchCommandsResponse.Response> BLANK_RESPONSES =
       KINDS.getFields().stream()
           .collect(
@@ -44,7 +43,9 @@ final class BatchedMethods {
       new LinkedHashMap<>();
 
   /**
-   * @param unary the service with all unary methods
+   * Builds the mapping.
+   *
+   * @param unary the service that implements all unary methods
    */
   BatchedMethods(RpcService unary) {
     Map<Descriptor, String> methods = new LinkedHashMap<>();
@@ -82,13 +83,13 @@ final class BatchedMethods {
         .getInputType();
   }
 
-  @SuppressWarnings("unchecked") // The request comes from the field whose type chose the method.
+  @SuppressWarnings("unchecked") // Safe: the method was selected by the request's type.
   private static RpcService.UnaryHandler<Message, Message> untyped(
       RpcService.UnaryHandler<?, ?> handler) {
     return (RpcService.UnaryHandler<Message, Message>) handler;
   }
 
-  /** The kind of {@code request}; null if it is none that is served. */
+  /** Returns the type of {@code request}, or null if the type is unknown. */
   FieldDescriptor kind(BatchCommandsRequest.Request request) {
     return request.getOneofFieldDescriptor(KINDS);
   }
@@ -106,7 +107,7 @@ final class BatchedMethods {
     }
   }
 
-  /** An answer in the field that belongs to the request's. */
+  /** Wraps a response in the batch field that corresponds to the request type. */
   static BatchCommandsResponse.Response response(FieldDescriptor kind, Message answer) {
     return answer == answer.getDefaultInstanceForType()
         ? BLANK_RESPONSES.get(kind.getNumber())
@@ -119,7 +120,7 @@ final class BatchedMethods {
         .build();
   }
 
-  /** An answer without content, to say in it why there is none. */
+  /** Returns a builder for an empty response of the given type, to which an error can be added. */
   static Message.Builder blank(FieldDescriptor kind) {
     return BatchCommandsResponse.Response.newBuilder().newBuilderForField(responseField(kind));
   }

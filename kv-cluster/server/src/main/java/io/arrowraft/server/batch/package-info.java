@@ -1,12 +1,13 @@
 /**
- * TiKV's {@code BatchCommands}: many requests on one stream, each handed to the unary method that
- * takes it. Start at {@code BatchStreams}.
+ * Implements TiKV's {@code BatchCommands} RPC, which multiplexes many requests on one stream. Each
+ * request is dispatched to the corresponding unary method. The entry point is {@code BatchStreams}.
  *
  * <ol>
- *   <li>Each request is answered on its own, and a stream keeps nothing of one that is answered.
- *   <li>A store that stops answers what it has taken, and then ends its streams in order.
+ *   <li>Requests complete independently, and a stream keeps no state for a completed request.
+ *   <li>On shutdown, the store responds to all accepted requests and then closes its streams
+ *       gracefully.
  * </ol>
  *
- * <p>Threading: everything here may be called from any thread.
+ * <p>Threading: all classes may be called from any thread.
  */
 package io.arrowraft.server.batch;

@@ -14,12 +14,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The keys of the commit records above a floor, in order of their commit timestamps. Of {@code
- * b@20, a@30, b@40} the keys that changed after 20 up to 40 are {@code a, b}. For one thread at a
- * time.
+ * The keys of all commit records above a floor timestamp, ordered by commit timestamp. For example,
+ * given {@code b@20, a@30, b@40}, the keys that changed in (20, 40] are {@code a, b}. Not
+ * thread-safe.
  */
 final class CommitIndex {
-  /** A node of the tree, a record, and the header of an array. */
+  /** Heap overhead per entry: a tree node, a record and an array header. */
   private static final int ENTRY_OVERHEAD_BYTES = 88;
 
   private static final byte[] FIRST = {};
@@ -41,7 +41,9 @@ final class CommitIndex {
     this.bytesMax = bytesMax;
   }
 
-  /** Notes a record of the write family; its value is fetched only if it is recent. */
+  /**
+   * Indexes a record of the write column family. Its value is read only if it is above the floor.
+   */
   void add(byte[] storedKey, Supplier<byte[]> record) {
     long commitTs = MvccKeys.timestamp(storedKey);
     if (Timestamps.isAfter(commitTs, floor)
@@ -52,7 +54,7 @@ final class CommitIndex {
     }
   }
 
-  /** Lets the oldest go until the rest fits. */
+  /** Evicts the oldest commits until the index is within its memory limit. */
   void trim() {
     while (bytes > bytesMax.getAsLong()) {
       Version oldest = versions.pollFirst();
@@ -62,7 +64,8 @@ final class CommitIndex {
   }
 
   /**
-   * The encoded keys in a range with a commit in an interval; empty if that begins below the floor.
+   * Returns the encoded keys in a range that have a commit in {@code (after, upTo]}, or empty if
+   * {@code after} is below the floor.
    */
   Optional<SortedSet<Bytes>> changed(KeyRange range, long after, long upTo) {
     if (Timestamps.isAfter(floor, after)) {

@@ -24,9 +24,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One region's {@link CommitIndex} and the change stream that feeds it. Safe for use by any thread.
- */
+/** A region's {@link CommitIndex} and the change stream that updates it. Thread-safe. */
 final class IndexedRegion {
   private static final Logger LOG = LoggerFactory.getLogger(IndexedRegion.class);
   private static final int BUFFER_BYTES_MAX = 1 << 20;
@@ -37,16 +35,17 @@ final class IndexedRegion {
   private final ChangeStream stream;
   private final long builtAt;
 
-  /** Set while the index is built, and while a task waits to feed it. */
+  /** True while the index is being built or an update task is queued. */
   private final AtomicBoolean busy = new AtomicBoolean(true);
 
   private volatile boolean usable;
 
   /**
-   * Subscribes; nothing is answered before {@link #build}.
+   * Subscribes to the region's change stream. The index is not usable until {@link #build}
+   * completes.
    *
-   * @param background runs a task later, or rejects it
-   * @param closing told when the index is of no more use
+   * @param background runs update tasks; may reject them
+   * @param closing notified when the index is closed
    */
   IndexedRegion(
       ChangeStreams streams,
@@ -62,7 +61,9 @@ final class IndexedRegion {
         streams.subscribe(from, new Subscriber("recent-changes", BUFFER_BYTES_MAX, this::wakeUp));
   }
 
-  /** Reads the view at which it has subscribed: the one scan that the index costs. */
+  /**
+   * Builds the index from the snapshot at the subscription position. This is the index's only scan.
+   */
   synchronized void build(RegionSnapshot view) {
     KeyRange range = RegionBounds.of(view.region()).range();
     IterateOptions whole =
@@ -80,7 +81,7 @@ final class IndexedRegion {
     busy.set(false);
   }
 
-  /** As {@link RecentChanges#changedKeys}. */
+  /** See {@link RecentChanges#changedKeys}. */
   Optional<SortedSet<Bytes>> changedKeys(
       RegionSnapshot view, KeyRange range, ChangeScan.Wanted wanted) {
     long applied = view.appliedIndex();
@@ -96,7 +97,7 @@ final class IndexedRegion {
     }
   }
 
-  /** Has the index fed and trimmed soon. Never waits. */
+  /** Schedules a task that updates and trims the index. Does not block. */
   void wakeUp() {
     if (busy.compareAndSet(false, true)) {
       try {
@@ -106,13 +107,13 @@ final class IndexedRegion {
               feedBetweenRequests();
             });
       } catch (RejectedExecutionException full) {
-        // The stream keeps its place until the next write or request.
+        // The stream keeps its position, so the next write or request catches up.
         busy.set(false);
       }
     }
   }
 
-  /** Never waits. Idempotent. */
+  /** Closes the index. Idempotent and non-blocking. */
   void close() {
     usable = false;
     stream.close();
@@ -123,7 +124,8 @@ final class IndexedRegion {
     try {
       feed(Long.MAX_VALUE);
     } catch (CorruptDataException unreadable) {
-      // Not the node's end: the next request meets the same records, and gives the replica up.
+      // Not fatal to the node: the next request reads the same records and reports the replica as
+      // corrupt.
       LOG.atWarn().setCause(unreadable).log("index of recent changes is dropped");
     }
   }

@@ -20,15 +20,15 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
 /**
- * A store's indexes of recent commits. A region gets one when it is asked for a second, later
- * interval, and loses it when nobody has asked for a while. Safe for use by any thread.
+ * Manages a store's indexes of recent commits. A region is indexed when it receives a second change
+ * query for a later interval, and the index is dropped after an idle period. Thread-safe.
  */
 public final class RecentChanges {
   static final Duration IDLE_MAX = Duration.ofMinutes(10);
   private static final int REGIONS_MAX = 4096;
   private static final long BYTES_MAX = 32 << 20;
 
-  /** Some 35,000 commits. To seek many more keys is no quicker than to scan a region. */
+  /** About 35,000 commits. Seeking many more keys is no faster than scanning the region. */
   private static final long REGION_BYTES_MAX = 4 << 20;
 
   private record Asked(long after, Deadline forgotten) {}
@@ -39,14 +39,19 @@ public final class RecentChanges {
   private final Counter indexed;
   private final Counter scanned;
 
-  /** By region, the longest unasked first. Guarded by this, as is the next. */
+  /**
+   * Last query per region, least recently queried first. This field and {@code indexes} are guarded
+   * by this.
+   */
   private final Map<Long, Asked> asked = new LinkedHashMap<>();
 
   private final Map<Long, IndexedRegion> indexes = new TreeMap<>();
   private volatile long shareBytes = REGION_BYTES_MAX;
 
   /**
-   * @param background feeds the indexes between requests; may reject tasks
+   * Creates an empty set of indexes.
+   *
+   * @param background updates the indexes between requests; may reject tasks
    */
   public RecentChanges(
       ChangeStreams streams, Executor background, TimeSource time, MeterRegistry meters) {
@@ -65,10 +70,11 @@ public final class RecentChanges {
   }
 
   /**
-   * Encoded keys, among which are all that have a wanted change in a view. May read the disk.
+   * Returns a superset of the encoded keys that have a requested change in a snapshot. May read
+   * from disk.
    *
-   * @param range encoded, within the view's region
-   * @return empty if they are not known: the range has to be scanned
+   * @param range an encoded key range within the snapshot's region
+   * @return the keys, or empty if no index covers the query and the range must be scanned
    */
   public Optional<SortedSet<Bytes>> changedKeys(
       RegionSnapshot view, KeyRange range, ChangeScan.Wanted wanted) {
@@ -83,7 +89,7 @@ public final class RecentChanges {
     return Optional.ofNullable(indexes.get(regionId));
   }
 
-  /** Notes a request; returns the index that it is to build, if any. */
+  /** Records a request and returns a new index for the caller to build, if one is needed. */
   private synchronized Optional<IndexedRegion> admit(StreamPosition at, long after) {
     forgetIdle();
     long regionId = at.regionId();
@@ -108,7 +114,10 @@ public final class RecentChanges {
     return Optional.of(added);
   }
 
-  /** Writes, too, make the store look for indexes that nobody wants any more. */
+  /**
+   * Schedules an index update. The task also drops idle indexes, so that they expire even if the
+   * store receives only writes.
+   */
   private void later(Runnable feed) {
     background.execute(
         () -> {
@@ -130,7 +139,10 @@ public final class RecentChanges {
     share();
   }
 
-  /** Equal shares, which change by halves, and so seldom. */
+  /**
+   * Divides the memory budget equally among the indexes. The share is rounded down to a power of
+   * two so that it rarely changes.
+   */
   private void share() {
     long before = shareBytes;
     shareBytes =

@@ -1,19 +1,19 @@
 /**
- * An index of recent commits, so that asking a region again and again what has changed costs as
- * much as has changed, and not as much as it holds.
+ * An index of recent commits, which makes the cost of repeated change queries proportional to the
+ * number of changes instead of the size of the region.
  *
  * <ol>
- *   <li>The index only names keys. Versions, values, locks and the safe point are read from the
- *       request's own view, as without it; so a key too many does no harm, and removals need not be
- *       followed.
- *   <li>It has every commit above its floor that is in any view between the one it was built from
- *       and the position of its change stream. Whoever asks for anything else scans.
- *   <li>It is dropped when data comes in that the stream does not spell out: by a merge, an import
- *       or a snapshot.
- *   <li>When its share of the memory is full the oldest commits leave, and the floor rises.
+ *   <li>The index only supplies candidate keys. Versions, values, locks and the safe point are read
+ *       from the request's snapshot, as they are without the index. Extra keys are therefore
+ *       harmless, and the index does not need to track removals.
+ *   <li>The index contains every commit above its floor timestamp, for any snapshot between the one
+ *       it was built from and the position of its change stream. All other queries scan the region.
+ *   <li>The index is dropped after a merge, an import or a Raft snapshot, because the stream does
+ *       not list the keys that these add.
+ *   <li>When the index reaches its memory limit, it evicts the oldest commits and raises the floor.
  * </ol>
  *
- * <p>Threading: all happens on the read pool, under one lock for each region that apply never
- * takes.
+ * <p>Threading: all work runs on the read pool, under a per-region lock that the apply loop never
+ * acquires.
  */
 package io.arrowraft.server.changes;

@@ -28,12 +28,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The builds of a store, a step at a time and region after region. Each step has a change stream of
- * its own: its snapshot is what is built from, and what follows that becomes the new chunk's delta.
- * First builds, folds and repairs all go this way. Owned by the background worker.
+ * Runs a store's chunk builds one step at a time, round-robin across regions. Each step opens a
+ * separate change stream: the chunk is built from the stream's initial snapshot, and later events
+ * become the chunk's delta. Initial builds, folds (rebuilds that merge the delta) and repairs all
+ * use this path. Confined to the background worker.
  */
 final class ChunkBuilds {
-  /** A chunk that was read within this time does not make room for another one. */
+  /** A chunk that was read within this period is not evicted to free space for another. */
   static final Duration IN_USE = Duration.ofMinutes(10);
 
   private static final Subscriber SUBSCRIBER =
@@ -63,7 +64,7 @@ final class ChunkBuilds {
     this.feed = new DeltaFeed(wiring.engine());
   }
 
-  /** Takes one step, and tells in which region; empty if nothing is demanded. */
+  /** Runs one build step and returns the id of its region, or empty if no build is pending. */
   OptionalLong step() {
     Optional<Job> next = nextJob();
     if (next.isEmpty()) {
@@ -122,11 +123,11 @@ final class ChunkBuilds {
     }
   }
 
-  /** False if the pass cannot go on; the next plan begins another one. */
+  /** Runs a build step. Returns false if the pass must stop; the next plan starts a new pass. */
   private boolean run(Job job, BuildStep step, StreamEvent.Snapshot view, ChangeStream since) {
     if (!hasRoomFor(step)) {
       meters.refused.increment();
-      advance(job, step.range().end()); // there may be folds behind it
+      advance(job, step.range().end()); // Later steps may be folds, which can still run.
       return true;
     }
     boolean done =
@@ -203,7 +204,7 @@ final class ChunkBuilds {
     }
   }
 
-  /** Gives a chunk the changes that its region's deltas got while it was built. */
+  /** Applies to a new chunk the changes that reached its region's deltas during the build. */
   private boolean replay(ChangeStream since, long upToEntry, Chunk chunk) {
     ChunkDirectory alone = new ChunkDirectory(config.chunkRowsMax(), dropped -> {});
     alone.put(chunk);

@@ -12,11 +12,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The checkpoints by which chunks outlive a restart. Each holds a region's manifest and a position
- * of its stream; the Raft log has the changes since, or else the chunks are dropped.
+ * Checkpoints that let chunks survive a restart. A checkpoint consists of a region's manifest and a
+ * position in its change stream. Later changes are replayed from the Raft log; if the log no longer
+ * has them, the chunks are dropped.
  */
 final class ChunkCheckpoints {
-  /** Chunks and columns that no plan has asked for in this time are not kept fresh any longer. */
+  /** Chunks and columns that no plan has used for this long are dropped. */
   static final Duration UNUSED_MAX = Duration.ofDays(2);
 
   private final FollowedRegions regions;
@@ -35,7 +36,7 @@ final class ChunkCheckpoints {
     this.time = time;
   }
 
-  /** Takes up what an earlier run has left; before anything is built. */
+  /** Restores the chunks of the previous run. Must be called before any build. */
   void recover() {
     SortedSet<Long> parts = new TreeSet<>();
     SortedSet<Long> found = new TreeSet<>();
@@ -52,7 +53,7 @@ final class ChunkCheckpoints {
     store.retain(found, parts);
   }
 
-  /** Stores what a region has now, or that it has nothing. */
+  /** Checkpoints a region's chunks, or deletes its checkpoint if it has none. */
   void save(long regionId) {
     synchronized (regions) {
       Optional<FollowedRegion> region = regions.find(regionId);
@@ -63,7 +64,7 @@ final class ChunkCheckpoints {
               .filter(found -> !found.directory.isEmpty())
               .flatMap(found -> found.stream.position());
       if (position.isPresent()) {
-        // A crash between the two leaves different indexes, and the chunks are rebuilt.
+        // A crash between these two writes leaves mismatched indexes, and the chunks are rebuilt.
         store.saveManifest(position.get(), region.get().directory.chunks());
         region.get().stream.checkpoint(new WriteBatch());
         stored.add(regionId);

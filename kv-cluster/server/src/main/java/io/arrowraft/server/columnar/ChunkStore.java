@@ -44,7 +44,7 @@ final class ChunkStore {
   /** Limits the memory that reading a corrupt manifest can take. */
   private static final int MANIFEST_BYTES_MAX = 64 << 20;
 
-  /** Of manifests and their parts. Chunks of another version are built again. */
+  /** Format version of manifests and their parts. Chunks of another version are rebuilt. */
   private static final byte FORMAT = 1;
 
   private static final int FRAME_BYTES = Integer.BYTES + 1;
@@ -53,7 +53,7 @@ final class ChunkStore {
   private final PartCache cache;
   private final ColumnarMeters meters;
 
-  /** No more than were stored. */
+  /** Parts whose files await deletion. Bounded by the number of stored parts. */
   private final Queue<Part> discarded = new ConcurrentLinkedQueue<>();
 
   /** The parts that should have a file. A slow reader may still look for a discarded one. */
@@ -118,7 +118,7 @@ final class ChunkStore {
     }
   }
 
-  /** Frees a part's memory now, and its disk with the next {@link #sweep}. */
+  /** Frees a part's memory immediately. The next {@link #sweep} deletes its file. */
   void discard(Part part) {
     live.remove(part.id());
     cache.remove(part);
@@ -131,7 +131,10 @@ final class ChunkStore {
     }
   }
 
-  /** Removes what a crash has left without a manifest. Comes before the first part is added. */
+  /**
+   * Deletes all files except the given manifests and parts, such as orphans left by a crash. Must
+   * be called before the first part is added.
+   */
   void retain(SortedSet<Long> regionIds, SortedSet<Long> partIds) {
     live.addAll(partIds);
     discarded.forEach(part -> live.remove(part.id()));
@@ -149,7 +152,10 @@ final class ChunkStore {
     }
   }
 
-  /** Stores a region's chunks as of a position. It is used only with that position's checkpoint. */
+  /**
+   * Writes the manifest of a region's chunks at a stream position. The manifest is valid only with
+   * a checkpoint at the same position.
+   */
   void saveManifest(StreamPosition at, List<Chunk> chunks) {
     byte[] body = Manifests.encode(at.index(), chunks).toByteArray();
     ByteBuffer framed =
@@ -158,7 +164,7 @@ final class ChunkStore {
     write(MANIFEST + at.regionId(), framed.array());
   }
 
-  /** The chunks that were stored with a checkpoint. */
+  /** Returns the chunks saved with a checkpoint, or empty if there is no usable manifest for it. */
   Optional<List<Chunk>> chunksAt(StreamPosition at, long now) {
     String name = MANIFEST + at.regionId();
     try {

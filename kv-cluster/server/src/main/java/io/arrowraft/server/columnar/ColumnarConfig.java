@@ -8,14 +8,16 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
 /**
- * Bounds of the columnar tier of one store. Beyond each, answers are slower and the same.
+ * Limits of a store's columnar tier. Reaching a limit slows queries down but does not change their
+ * results.
  *
- * @param chunkRowsMax most rows of a chunk
- * @param scanRowsMin rows that a plan has to read of a region for its columns to be built there
- * @param cacheBytesMax heap for columns; others are read from the disk when a plan needs them
- * @param deltaBytesMax heap for the rows that have changed since their chunks were built
- * @param diskBytesMax chunks are added while they take less than this; 0: none are built
- * @param checkpointInterval how often it is stored which rows have changed
+ * @param chunkRowsMax maximum number of rows per chunk
+ * @param scanRowsMin minimum number of rows that a plan must read from a region to trigger a build
+ *     of its columns there
+ * @param cacheBytesMax heap limit for cached columns; other columns are read from disk on demand
+ * @param deltaBytesMax heap limit for rows that have changed since their chunks were built
+ * @param diskBytesMax disk usage at which no more chunks are added; 0 disables builds
+ * @param checkpointInterval how often the set of changed rows is persisted
  */
 @RecordBuilder
 public record ColumnarConfig(
@@ -60,7 +62,10 @@ public record ColumnarConfig(
         settings.get(StorageSettings.COLUMNAR_CHECKPOINT_INTERVAL));
   }
 
-  /** A range of fewer rows is a look-up, which is not worth a chunk's columns. */
+  /**
+   * Returns the minimum number of rows for which reading a chunk's columns is worthwhile. Smaller
+   * ranges are treated as lookups.
+   */
   int rangeRowsMin() {
     return scanRowsMin / 16;
   }

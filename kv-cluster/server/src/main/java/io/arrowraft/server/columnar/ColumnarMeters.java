@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Supplier;
 
-/** The metrics of a store's columnar tier. Safe for use by any thread. */
+/** Metrics of a store's columnar tier. Thread-safe. */
 final class ColumnarMeters {
   final Counter chunkRows;
   final Counter deltaRows;

@@ -10,9 +10,7 @@ import io.arrowraft.storage.mvcc.ReadView;
 import io.arrowraft.table.ColumnSource;
 import java.util.Set;
 
-/**
- * The allow lists of plans: those that chunks may answer, and those that take rows in any order.
- */
+/** Allow lists that determine which plans may read chunks and which accept rows in any order. */
 final class ColumnarPlans {
   private static final Set<AggregateFunction> COMMUTATIVE =
       Set.of(
@@ -30,7 +28,7 @@ final class ColumnarPlans {
 
   static boolean mayUseChunks(PlanRequest request, ReadView view) {
     TableScan scan = request.plan().scan();
-    // By comparison, so that whatever else a scan may say keeps it with the rows.
+    // Compare with a plain scan, so that any other scan option falls back to reading rows.
     boolean plain = scan.equals(new TableScan(scan.tableId(), scan.columns(), false));
     return plain
         && !request.rowsOnly()

@@ -23,21 +23,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One plan's use of a region's chunks. It cuts the plan's ranges into stretches, each for a chunk
- * or for the row path, and holds one chunk at a time. A key with a lock that matters is a stretch
- * for the row path, which stops at it or reads through it. For one thread at a time.
+ * Reads a region's chunks for one plan. It divides the plan's ranges into stretches, each served by
+ * either a chunk or the row path, and holds one chunk at a time. A key with a relevant lock forms a
+ * separate stretch for the row path, which either stops at the lock or reads through it. Not
+ * thread-safe.
  */
 public final class ColumnarRead {
-  /** With more locks than these the rest of a chunk is read as rows in one go. */
+  /** After more than this many locks, the rest of a chunk is read through the row path. */
   private static final int LOCKS_PER_CHUNK_MAX = 32;
 
   /**
-   * The beginning of a range, with one source.
+   * A prefix of a range that is read from a single source.
    *
-   * @param scan stands at its start; empty if the row path reads it
+   * @param scan the chunk scan, positioned at the start of the range; empty for the row path
    */
   public record Stretch(KeyRange range, Optional<OverlayScan> scan) {
-    /** A stretch for the row path. */
+    /** Returns a stretch that is read through the row path. */
     public static Stretch ofRows(KeyRange range) {
       return new Stretch(range, Optional.empty());
     }
@@ -50,10 +51,10 @@ public final class ColumnarRead {
   private final MemoryAccount memory;
   private final MvccReader rows;
 
-  /** Read when it is first needed: a look-up never does. */
+  /** Loaded lazily, because point lookups never need it. */
   private long appliedIndex = -1;
 
-  /** The chunk that was opened last, or null. */
+  /** The most recently opened chunk, or null. */
   private Chunk opened;
 
   private Optional<OverlayScan> scan = Optional.empty();
@@ -75,7 +76,8 @@ public final class ColumnarRead {
   }
 
   /**
-   * The first stretch of a range of plain keys; the one before must have been read to its end.
+   * Returns the first stretch of a range of unencoded keys. The previous stretch must have been
+   * fully read.
    *
    * @param paged whether the scan may have to stop after any row
    */
@@ -132,7 +134,10 @@ public final class ColumnarRead {
                                 new OverlayScan(keys, columns, pinned.overlay(), store, keyOrder)));
   }
 
-  /** The cache may let go of what a slow reader still holds. */
+  /**
+   * Reserves memory for the chunk, because a slow reader may still hold parts that the cache has
+   * evicted.
+   */
   private boolean reserve(ColumnarTier.Pinned pinned) {
     long wanted = opened.keys().bytes() + pinned.columns().stream().mapToLong(Part::bytes).sum();
     boolean granted = memory.tryGrow(wanted);
@@ -158,7 +163,7 @@ public final class ColumnarRead {
   }
 
   private Stretch upToLock(KeyRange part) {
-    // Judged as a secondary, which is the stricter verdict.
+    // Check each lock as if it were a secondary lock, which is the stricter test.
     List<LockedKey> locks =
         rows.locks(
             Memcomparable.encode(part),
@@ -178,13 +183,16 @@ public final class ColumnarRead {
         .map(put -> rows.value(key, put.write()));
   }
 
-  /** How many rows of the current chunk reach a size in the row format; at least one. */
+  /**
+   * Estimates how many rows of the current chunk add up to {@code rowBytes} in the row format.
+   * Returns at least 1.
+   */
   public long rowsOf(long rowBytes) {
     long each = opened.header().rowBytes() / Math.max(1, opened.header().rows());
     return 1 + Math.max(0, rowBytes - 1) / Math.max(1, each);
   }
 
-  /** Counts a fill of the current stretch, and returns about what it takes in the row format. */
+  /** Records a fill from the current stretch and returns its approximate size in the row format. */
   public long count(OverlayScan.Fill fill) {
     int all = Math.max(1, opened.header().rows());
     chunkRows += fill.chunkRows();
@@ -193,17 +201,19 @@ public final class ColumnarRead {
     return fill.deltaBytes() + opened.header().rowBytes() * fill.chunkRows() / all;
   }
 
-  /** Rows so far from chunks and their deltas. */
+  /** Returns the number of rows read so far from chunks and their deltas. */
   public long rowsRead() {
     return chunkRows + deltaRows;
   }
 
-  /** What those take as they are held. */
+  /** Returns the in-memory size of the rows read so far from chunks and their deltas. */
   public long bytesRead() {
     return bytes;
   }
 
-  /** Whether a read of so many rows in so many ranges is a scan, for which chunks are built. */
+  /**
+   * Returns whether a read of this many rows and ranges is a scan that justifies building chunks.
+   */
   public boolean isWorthChunks(long allRows, int ranges) {
     ColumnarConfig config = tier.config();
     return config.diskBytesMax() > 0
@@ -212,10 +222,11 @@ public final class ColumnarRead {
   }
 
   /**
-   * Ends the read. If it was a scan, and not a number of look-ups, what it lacked is built.
+   * Closes the read. If it was a scan rather than a series of lookups, requests a build of any
+   * missing chunks and columns.
    *
-   * @param allRows that the plan has read, from whatever source
-   * @param ranges how many it was asked for
+   * @param allRows number of rows that the plan read from all sources
+   * @param ranges number of ranges in the request
    */
   public void close(long allRows, int ranges) {
     release();

@@ -24,16 +24,17 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * The columnar tier of one store, as plans see it. A table gets chunks by being scanned: the first
- * plan reads rows, and has its columns built in the background. Safe for use by any thread.
+ * The interface between plans and a store's columnar tier. The first scan of a table reads rows and
+ * starts a background build of its column chunks; later scans read the chunks. Thread-safe.
  */
 public final class ColumnarTier {
   /**
-   * What the tier is built from.
+   * Dependencies of the tier.
    *
-   * @param engine the store's data
-   * @param background is given one task at a time
-   * @param takesWrites false while the engine lacks space or is behind; nothing is built then
+   * @param engine the store's data engine
+   * @param background runs background work, one task at a time
+   * @param takesWrites returns false while the engine is short of space or overloaded, which pauses
+   *     builds
    */
   public record Wiring(
       Engine engine,
@@ -45,7 +46,7 @@ public final class ColumnarTier {
       BooleanSupplier takesWrites,
       MeterRegistry meters) {}
 
-  /** A chunk's columns in the order of a scan, and its delta, as they were at one moment. */
+  /** A consistent snapshot of a chunk's columns, in scan order, and its delta. */
   record Pinned(List<Part> columns, Overlay overlay) {}
 
   private final ColumnarConfig config;
@@ -55,7 +56,7 @@ public final class ColumnarTier {
   private final ColumnarWorker worker;
   private final FollowedRegions regions;
 
-  /** A tier that has no chunks and builds none before {@link #start}. */
+  /** Creates a tier. It has no chunks and builds none until {@link #start} is called. */
   public ColumnarTier(ColumnarConfig config, Wiring wiring) {
     this.config = config;
     this.time = wiring.time();
@@ -66,21 +67,21 @@ public final class ColumnarTier {
     meters.watch(regions, store);
   }
 
-  /** Takes up the stored chunks, in the background. Comes after the replicas have started. */
+  /** Loads the stored chunks in the background. Call after the replicas have started. */
   public void start() {
     worker.start();
   }
 
-  /** Ends the background work, and stores what the next start needs. May wait for the disk. */
+  /** Stops background work and writes checkpoints for the next start. May block on disk I/O. */
   public void stop() {
     worker.stop();
   }
 
   /**
-   * Begins a plan's read.
+   * Opens a read for a plan.
    *
-   * @param snapshot readable at the view's timestamp, and open until the read is closed
-   * @return empty if the plan is one for the rows alone
+   * @param snapshot must be readable at the view's timestamp and stay open until the read is closed
+   * @return the read, or empty if the plan cannot use chunks
    */
   public Optional<ColumnarRead> read(
       PlanRequest request, RegionSnapshot snapshot, ReadView view, MemoryAccount memory) {
@@ -101,14 +102,19 @@ public final class ColumnarTier {
     return meters;
   }
 
-  /** The first chunk in a range; only its header and keys may be looked at before it is pinned. */
+  /**
+   * Returns the first chunk in a range. Only its header and keys may be accessed until it is
+   * pinned.
+   */
   Optional<Chunk> firstIn(long regionId, KeyRange range) {
     synchronized (regions) {
       return regions.find(regionId).flatMap(region -> region.directory.firstIn(range));
     }
   }
 
-  /** Empty if the chunk cannot answer this read. */
+  /**
+   * Pins a chunk's columns and delta for a read. Returns empty if the chunk cannot serve the read.
+   */
   Optional<Pinned> pin(
       Chunk chunk, Region viewed, long appliedIndex, List<ScanColumn> columns, long readTs) {
     synchronized (regions) {
@@ -127,14 +133,17 @@ public final class ColumnarTier {
     }
   }
 
-  /** Drops a chunk of which a part cannot be read. */
+  /** Drops a chunk that has an unreadable part. */
   void lost(long regionId, Chunk chunk) {
     synchronized (regions) {
       regions.find(regionId).ifPresent(region -> region.directory.drop(chunk));
     }
   }
 
-  /** Notes a scan that was worth chunks, and has built what its table lacks in the region. */
+  /**
+   * Records a scan that justifies chunks, and schedules a build of the table's missing chunks and
+   * columns in the region.
+   */
   void want(Region viewed, long appliedIndex, TableScan scan, long readTs) {
     long tableId = scan.tableId();
     synchronized (regions) {

@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background work of the tier, in turns of which one runs at a time: feed the deltas, build one
- * chunk, store what is due. Without work it has neither a task nor a timer.
+ * Runs the tier's background work in sequential turns. Each turn updates the deltas, builds one
+ * chunk and writes any checkpoints that are due. An idle worker has no task or timer.
  */
 final class ColumnarWorker {
   private static final Logger LOG = LoggerFactory.getLogger(ColumnarWorker.class);
 
   /**
-   * Writes gather for so long, so that apply does not wake a thread for each. No read waits for it.
+   * Batching delay that avoids waking a thread for every applied write. Reads never wait for it.
    */
   private static final Duration GATHER = Duration.ofMillis(20);
 
@@ -38,7 +38,7 @@ final class ColumnarWorker {
   private final AtomicBoolean checkpointDue = new AtomicBoolean();
   private volatile boolean running;
 
-  // Guarded by this, which a turn holds.
+  // Guarded by this; the monitor is held for the whole turn.
   private final Set<Long> unsaved = new TreeSet<>();
   private boolean checkpointScheduled;
   private boolean recovered;
@@ -64,7 +64,7 @@ final class ColumnarWorker {
     schedule(Duration.ZERO);
   }
 
-  /** Waits for the turn that runs, and stores where all streams stand. */
+  /** Waits for the current turn to finish and checkpoints the positions of all streams. */
   void stop() {
     running = false;
     synchronized (this) {
@@ -79,7 +79,7 @@ final class ColumnarWorker {
     }
   }
 
-  /** Has a region looked at soon. Never waits. */
+  /** Schedules a region for processing. Does not block. */
   void wakeUp(long regionId) {
     woken.add(regionId);
     schedule(GATHER);
@@ -95,7 +95,7 @@ final class ColumnarWorker {
     try {
       wiring.background().execute(this::turn);
     } catch (RejectedExecutionException closed) {
-      // At most one turn waits, so the store is stopping.
+      // At most one turn is ever queued, so a rejection means that the store is stopping.
       scheduled.set(false);
     }
   }
@@ -116,7 +116,7 @@ final class ColumnarWorker {
     }
   }
 
-  /** True if there is more to do at once. */
+  /** Runs one turn. Returns true if another turn should follow immediately. */
   private boolean work() {
     if (!recovered) {
       checkpoints.recover();
@@ -156,7 +156,10 @@ final class ColumnarWorker {
     return behind;
   }
 
-  /** True if the region's stream has more. */
+  /**
+   * Updates a region's deltas and requests any needed folds. Returns true if its stream may have
+   * more events.
+   */
   private boolean tend(FollowedRegion region) {
     boolean more = regions.feed(region, Long.MAX_VALUE);
     for (Chunk chunk : region.directory.chunks()) {

@@ -16,14 +16,17 @@ import io.arrowraft.storage.mvcc.WriteType;
 import java.util.Optional;
 
 /**
- * The translation of applied writes into changes of chunks. Locks and rollbacks change no row, and
- * garbage collection removes only versions that no permitted read sees.
+ * Translates applied writes into changes to chunks. Locks and rollbacks are ignored because they
+ * change no row. GC is ignored because it removes only versions that no permitted read can see.
  */
 final class DeltaFeed {
-  /** A longer row is left where it is: to fetch it costs little beside decoding it. */
+  /**
+   * Larger rows are not copied into the delta, because fetching them is cheap compared with
+   * decoding them.
+   */
   private static final int VALUE_BYTES_MAX = 16 << 10;
 
-  /** What any mutation counts as work. */
+  /** Fixed cost of a mutation, in bytes of work. */
   private static final int MUTATION_BYTES = 64;
 
   private final EngineReader engine;
@@ -32,7 +35,7 @@ final class DeltaFeed {
     this.engine = engine;
   }
 
-  /** Takes an entry in, and returns a measure of the work in bytes. */
+  /** Applies an entry to the deltas and returns the work done, in bytes. */
   long apply(StreamEvent.Applied entry, ChunkDirectory directory) {
     long bytes = MUTATION_BYTES * (1L + entry.mutations().size());
     for (WriteBatch.Operation mutation : entry.mutations()) {
@@ -62,14 +65,14 @@ final class DeltaFeed {
     }
     Change change = changeOf(encoded, write, MvccKeys.timestamp(record.key()), index);
     directory.change(chunk.get(), key, change);
-    // A mark may stand for a value that was fetched and found too long.
+    // A mark may represent a value that was fetched but was too large to keep.
     return key.length()
         + (change.kind() == Change.Kind.MARK ? VALUE_BYTES_MAX : change.value().length());
   }
 
   private Change changeOf(byte[] encoded, Write write, long commitTs, long index) {
     if (write.gcFence().isPresent()) {
-      return Change.mark(commitTs); // rewritten in place: it need not be the newest, nor count
+      return Change.mark(commitTs); // Rewritten in place: may be old or invalid.
     }
     if (write.type() == WriteType.DELETE) {
       return Change.delete(commitTs, index);
@@ -77,7 +80,7 @@ final class DeltaFeed {
     if (write.shortValue() != null) {
       return Change.put(commitTs, index, write.shortValue());
     }
-    // It came with the prewrite, and may have been collected since.
+    // The value was written by the prewrite and may have been garbage-collected since.
     byte[] value =
         engine.get(ColumnFamily.DEFAULT, MvccKeys.withTimestamp(encoded, write.startTs()));
     return value == null || value.length > VALUE_BYTES_MAX

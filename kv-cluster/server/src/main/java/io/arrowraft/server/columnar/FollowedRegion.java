@@ -14,30 +14,36 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One replica's chunks, and the stream that keeps them fresh. Guarded by {@link FollowedRegions}.
+ * A replica's chunks and the change stream that keeps them up to date. Guarded by {@link
+ * FollowedRegions}.
  */
 final class FollowedRegion {
   final long id;
   final ChangeStream stream;
   final ChunkDirectory directory;
 
-  /** The builds that are due, by table, the oldest first. */
+  /** Pending builds by table id, oldest first. */
   final Map<Long, Demand> demands = new LinkedHashMap<>();
 
-  /** Set while its stream is polled: the two regions of a merge each ask for the other. */
+  /**
+   * True while the stream is being polled. Prevents mutual recursion between the two regions of a
+   * merge.
+   */
   boolean feeding;
 
-  /** A pass over a table's rows in the region, which builds whatever it finds lacking. */
+  /** A pass over a table's rows in the region that builds any missing chunks and columns. */
   static final class Demand {
     final long tableId;
 
     /** New chunks should serve reads from this timestamp on. */
     long readTs;
 
-    /** What the pass has before it. */
+    /** The key range that the pass has yet to process. */
     KeyRange rest;
 
-    /** Whether another pass is to follow, since something may be lacking behind this one. */
+    /**
+     * Whether another pass must follow, because the range already processed may need new builds.
+     */
     boolean again;
 
     Demand(long tableId) {
@@ -52,12 +58,18 @@ final class FollowedRegion {
     this.directory = directory;
   }
 
-  /** The last entry that the deltas have; -1 while the stream waits for a snapshot. */
+  /**
+   * Returns the index of the last entry applied to the deltas, or -1 while the stream waits for a
+   * snapshot.
+   */
   long index() {
     return stream.position().map(StreamPosition::index).orElse(-1L);
   }
 
-  /** Whether the deltas have all of a view, and the region has kept its range since. */
+  /**
+   * Returns whether the deltas have reached {@code appliedIndex} and are at the epoch version of
+   * {@code region}.
+   */
   boolean covers(Region region, long appliedIndex) {
     return stream
         .position()
@@ -73,7 +85,7 @@ final class FollowedRegion {
     demand.again = underWay;
   }
 
-  /** The first thing to be built of some rows of a table, as far as a region has them. */
+  /** Returns the next build step for the part of a table's row range that is in the region. */
   Optional<BuildStep> nextStep(long tableId, KeyRange rows, Region region) {
     return ChunkDirectory.plainPart(rows, RegionBounds.of(region).range())
         .flatMap(range -> directory.nextStep(tableId, range));

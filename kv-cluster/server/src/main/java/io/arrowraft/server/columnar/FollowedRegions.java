@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The regions of a store that have chunks or wait for some, and what the events of their streams do
- * to the chunks. Its monitor guards them all, since splits, merges and budgets reach across
+ * Tracks the regions of a store that have chunks or pending builds, and applies their stream events
+ * to the chunks. Its monitor guards all of these regions, because splits, merges and budgets span
  * regions.
  */
 final class FollowedRegions {
@@ -31,7 +31,8 @@ final class FollowedRegions {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedRegions.class);
 
   /**
-   * Of a stream, taken in at a time. A read that is further ahead of its deltas goes to the rows.
+   * Maximum amount of a stream processed at a time. A read whose snapshot is further ahead of the
+   * deltas falls back to the rows.
    */
   private static final long SLICE_BYTES = 4 << 20;
 
@@ -46,7 +47,9 @@ final class FollowedRegions {
   private long uncountedBytes;
 
   /**
-   * @param wakeUp has the background worker look at a region soon; never waits
+   * Creates an empty set of regions.
+   *
+   * @param wakeUp schedules a region for the background worker; must not block
    */
   FollowedRegions(
       ColumnarConfig config,
@@ -85,7 +88,10 @@ final class FollowedRegions {
     return regions.values().stream().mapToInt(region -> region.demands.size()).sum();
   }
 
-  /** Follows a region from a position on, without chunks, in the place of what was there. */
+  /**
+   * Starts following a region from a position, with no chunks. Replaces any existing state for the
+   * region.
+   */
   synchronized FollowedRegion follow(StreamPosition from) {
     long id = from.regionId();
     FollowedRegion region =
@@ -105,7 +111,7 @@ final class FollowedRegions {
     return region;
   }
 
-  /** Drops a region's chunks and ends its stream. Idempotent. */
+  /** Drops a region's chunks and closes its stream. Idempotent. */
   synchronized void unfollow(FollowedRegion region) {
     region.stream.close();
     region.directory.clear();
@@ -113,7 +119,10 @@ final class FollowedRegions {
     wakeUp.accept(region.id);
   }
 
-  /** Feeds the deltas up to a view of the region; false if its chunks cannot answer for that. */
+  /**
+   * Updates the deltas to a snapshot's applied index. Returns false if the chunks cannot serve that
+   * snapshot.
+   */
   synchronized boolean catchUp(FollowedRegion region, Region viewed, long appliedIndex) {
     if (region.index() < appliedIndex) {
       region.stream.reach(appliedIndex);
@@ -122,7 +131,7 @@ final class FollowedRegions {
     return follows(region) && region.covers(viewed, appliedIndex);
   }
 
-  /** Takes in a slice of a region's stream; true if it may have more. */
+  /** Processes a slice of a region's stream. Returns true if more events may be available. */
   synchronized boolean feed(FollowedRegion region, long upToEntry) {
     if (region.feeding) {
       return false;
@@ -144,7 +153,7 @@ final class FollowedRegions {
     } catch (CorruptDataException unreadable) {
       giveUp(region, unreadable);
     } catch (RuntimeException failure) {
-      unfollow(region); // its deltas lack part of an entry
+      unfollow(region); // An entry was only partly applied.
       throw failure;
     } finally {
       region.feeding = false;
@@ -153,7 +162,10 @@ final class FollowedRegions {
     return bytes >= SLICE_BYTES;
   }
 
-  /** Leaves a damaged replica to the row path, whose readers meet the damage and report it. */
+  /**
+   * Drops the chunks of a corrupt replica. Reads fall back to the row path, which detects and
+   * reports the corruption.
+   */
   synchronized void giveUp(FollowedRegion region, CorruptDataException unreadable) {
     LOG.atWarn()
         .addKeyValue("region", region.id)
@@ -162,7 +174,10 @@ final class FollowedRegions {
     unfollow(region);
   }
 
-  /** To add all deltas up takes a while, so that is done only when they may have grown notably. */
+  /**
+   * Enforces the delta memory limit. Summing all deltas is slow, so this happens only after they
+   * may have grown significantly.
+   */
   private void fed(long bytes) {
     uncountedBytes += bytes;
     if (uncountedBytes > config.deltaBytesMax() / COUNTS_PER_BUDGET) {

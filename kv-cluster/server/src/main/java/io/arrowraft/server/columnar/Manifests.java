@@ -20,7 +20,7 @@ import io.arrowraft.proto.store.StoredPart;
 import java.util.List;
 import java.util.Map;
 
-/** The stored form of a region's directory. Of a delta only the keys are kept, as marks. */
+/** Serializes a region's chunk directory. Only the keys of a delta are stored, as marks. */
 final class Manifests {
   private Manifests() {}
 
@@ -32,7 +32,9 @@ final class Manifests {
   }
 
   /**
-   * @throws PlanException if a column is of a kind that this version does not know
+   * Decodes the chunks of a manifest.
+   *
+   * @throws PlanException if a column is of a kind that this version does not support
    */
   static List<Chunk> decode(ChunkManifest manifest, long now) {
     return manifest.getChunksList().stream()

@@ -13,30 +13,33 @@ import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Hashes regions for checks that nobody waits for: one at a time, a piece at a time, no faster than
- * is configured, and not while the store has better things to do. Views of the engine are kept for
- * a bounded time, since they hold old data on disk. Owned by the control loop; pieces are read on a
- * worker.
+ * Hashes regions for background consistency checks. It processes one region at a time in small
+ * pieces, at no more than the configured rate, and pauses while the store is busy. Engine snapshots
+ * are held for a limited time because they pin old data on disk. Confined to the control loop; the
+ * pieces are read on a worker.
  */
 final class BackgroundHasher {
-  /** Regions that wait, each with a view of the engine. */
+  /** Maximum number of queued regions, each of which holds an engine snapshot. */
   private static final int WAITING_MAX = 8;
 
-  /** After which a view is let go, hashed or not. */
+  /** Maximum time to hold an engine snapshot, even if hashing has not finished. */
   static final Duration VIEW_MAX = Duration.ofMinutes(10);
 
   private static final long PIECE_BYTES_MAX = 1L << 20;
   private static final int PIECES_PER_SECOND_MIN = 8;
   private static final Duration BUSY_PAUSE = Duration.ofSeconds(1);
 
-  /** From here on the engine is behind with its compactions; writers are slowed down then too. */
+  /**
+   * Number of level-0 files that indicates a compaction backlog. Writes are also throttled at this
+   * point.
+   */
   private static final int LEVEL0_FILES_BUSY = 20;
 
   private static final int FULL_BUFFERS_BUSY = 3;
   private static final long PENDING_ENTRIES_BUSY = 4_096;
   private static final double LOG_STRAIN_BUSY = 0.5;
 
-  /** What becomes of a region's hash. Any thread. */
+  /** Receives the outcome of hashing a region. May be called from any thread. */
   interface Listener {
     void hashed(long regionId, long index, long hash);
 
@@ -56,7 +59,7 @@ final class BackgroundHasher {
   private Job current;
   private boolean closed;
 
-  /** One region. */
+  /** The hashing of one region. */
   private static final class Job {
     private final long regionId;
     private final long index;
@@ -71,7 +74,7 @@ final class BackgroundHasher {
       this.data = data;
     }
 
-    /** Whether there is more to hash. */
+    /** Hashes one piece and returns whether more data remains. */
     private synchronized boolean step(long bytesMax) {
       if (data == null) {
         return false;
@@ -106,6 +109,8 @@ final class BackgroundHasher {
   }
 
   /**
+   * Creates a hasher.
+   *
    * @param loop the control loop
    */
   BackgroundHasher(
@@ -125,7 +130,7 @@ final class BackgroundHasher {
             .register(host.environment().meters());
   }
 
-  /** Queues a region; takes over the view. Any thread. */
+  /** Queues a region and takes ownership of the snapshot. May be called from any thread. */
   void submit(long regionId, long index, EngineSnapshot data) {
     Job job = new Job(regionId, index, now(), data);
     loop.execute(
@@ -177,7 +182,7 @@ final class BackgroundHasher {
     loop.schedule(BUSY_PAUSE, () -> proceed(job));
   }
 
-  /** On a worker. */
+  /** Hashes the next piece of a region. Runs on a worker. */
   private void work(Job job) {
     long before = job.bytes();
     long begunNanos = now();
@@ -212,7 +217,7 @@ final class BackgroundHasher {
     }
   }
 
-  /** Whether the store's own work is behind. */
+  /** Returns whether the store has a backlog of foreground work. */
   private boolean isBusy() {
     EnginePressure pressure = host.engine().pressure();
     return pressure.writesStopped()
@@ -222,7 +227,7 @@ final class BackgroundHasher {
         || logs.strain() >= LOG_STRAIN_BUSY;
   }
 
-  /** Lets go of all views; what is being read is waited for, a piece of it at most. */
+  /** Releases all snapshots, after waiting for at most the piece that is being read. */
   void close() {
     loop.execute(
         () -> {

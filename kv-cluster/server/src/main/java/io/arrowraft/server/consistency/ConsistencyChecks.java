@@ -30,20 +30,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the replicas of a region: a command in the log has all of them hash what they hold at
- * one index, from a view of the engine that is taken between two batches and so overlaps no
- * snapshot that is being installed (correctness rule 25). The leader gathers the hashes; what a
- * majority holds is right. Safe for use by any thread.
+ * Compares the replicas of a region. A Raft command causes every replica to hash its data at the
+ * same index. The hash is computed from an engine snapshot taken between two batches, so it never
+ * overlaps the installation of a Raft snapshot (correctness rule 25). The leader collects the
+ * hashes and treats the majority's hash as correct. Thread-safe.
  */
 public final class ConsistencyChecks implements ConsistencyListener, BackgroundHasher.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ConsistencyChecks.class);
 
-  /** Hashes kept, of as many regions. */
+  /** Maximum number of retained hashes, one per region. */
   private static final int KEPT_MAX = 256;
 
   static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /** How often {@link #rounds} is to be run. */
+  /** Interval at which the task returned by {@link #rounds} should run. */
   public static final Duration LOOK = Duration.ofSeconds(1);
 
   private final ReplicaHost<?> host;
@@ -55,27 +55,27 @@ public final class ConsistencyChecks implements ConsistencyListener, BackgroundH
 
   private final Map<Long, Computed> computed = new LinkedHashMap<>();
 
-  /** Port through which a check asks other stores. Safe for use by any thread. */
+  /** Sends consistency check requests to other stores. Thread-safe. */
   public interface Remote {
     /**
-     * The hash that a replica has computed.
+     * Fetches the hash that a replica has computed.
      *
-     * @param index of the entry that asked for hashes
+     * @param index index of the {@code ComputeHash} entry
      */
     CompletionStage<ReplicaHash> hashAt(Peer replica, long regionId, long index);
 
-    /** Has the leader on that store compare its region's replicas now. */
+    /** Requests an immediate consistency check from the region's leader on the given store. */
     CompletionStage<Void> requestCheck(long storeId, long regionId);
   }
 
-  /** The newest hash of a region; under this object's monitor. */
+  /** The latest hash of a region. Guarded by the enclosing object's monitor. */
   private static final class Computed {
     private final long index;
     private boolean known;
     private boolean leftOut;
     private long hash;
 
-    /** What a majority has, if that was said before the hash was computed. */
+    /** The majority's hash, if it arrived before the local hash was computed. */
     private Long expected;
 
     private long expectedOf;
@@ -86,7 +86,9 @@ public final class ConsistencyChecks implements ConsistencyListener, BackgroundH
   }
 
   /**
-   * @param controlLoop where the order of background hashes is kept
+   * Creates the checker.
+   *
+   * @param controlLoop the event loop that schedules background hashing
    */
   public ConsistencyChecks(
       ReplicaHost<?> host,
@@ -105,17 +107,20 @@ public final class ConsistencyChecks implements ConsistencyListener, BackgroundH
             .register(host.environment().meters());
   }
 
-  /** Makes the task that begins the next background check if it is due; for the control loop. */
+  /**
+   * Returns a task that starts the next background check when it is due. Run it on the control
+   * loop.
+   */
   public Runnable rounds() {
     return new ConsistencyRounds(host, controlLoop, pace, this)::visit;
   }
 
-  /** Lets go of the engine. */
+  /** Releases the engine snapshots held for background hashing. */
   public void stop() {
     backgroundHashes.close();
   }
 
-  // What the log says.
+  // Handling of applied commands.
 
   @Override
   public void computeHash(long regionId, long index, boolean unhurried, EngineSnapshot data) {
@@ -217,7 +222,10 @@ public final class ConsistencyChecks implements ConsistencyListener, BackgroundH
         .report(regionId, peerId, "its hash at index " + index + " is not that of the majority");
   }
 
-  /** What a replica here has computed, if it is the one that is here. */
+  /**
+   * Returns the hash state of the local replica, or {@code UNKNOWN} if {@code peerId} is not on
+   * this store.
+   */
   public synchronized ReplicaHash hashAt(long regionId, long peerId, long index) {
     if (host.directory().find(regionId).filter(peer -> peer.peerId() == peerId).isEmpty()) {
       return ReplicaHash.of(ReplicaHash.State.UNKNOWN);
@@ -243,16 +251,16 @@ public final class ConsistencyChecks implements ConsistencyListener, BackgroundH
         : others.hashAt(peer, regionId, index);
   }
 
-  // What a leader does.
+  // Leader side.
 
-  /** Checks a region that is led here; fails with a region error if it is not. */
+  /** Checks a region whose leader is on this store. Otherwise fails with a region error. */
   private CompletableFuture<ConsistencyReport> check(Replica peer) {
     return check(peer, false, PATIENCE);
   }
 
-  /** The same for nobody in particular: replicas are hashed at the configured rate. */
+  /** Runs a background check, in which replicas are hashed at the configured rate. */
   CompletableFuture<ConsistencyReport> checkUnhurried(Replica peer, long approximateBytes) {
-    // The other stores have others' regions to hash, and pauses.
+    // Allow extra time: other stores may be hashing other regions, or may pause.
     Duration hashing = pace.timeFor(approximateBytes).multipliedBy(10);
     Duration patience = PATIENCE.plus(hashing);
     return check(
@@ -296,7 +304,7 @@ public final class ConsistencyChecks implements ConsistencyListener, BackgroundH
         Deadline.after(PATIENCE, host.environment().time()));
   }
 
-  /** Draws the consequences of what was gathered. On the region's loop. */
+  /** Acts on the result of a check. Runs on the region's event loop. */
   void conclude(Replica peer, ConsistencyReport report) {
     Long majority = ConsistencyReport.majorityOf(report.hashes());
     switch (report.verdict()) {
@@ -333,8 +341,8 @@ public final class ConsistencyChecks implements ConsistencyListener, BackgroundH
   }
 
   /**
-   * Tells all replicas what the majority has, so that the others stop, and takes them out of the
-   * region: a new replica with a new id and the majority's data takes the place of each.
+   * Proposes the majority's hash, which stops the divergent replicas, and removes them from the
+   * region. Each is replaced by a new replica with a new id and the majority's data.
    */
   private void expel(Replica peer, ConsistencyReport report, long majority) {
     CompletableFuture<EntryOutcome> told = new CompletableFuture<>();
@@ -354,7 +362,10 @@ public final class ConsistencyChecks implements ConsistencyListener, BackgroundH
     }
   }
 
-  /** If that is refused, as while another change is under way, the next check tries again. */
+  /**
+   * Proposes the removal of a corrupt replica. If the proposal is rejected, for example during
+   * another membership change, the next check retries it.
+   */
   private static void remove(Replica peer, Peer damaged) {
     if (peer.isServing() && peer.isLeader() && !peer.isMerging()) {
       peer.changePeers(
@@ -367,8 +378,8 @@ public final class ConsistencyChecks implements ConsistencyListener, BackgroundH
   }
 
   /**
-   * Has whoever leads the region of a damaged replica compare its replicas, so that this one is
-   * taken out soon. Repeated until it is.
+   * Requests a consistency check from the leader of a corrupt replica's region, so that the replica
+   * is removed promptly. Called repeatedly until it is removed.
    */
   public void askToBeReplaced(Replica damaged) {
     host.pd()

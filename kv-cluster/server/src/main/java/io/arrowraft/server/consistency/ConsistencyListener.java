@@ -2,22 +2,22 @@ package io.arrowraft.server.consistency;
 
 import io.arrowraft.storage.engine.EngineSnapshot;
 
-/** Told of the commands of a consistency check when they are applied. On the apply loop. */
+/** Receives consistency check commands as they are applied. Called on the apply loop. */
 public interface ConsistencyListener {
 
   /**
-   * The replicas hash what they hold after the entry at {@code index}.
+   * Hashes the replica's data as of the entry at {@code index}.
    *
-   * @param unhurried whether nobody waits for it
-   * @param data as of that entry; the listener closes it
+   * @param unhurried whether this is a rate-limited background check
+   * @param data engine snapshot as of that entry; the listener must close it
    */
   void computeHash(long regionId, long index, boolean unhurried, EngineSnapshot data);
 
   /**
-   * A majority of replicas has this hash.
+   * Verifies the local hash against the hash reported by a majority of replicas.
    *
-   * @param peerId the replica here
-   * @param index of the entry that asked for it
+   * @param peerId id of the local replica
+   * @param index index of the {@code ComputeHash} entry
    */
   void verifyHash(long regionId, long peerId, long index, long hash);
 }

@@ -6,11 +6,12 @@ import io.arrowraft.server.settings.StoreSettings;
 import java.time.Duration;
 
 /**
- * Pace at which a store compares the replicas of its regions by itself.
+ * Rate of a store's background consistency checks.
  *
- * @param round in which each region led here is compared once, if the rate allows; zero: never by
- *     itself
- * @param bytesPerSecond that a store hashes at most, whoever asks in the background
+ * @param round period in which each region led by this store is checked once, if the rate limit
+ *     allows; zero disables background checks
+ * @param bytesPerSecond maximum hashing rate of the store for background checks, including checks
+ *     started by other stores
  */
 public record ConsistencyPace(Duration round, long bytesPerSecond) {
 
@@ -38,7 +39,7 @@ public record ConsistencyPace(Duration round, long bytesPerSecond) {
     return !round.isZero();
   }
 
-  /** How long hashing so many bytes takes. */
+  /** Returns the time needed to hash {@code bytes} at this rate. */
   Duration timeFor(long bytes) {
     return Duration.ofNanos((long) (Math.max(0, bytes) * 1e9 / bytesPerSecond));
   }

@@ -11,21 +11,29 @@ import java.util.Optional;
 /**
  * Result of a consistency check.
  *
- * @param index at which the replicas were compared
- * @param hashes what each replica said, in the order of the region's peers
+ * @param index log index at which the replicas were compared
+ * @param hashes each replica's response, in the order of the region's peers
  */
 public record ConsistencyReport(
     long regionId, long index, Map<Peer, ReplicaHash> hashes, Verdict verdict) {
   public enum Verdict {
     /** Every replica returned a hash, and all hashes are equal. */
     CONSISTENT,
-    /** A majority of voters is equal and no hash differs, but some replica returned no hash. */
+    /**
+     * A majority of voters agree and no hash differs, but at least one replica returned no hash.
+     */
     INCOMPLETE,
-    /** A majority of voters is equal; what differs is damaged and is taken out of the region. */
+    /**
+     * A majority of voters agree. The replicas that differ are corrupt and are removed from the
+     * region.
+     */
     MINORITY_DAMAGED,
-    /** A majority is equal and the leader differs: another one leads first, then checks again. */
+    /**
+     * A majority of voters agree but the leader differs. Leadership is transferred, and the new
+     * leader repeats the check.
+     */
     LEADER_DAMAGED,
-    /** No majority is equal, or too few answered: nothing is done. */
+    /** No majority agrees, or too few replicas responded. No action is taken. */
     UNDECIDED
   }
 
@@ -40,8 +48,9 @@ public record ConsistencyReport(
   }
 
   /**
-   * The hash of more than half of all voters, if there is one. Learners are only judged by it: one
-   * that is still being filled, as in place of a damaged replica, has nothing to say yet.
+   * Returns the hash reported by a majority of all voters, or null if there is none. Learners are
+   * checked against this hash but do not count towards it, because a learner that is still catching
+   * up, such as the replacement for a corrupt replica, has no hash yet.
    */
   static Long majorityOf(Map<Peer, ReplicaHash> hashes) {
     List<ReplicaHash> voters =
@@ -58,7 +67,7 @@ public record ConsistencyReport(
     return null;
   }
 
-  /** A voter that has what the majority has, and so may lead. */
+  /** Returns a voter that has the majority's hash and can therefore become leader. */
   static Optional<Peer> heir(Map<Peer, ReplicaHash> hashes, long majority) {
     return hashes.entrySet().stream()
         .filter(each -> PeerChanges.isVoter(each.getKey()))
@@ -67,7 +76,10 @@ public record ConsistencyReport(
         .findFirst();
   }
 
-  /** Whether two replicas have said different things, or one that it is damaged. */
+  /**
+   * Returns whether the replicas disagree: two hashes differ, or one replica reported a hash and
+   * another reported corruption.
+   */
   static boolean isDisputed(Map<Peer, ReplicaHash> hashes) {
     return hashes.values().stream()
             .filter(
@@ -79,7 +91,7 @@ public record ConsistencyReport(
         > 1;
   }
 
-  /** The replicas that say otherwise than the majority, or that they are damaged. */
+  /** Returns the replicas that differ from the majority or reported that they are corrupt. */
   static List<Peer> damaged(Map<Peer, ReplicaHash> hashes, long majority) {
     return hashes.entrySet().stream()
         .filter(

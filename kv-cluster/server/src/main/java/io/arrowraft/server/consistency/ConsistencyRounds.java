@@ -15,14 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the regions that are led here compared, one at a time, the one first whose turn is the
- * longest ago. The pause after each is what its replicas cost: as all stores do the same, each
- * hashes about as many bytes for the others as others do for it. Owned by the control loop.
+ * Schedules background checks of the regions led by this store, one at a time, least recently
+ * checked first. The pause after each check covers the cost of hashing all of the region's
+ * replicas. Because every store does the same, each store hashes about as many bytes for other
+ * stores as they hash for it. Confined to the control loop.
  */
 final class ConsistencyRounds {
   private static final Logger LOG = LoggerFactory.getLogger(ConsistencyRounds.class);
 
-  /** A store that starts has better things to do. */
+  /** Maximum delay before the first check, which avoids adding load during startup. */
   private static final Duration START_PAUSE = Duration.ofMinutes(5);
 
   private final ReplicaHost<?> host;
@@ -31,19 +32,23 @@ final class ConsistencyRounds {
   private final ConsistencyPace pace;
   private final Counter compared;
 
-  /** Of regions led here; read by the gauge from any thread. */
+  /** Check times of the regions led by this store. The gauge reads this from any thread. */
   private final Map<Long, Looked> looked = new ConcurrentHashMap<>();
 
   private boolean underWay;
   private long dueNanos;
 
   /**
-   * @param turnNanos when the region had its turn, or was first seen
-   * @param comparedNanos when its replicas were compared, or it was first seen
+   * Check times of a region. Both start at the time when the region was first seen.
+   *
+   * @param turnNanos when the last check started
+   * @param comparedNanos when the replicas were last successfully compared
    */
   private record Looked(long turnNanos, long comparedNanos) {}
 
   /**
+   * Creates the scheduler.
+   *
    * @param loop the control loop
    */
   ConsistencyRounds(
@@ -72,7 +77,7 @@ final class ConsistencyRounds {
     return oldest / (double) TimeUnit.SECONDS.toNanos(1);
   }
 
-  /** Begins the next check if it is due. */
+  /** Starts the next check if it is due. */
   void visit() {
     long now = now();
     if (underWay || now - dueNanos < 0) {

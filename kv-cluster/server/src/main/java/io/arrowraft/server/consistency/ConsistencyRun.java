@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Gathers the hashes of one region's replicas. Owned by the region's loop. */
+/** Collects the hashes of a region's replicas. Confined to the region's event loop. */
 final class ConsistencyRun {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -41,7 +41,7 @@ final class ConsistencyRun {
     this.deadline = Deadline.after(patience, host.environment().time());
   }
 
-  /** Any thread. */
+  /** Starts collecting hashes. May be called from any thread. */
   void start() {
     peer.loop()
         .execute(

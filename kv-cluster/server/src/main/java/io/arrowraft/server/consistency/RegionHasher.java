@@ -17,8 +17,8 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * Digests a region's data (FNV-1a, 64 bits, over lengths and bytes), to compare replicas; at once
- * or piece by piece.
+ * Hashes a region's data so that replicas can be compared, either in one call or incrementally.
+ * Uses 64-bit FNV-1a over the lengths and bytes of keys and values.
  */
 public final class RegionHasher implements AutoCloseable {
   private static final long OFFSET_BASIS = 0xcbf29ce484222325L;
@@ -40,9 +40,10 @@ public final class RegionHasher implements AutoCloseable {
   }
 
   /**
-   * Hashes a region as it is now.
+   * Hashes the current data of a region.
    *
-   * @throws io.arrowraft.server.region.RegionErrorException if it is not here with its data
+   * @throws io.arrowraft.server.region.RegionErrorException if the store has no replica of the
+   *     region with data
    */
   public static RegionHash hash(Engine engine, long regionId) {
     try (EngineSnapshot data = engine.snapshot()) {
@@ -51,9 +52,10 @@ public final class RegionHasher implements AutoCloseable {
   }
 
   /**
-   * Hashes a region as it is in a view.
+   * Hashes a region's data in an engine snapshot.
    *
-   * @throws io.arrowraft.server.region.RegionErrorException if it is not there with its data
+   * @throws io.arrowraft.server.region.RegionErrorException if the snapshot has no replica of the
+   *     region with data
    */
   public static RegionHash hash(EngineSnapshot data, long regionId) {
     try (RegionHasher hasher = open(data, regionId)) {
@@ -65,9 +67,10 @@ public final class RegionHasher implements AutoCloseable {
   }
 
   /**
-   * Begins to hash a region as it is in a view, which outlives the hasher.
+   * Starts hashing a region in an engine snapshot, which must outlive the hasher.
    *
-   * @throws io.arrowraft.server.region.RegionErrorException if it is not there with its data
+   * @throws io.arrowraft.server.region.RegionErrorException if the snapshot has no replica of the
+   *     region with data
    */
   public static RegionHasher open(EngineSnapshot data, long regionId) {
     Optional<RegionState> state = RegionRecords.regionState(data, regionId);
@@ -79,10 +82,10 @@ public final class RegionHasher implements AutoCloseable {
   }
 
   /**
-   * Hashes a piece.
+   * Hashes the next piece of the region.
    *
-   * @param bytesMax after which it ends, with the pair that passes them
-   * @return whether there is more
+   * @param bytesMax size of the piece; hashing stops after the key-value pair that reaches it
+   * @return whether more data may remain
    */
   public boolean step(long bytesMax) {
     long begun = bytes;
@@ -109,24 +112,25 @@ public final class RegionHasher implements AutoCloseable {
         IterateOptions.range(region.getStartKey().toByteArray(), region.getEndKey().toByteArray())
             .withoutFillingCache();
     pairs = data.iterator(family, range);
-    // Stores of an earlier release have no further families; while those are empty, all agree.
+    // Earlier releases lack the column families after RAW. Skip these while they are empty, so that
+    // hashes match across releases.
     if (pairs.seekToFirst() || family.ordinal() <= ColumnFamily.RAW.ordinal()) {
       addInt(family.ordinal());
     }
     return true;
   }
 
-  /** Keys and values hashed so far. */
+  /** Returns the number of key and value bytes hashed so far. */
   public long bytes() {
     return bytes;
   }
 
-  /** Once nothing is left. */
+  /** Returns the hash. Call after {@link #step} has returned false. */
   public RegionHash result() {
     return new RegionHash(region, appliedIndex, hash, keys);
   }
 
-  /** Lets go of the place in the view; idempotent. */
+  /** Closes the iterator over the snapshot. Idempotent. */
   @Override
   public void close() {
     if (pairs != null) {

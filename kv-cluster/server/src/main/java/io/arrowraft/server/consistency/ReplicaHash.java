@@ -3,18 +3,18 @@ package io.arrowraft.server.consistency;
 import java.util.Objects;
 
 /**
- * Answer of a replica about its hash at one index.
+ * A replica's response to a request for its hash at a log index.
  *
- * @param hash of its data; meaningless unless {@code state} is {@link State#KNOWN}
+ * @param hash hash of the replica's data; valid only if {@code state} is {@link State#KNOWN}
  */
 public record ReplicaHash(State state, long hash) {
   public enum State {
     KNOWN,
-    /** Not applied that far, or not computed yet. */
+    /** The replica has not yet applied the entry or finished computing the hash. */
     PENDING,
-    /** The replica cannot be trusted, and does not serve. */
+    /** The replica is corrupt and does not serve requests. */
     DAMAGED,
-    /** There is no such replica, or it has got past that index without a hash. */
+    /** The replica does not exist, or it passed the index without producing a hash. */
     UNKNOWN
   }
 

@@ -1,32 +1,36 @@
 /**
- * Consistency checks: whether the replicas of a region hold the same data. {@code
- * ConsistencyChecks} proposes {@code ComputeHash} and is told when it is applied; {@code
- * RegionHasher} hashes; {@code ConsistencyRun} gathers the hashes on the leader; {@code
- * ConsistencyRounds} and {@code BackgroundHasher} do so for every region in turn, at a {@code
- * ConsistencyPace}.
+ * Consistency checks, which verify that the replicas of a region hold the same data. {@code
+ * ConsistencyChecks} proposes {@code ComputeHash} and is notified when it is applied, {@code
+ * RegionHasher} computes the hash, and {@code ConsistencyRun} collects the hashes on the leader.
+ * {@code ConsistencyRounds} and {@code BackgroundHasher} check every region in turn, at the rate
+ * set by {@code ConsistencyPace}.
  *
  * <ol>
- *   <li>All replicas hash at one index, from a view of the engine that is taken between two batches
- *       (correctness rule 25). Applying does not wait for the hash.
- *   <li>What more than half of the voters hold is right. Without such a majority nothing is done.
- *   <li>A replica that differs learns so from {@code VerifyHash}, is marked as damaged, and is
- *       taken out of its region. A leader that differs hands its leadership over first.
+ *   <li>All replicas compute the hash at the same index, from an engine snapshot taken between two
+ *       batches (correctness rule 25). The apply loop does not wait for the hash.
+ *   <li>The hash reported by a majority of voters is considered correct. Without a majority, no
+ *       action is taken.
+ *   <li>A divergent replica detects the mismatch when it applies {@code VerifyHash}. It is marked
+ *       corrupt and removed from its region. A divergent leader transfers leadership first.
  * </ol>
  *
- * <p>Crash table. Hashes are kept in memory alone; only the mark of damage is durable.
+ * <p>Hashes are kept only in memory; only the corruption marker is durable.
  *
  * <table>
- *   <caption>What startup finds and does</caption>
- *   <tr><th>crash</th><th>found</th><th>done</th></tr>
- *   <tr><td>before the index of {@code ComputeHash} is durable</td><td>the entry in the log</td>
- *       <td>it is applied again, and the region hashed again</td></tr>
- *   <tr><td>after that, before a mark</td><td>nothing of the check</td><td>the replica has no hash
- *       and ignores {@code VerifyHash}; the next check compares it</td></tr>
- *   <tr><td>after the mark (synced)</td><td>the mark</td><td>the replica stays stopped, and asks its
- *       leader for checks until it is taken out</td></tr>
+ * <caption>Recovery from a crash during a consistency check</caption>
+ * <tr><th>Crash point</th><th>State after restart</th><th>Recovery</th></tr>
+ * <tr><td>before the applied index of {@code ComputeHash} is durable</td>
+ * <td>the entry is in the log</td>
+ * <td>the entry is reapplied and the hash is recomputed</td></tr>
+ * <tr><td>after that, before a marker is written</td><td>no state from the check</td>
+ * <td>the replica has no hash and ignores {@code VerifyHash}; the next check covers
+ * it</td></tr>
+ * <tr><td>after the marker is synced</td><td>the marker</td>
+ * <td>the replica stays stopped and requests checks from its leader until it is
+ * removed</td></tr>
  * </table>
  *
- * <p>Threading: commands arrive on apply loops, hashes are computed on workers and gathered on the
- * region's loop; rounds belong to the control loop.
+ * <p>Threading: commands arrive on apply loops. Hashes are computed on workers and collected on the
+ * region's event loop. Rounds run on the control loop.
  */
 package io.arrowraft.server.consistency;

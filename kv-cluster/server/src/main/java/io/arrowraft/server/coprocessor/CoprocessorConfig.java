@@ -7,17 +7,19 @@ import io.arrowraft.server.settings.ThreadSettings;
 import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
- * Bounds of the coprocessor of one store.
+ * Limits of a store's coprocessor.
  *
- * @param threads workers that execute plans
- * @param requestsMax plans that may be open at once; more are refused as "server is busy"
- * @param requestMemoryBytesMax most groups and rows that one plan gathers, in bytes: an aggregation
- *     or a top-n sends what it has and goes on, any other plan is refused. All plans together draw
- *     on {@link io.arrowraft.server.flow.MemoryLedger}
- * @param batchBytesMax most bytes of one batch, but for a single longer row
- * @param segmentBytesMax bytes, scanned or sent, after which a plan that yields rows says how far
- *     it came
- * @param scanBytesPerFill most bytes of keys and values decoded at a time
+ * @param threads number of workers that execute plans
+ * @param requestsMax maximum number of concurrent plans; further plans are rejected with "server is
+ *     busy"
+ * @param requestMemoryBytesMax maximum bytes of groups and rows that one plan may buffer. At the
+ *     limit, an aggregation or top-n flushes its partial result and continues; any other plan is
+ *     rejected. Total memory across plans is limited by {@link
+ *     io.arrowraft.server.flow.MemoryLedger}
+ * @param batchBytesMax maximum size of a batch, unless it consists of a single larger row
+ * @param segmentBytesMax bytes scanned or sent after which a plan that returns rows reports its
+ *     progress
+ * @param scanBytesPerFill maximum bytes of keys and values decoded at a time
  */
 @RecordBuilder
 public record CoprocessorConfig(

@@ -8,19 +8,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Counters of what the coprocessor of one store has done since its start. Counted once per plan,
- * when it ends, whatever its end. Safe for use by any thread.
+ * Cumulative counters of a store's coprocessor since startup. They are updated once per plan, when
+ * it finishes, whether or not it succeeded. Thread-safe.
  */
 public final class CoprocessorCounters {
 
   /**
-   * The counts at one moment.
+   * A snapshot of the counters.
    *
-   * @param requests plans that began to execute
-   * @param rowsScanned rows that their scans yielded
-   * @param rowsReturned rows that were sent to clients
-   * @param batchesReturned record batches that were sent to clients
-   * @param bytesReturned bytes of those batches
+   * @param requests plans that started executing
+   * @param rowsScanned rows produced by their scans
+   * @param rowsReturned rows sent to clients
+   * @param batchesReturned record batches sent to clients
+   * @param bytesReturned total size of the batches sent
    * @param aggregationPlans plans with an aggregation
    * @param selectionPlans plans with a filter
    */
@@ -45,7 +45,7 @@ public final class CoprocessorCounters {
           selectionPlans + other.selectionPlans);
     }
 
-    /** What was counted after {@code earlier}. */
+    /** Returns the increase of each counter since {@code earlier}. */
     public Values minus(Values earlier) {
       return new Values(
           requests - earlier.requests,
@@ -104,7 +104,7 @@ public final class CoprocessorCounters {
     return Counter.builder("arrowraft_coprocessor_" + noun + "_total").register(meters);
   }
 
-  /** The counts now. */
+  /** Returns the current values. */
   public synchronized Values values() {
     return values;
   }

@@ -51,18 +51,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes plans next to the data. The package page describes what goes over the wire. Safe for use
- * by any thread.
+ * Executes coprocessor plans on the store. The package documentation describes the wire protocol.
+ * Thread-safe.
  */
 public final class CoprocessorEndpoint implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CoprocessorEndpoint.class);
 
-  /** Kinds of request that belong to TiDB's own plans. */
+  /** Range of the request types used by TiDB's plans. */
   private static final int TIDB_FIRST = 103;
 
   private static final int TIDB_LAST = 105;
 
-  /** What the endpoint is built from. */
+  /** Dependencies of the endpoint. */
   public record Wiring(
       RegionStore regions,
       WorkerPool workers,
@@ -76,7 +76,8 @@ public final class CoprocessorEndpoint implements AutoCloseable {
   /**
    * A request to execute.
    *
-   * @param refusal makes the response for a failure, or throws the status that ends the call
+   * @param refusal converts a failure to an error response, or throws the status that closes the
+   *     call
    */
   public record Work(
       RegionContext region, Request request, RpcCall call, Function<Throwable, Response> refusal) {
@@ -88,9 +89,9 @@ public final class CoprocessorEndpoint implements AutoCloseable {
     }
   }
 
-  /** A plan whose responses stream. */
+  /** Handle for a plan with a streaming response. */
   public interface Stream {
-    /** A stream that has ended already. */
+    /** A stream that is already closed. */
     Stream ENDED =
         new Stream() {
           @Override
@@ -100,13 +101,13 @@ public final class CoprocessorEndpoint implements AutoCloseable {
           public void cancel(RpcException reason) {}
         };
 
-    /** The receiver can take more. */
+    /** Signals that the receiver can accept more responses. */
     void onReady();
 
     void cancel(RpcException reason);
   }
 
-  /** A request that has been understood. */
+  /** A parsed and validated request. */
   private record Job(
       PlanRequest plan, PlanRanges ranges, ReadView view, PlanMemory memory, long arrivedNanos) {}
 
@@ -129,9 +130,10 @@ public final class CoprocessorEndpoint implements AutoCloseable {
   }
 
   /**
-   * Executes and gathers all batches in one response.
+   * Executes a plan and collects all batches into one response.
    *
-   * @param bytesMax most bytes of the batches; more fails, and a stream would not
+   * @param bytesMax maximum total size of the batches; a larger result fails and must be streamed
+   *     instead
    */
   public CompletionStage<Response> unary(Work work, long bytesMax) {
     UnaryCollector collector = new UnaryCollector(bytesMax, MeteredCall.memoryOf(work.call()));
@@ -139,7 +141,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
     return collector.result();
   }
 
-  /** Executes and sends each batch as it comes, while the receiver can take it. */
+  /** Executes a plan and streams its batches, subject to backpressure from the receiver. */
   public Stream stream(Work work, RpcStream<Response> responses) {
     PlanStream stream = new PlanStream(responses);
     begin(work, stream, stream::started);
@@ -179,13 +181,14 @@ public final class CoprocessorEndpoint implements AutoCloseable {
           ? caughtUp(work, job)
           : timed(work, job, wiring.regions().snapshot(work.region()));
     } catch (RuntimeException failure) {
-      return CompletableFuture.failedFuture(failure); // so that the place is given back
+      return CompletableFuture.failedFuture(failure); // The caller releases the slot.
     }
   }
 
   private CompletionStage<RegionSnapshot> caughtUp(Work work, Job job) {
     byte[] question = ReplicaReads.questionOfRanges(job.ranges().ranges(), job.view());
-    // Timed apart from the bound, so that the histogram shows the waits that were too long as well.
+    // Measure the wait independently of the freshness bound, so that the histogram also includes
+    // waits that exceed it.
     CompletionStage<RegionSnapshot> snapshot =
         timed(work, job, wiring.regions().snapshot(work.region(), question));
     return FreshnessBound.within(
@@ -208,7 +211,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
       RegionSnapshot snapshot,
       ResponseSink sink,
       Consumer<PlanExecution> started) {
-    // The deadline may pass, and the execution end, before the timer's handle is known here.
+    // The deadline may expire and end the execution before the timer handle is assigned.
     AtomicReference<Timer> deadline = new AtomicReference<>(() -> {});
     PlanExecution[] self = new PlanExecution[1];
     PlanExecution.Callbacks surroundings =
@@ -259,8 +262,8 @@ public final class CoprocessorEndpoint implements AutoCloseable {
       snapshot.load().sample(spanOf(job.ranges()));
     }
     Plan plan = job.plan().plan();
-    // The blocks of a large table would only push each other out of the cache, and with them those
-    // that transactions read.
+    // Bypass the block cache for a full region scan. A large table would evict its own blocks and
+    // the blocks that transactions read.
     boolean fillCache =
         !work.request().getContext().getNotFillCache() && !job.ranges().cover(bounds.range());
     ScanOptions options =
@@ -300,7 +303,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
         new KeyRange(ranges.get(0).start(), ranges.get(ranges.size() - 1).end()));
   }
 
-  /** Frees what is kept between plans; comes after the last plan has ended. */
+  /** Frees the resources shared by plans. Call after the last plan has finished. */
   @Override
   public void close() {
     try {
@@ -346,7 +349,10 @@ public final class CoprocessorEndpoint implements AutoCloseable {
         plan, ranges, asksWhen ? view.withoutAccessLocks() : view, memory, wiring.time().nanos());
   }
 
-  /** Leaves the request and its plan reserved in {@code memory}; closes that if decoding fails. */
+  /**
+   * Decodes the plan and reserves memory for it and the request. Closes {@code memory} if decoding
+   * fails.
+   */
   private static PlanRequest decode(Request request, PlanMemory memory) {
     AtomicLong decodingBytes = new AtomicLong();
     try {
@@ -358,7 +364,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
                 memory.grow(bytes);
                 decodingBytes.set(bytes);
               });
-      memory.shrink(decodingBytes.get() / 2); // the parsed messages are garbage now
+      memory.shrink(decodingBytes.get() / 2); // The parsed messages are now garbage.
       return plan;
     } catch (RuntimeException failure) {
       memory.close();

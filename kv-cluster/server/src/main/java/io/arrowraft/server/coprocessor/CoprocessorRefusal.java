@@ -3,14 +3,16 @@ package io.arrowraft.server.coprocessor;
 import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.proto.coprocessor.Response;
 
-/** A plan that cannot be executed as it was asked for. */
+/** Thrown when a plan cannot be executed as requested. */
 public final class CoprocessorRefusal extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final int planError;
 
   /**
-   * @param message for people; no program reads it
+   * Creates a rejection.
+   *
+   * @param message human-readable description, not meant to be parsed
    */
   public CoprocessorRefusal(String message) {
     this(message, 0);
@@ -25,7 +27,7 @@ public final class CoprocessorRefusal extends RuntimeException {
     this.planError = planError;
   }
 
-  /** What the client is told. */
+  /** Returns the error response for the client. */
   public Response response() {
     return Response.newBuilder().setOtherError(getMessage()).setPlanError(planError).build();
   }

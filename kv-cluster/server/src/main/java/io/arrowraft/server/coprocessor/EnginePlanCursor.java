@@ -23,12 +23,12 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.OutOfMemoryException;
 
 /**
- * Executes a plan on the Arrow engine. A plan that yields rows in key order is executed segment by
- * segment, each to its end, so that what has been sent is settled every so often; one whose rows
- * depend on each other is one segment.
+ * Executes a plan on the Arrow engine. A plan that returns rows in key order runs as a series of
+ * segments, each to completion, so that the batches sent so far are confirmed periodically. A plan
+ * whose output rows depend on each other runs as a single segment.
  */
 final class EnginePlanCursor implements PlanCursor {
-  /** Some thousand rows: about 2 ms where they are read one by one. */
+  /** A few thousand rows, which take about 2 ms on the row path. */
   private static final int FILLS_PER_PIECE = 4;
 
   private final PlanRequest plan;
@@ -42,8 +42,10 @@ final class EnginePlanCursor implements PlanCursor {
   private CoprocessorExecutor executor;
 
   /**
-   * @param source closed with the cursor
-   * @param allocator results are built in a child of it
+   * Creates a cursor.
+   *
+   * @param source the row source, which is closed with the cursor
+   * @param allocator parent of the allocator used for results
    */
   EnginePlanCursor(
       PlanRequest plan,
@@ -62,8 +64,8 @@ final class EnginePlanCursor implements PlanCursor {
   }
 
   /**
-   * Whether a plan is executed in segments: each row of its result follows from one row of the
-   * table, and what it has answered grows from the first key on.
+   * Returns whether a plan can run in segments. This requires that each output row is derived from
+   * one table row and that the scan is in ascending key order.
    */
   static boolean settlesMidway(Plan plan) {
     return !plan.scan().descending()
@@ -95,8 +97,8 @@ final class EnginePlanCursor implements PlanCursor {
   }
 
   /**
-   * The message's bytes are the engine's until the next call; the transport copies them before, and
-   * holds no more than the last ones.
+   * Wraps a batch without copying it. The engine owns the bytes and reuses them on the next call.
+   * The transport copies them before then, and retains at most the last batch.
    */
   private Piece piece(EncodedBatch batch) {
     long bytes = batch.message().remaining();
@@ -109,7 +111,8 @@ final class EnginePlanCursor implements PlanCursor {
   }
 
   private Piece ended(Outcome outcome) {
-    // What a descending scan has handed on does not grow from the first key on.
+    // A descending scan cannot confirm flushed results, because they do not cover a prefix of the
+    // range.
     if (outcome instanceof Outcome.Running || (descending && outcome instanceof Outcome.HandedOn)) {
       return new Piece.Yielded();
     }

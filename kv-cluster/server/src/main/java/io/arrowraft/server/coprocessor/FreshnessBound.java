@@ -8,18 +8,18 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Bound on the time that a replica may take to catch up with its leader for a read. */
+/** Limits how long a replica read waits for the replica to catch up with its leader. */
 final class FreshnessBound {
-  /** No read index is waited for so long anyway. */
+  /** Larger limits are ignored, because no read index request waits this long. */
   private static final long MILLIS_MAX = Duration.ofHours(1).toMillis();
 
   private FreshnessBound() {}
 
   /**
-   * The snapshot if it comes in time, else {@code data_is_not_ready}; one that comes late is
-   * closed.
+   * Returns the snapshot if it is ready in time, and otherwise fails with {@code
+   * data_is_not_ready}. A snapshot that arrives late is closed.
    *
-   * @param millis as in the request; 0: no bound
+   * @param millis the time limit from the request; 0 means no limit
    */
   static CompletionStage<RegionSnapshot> within(
       long millis, long regionId, EventLoop timers, CompletionStage<RegionSnapshot> caughtUp) {

@@ -22,10 +22,10 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * Committed rows of some ranges for the engine, which reads them where the scanner put them. A lock
- * pauses the execution, so that what lies before it is answered and counts; so does the end of a
- * segment, where the caller of the store learns how far it may resume from. Where the store has
- * column chunks they take the place of the scanner, stretch by stretch.
+ * Supplies the committed rows of a set of ranges to the Arrow engine, which reads them directly
+ * from the scanner's buffers. Execution pauses at a lock, so that the results before it can be
+ * returned and confirmed. It also pauses at the end of each segment, to give the client a resume
+ * position. Column chunks replace the scanner for the stretches that they cover.
  */
 final class MvccRowSource implements RowSource, AutoCloseable {
   private final EngineReader engine;
@@ -43,7 +43,7 @@ final class MvccRowSource implements RowSource, AutoCloseable {
   private long accountedBytes;
   private Optional<ColumnarRead> chunks = Optional.empty();
 
-  // The source of the current stretch: at most one of the two is not null.
+  // Source of the current stretch. At most one of these two is non-null.
   private MvccScanner scanner;
   private OverlayScan chunk;
 
@@ -56,10 +56,10 @@ final class MvccRowSource implements RowSource, AutoCloseable {
   private Optional<Bytes> resumeKey = Optional.empty();
 
   /**
-   * Where the source stops of itself.
+   * Limits at which the source pauses.
    *
-   * @param segmentBytesMax bytes, read or sent, after which it pauses
-   * @param rowsMax rows after which it pauses for good
+   * @param segmentBytesMax bytes read or sent after which the source pauses
+   * @param rowsMax number of rows after which the source stops permanently
    */
   record Limits(long segmentBytesMax, long rowsMax) {}
 
@@ -88,7 +88,10 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     }
   }
 
-  /** Reads from chunks where they can answer; before the first fill. Closed with this source. */
+  /**
+   * Enables reading from column chunks. Call before the first fill. {@code read} is closed with
+   * this source.
+   */
   void useChunks(ColumnarRead read) {
     chunks = Optional.of(read);
   }
@@ -139,7 +142,10 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     onCheck = action;
   }
 
-  /** Tells it whom it serves: rows name their region, and a plan may want few of them read. */
+  /**
+   * Sets the region id that is attached to rows, and the row limit of an {@code only_if_cheap}
+   * plan.
+   */
   void serve(PlanRequest plan, long ofRegion) {
     regionId = ofRegion;
     rowsAllowed = plan.onlyIfCheap() ? PlanRequest.CHEAP_ROWS_MAX : Long.MAX_VALUE;
@@ -162,7 +168,7 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     long allowed =
         Math.min(limits.rowsMax() - rowsRead, read.rowsOf(limits.segmentBytesMax() - segmentBytes));
     if (maxRows < RowBatch.ROWS_MAX && limits.segmentBytesMax() < Long.MAX_VALUE) {
-      // The plan enlarges its rows, and the reader holds the result of a window until it ends.
+      // The plan expands its rows, and the reader buffers a window's results until the window ends.
       allowed = Math.min(allowed, maxRows);
     }
     OverlayScan.Fill fill = chunk.fill(batch, (int) Math.min(maxRows, allowed), allowed);
@@ -177,7 +183,9 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     return fill.result();
   }
 
-  /** The buffers grow with the longest rows, which nobody knows before. */
+  /**
+   * Reserves memory for buffer growth, which depends on row sizes that are not known in advance.
+   */
   private void account(long chunkBufferBytes) {
     long bytes = chunkBufferBytes + rows.keys().capacity() + (long) rows.values().capacity();
     if (bytes > accountedBytes) {
@@ -206,7 +214,7 @@ final class MvccRowSource implements RowSource, AutoCloseable {
         || rowsRead >= limits.rowsMax();
   }
 
-  /** Lets the scan go on after a pause at the end of a segment. */
+  /** Starts a new segment, so that the scan can continue after a pause. */
   void startSegment() {
     segmentBytes = 0;
     segmentSentBytes = 0;
@@ -214,31 +222,32 @@ final class MvccRowSource implements RowSource, AutoCloseable {
   }
 
   /**
-   * Counts a part of the result, in which NULLs and defaults take room that they have in no row.
+   * Counts bytes sent to the client. These can exceed the bytes read, because NULLs and defaults
+   * take no space in a stored row.
    */
   void onSent(long bytes) {
     segmentSentBytes += bytes;
   }
 
-  /** Has the scan pause as soon as it has a {@link #resumeKey}. */
+  /** Requests a pause as soon as a {@link #resumeKey} is available. */
   void endSegment() {
     segmentEnds = true;
   }
 
-  /** The lock that stands in the way, once the source has paused because of it. */
+  /** Returns the lock that paused the source, if any. */
   Optional<LockedKey> lock() {
     return lock;
   }
 
   /**
-   * Where the scan goes on after the rows that it has yielded; empty at its end, and within a chunk
-   * whose changes come out of key order.
+   * Returns the key at which the scan resumes. Empty at the end of the scan, and within a chunk
+   * whose changed rows are returned out of key order.
    */
   Optional<Bytes> resumeKey() {
     return resumeKey;
   }
 
-  /** Whether it has yielded all the rows that it may. */
+  /** Returns whether the row limit has been reached. */
   boolean isSpent() {
     return rowsRead >= limits.rowsMax();
   }
@@ -252,7 +261,7 @@ final class MvccRowSource implements RowSource, AutoCloseable {
         rowsRead, read.scannedVersions() + fromChunks, bytes, fromChunks, bound);
   }
 
-  /** Gives the rows' buffers back, so nobody may look at them any more. */
+  /** Returns the row buffers to the pool. They must not be accessed afterwards. */
   @Override
   public void close() {
     closeScanner();
@@ -280,7 +289,7 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     return true;
   }
 
-  /** Where the scan goes on once it has read a range to its end. */
+  /** Returns the key at which the scan resumes after the current range is exhausted. */
   private Optional<Bytes> nextRangeKey() {
     return Optional.ofNullable(ranges.peekFirst())
         .map(next -> options.reverse() ? next.end() : next.start());

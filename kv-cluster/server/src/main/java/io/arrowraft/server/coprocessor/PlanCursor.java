@@ -6,10 +6,10 @@ import io.arrowraft.storage.mvcc.LockedKey;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A plan under execution over one region's snapshot. Used by one thread at a time. */
+/** A running plan over a region snapshot. Not thread-safe. */
 interface PlanCursor extends AutoCloseable {
 
-  /** What the execution came to next. */
+  /** The result of one execution step. */
   sealed interface Piece {
     /**
      * A batch of rows.
@@ -22,16 +22,17 @@ interface PlanCursor extends AutoCloseable {
       }
     }
 
-    /** Some work is done and there is nothing to say yet: others may have a turn. */
+    /** The plan made progress but has no output yet. Other plans may be scheduled. */
     record Yielded() implements Piece {}
 
-    /** The batches so far answer {@code covered} in full; there is more. */
+    /** The batches so far are the complete result for {@code covered}, and more will follow. */
     record Settled(KeyRange covered) implements Piece {}
 
     /**
-     * A lock stands in the way of the next row.
+     * A lock blocks the next row.
      *
-     * @param covered what the batches so far answer; empty if they are of no use without the rest
+     * @param covered the range for which the batches so far are complete; empty if they are
+     *     unusable without the rest
      */
     record Locked(LockedKey lock, Optional<KeyRange> covered) implements Piece {
       public Locked {
@@ -40,18 +41,19 @@ interface PlanCursor extends AutoCloseable {
       }
     }
 
-    /** Everything has been answered, or as much as was asked for. */
+    /** The plan has finished its ranges or reached the requested limit. */
     record End(KeyRange covered) implements Piece {}
   }
 
   /**
-   * What the execution has cost so far.
+   * Cost of the execution so far.
    *
-   * @param rowsScanned rows that the scan yielded
-   * @param versionsScanned versions that it looked at
-   * @param bytesScanned bytes of the rows
-   * @param rowsFromChunks those of the rows that came from column chunks and their deltas
-   * @param boundToReplica whether this replica has or gets chunks for it, which another would lack
+   * @param rowsScanned rows produced by the scan
+   * @param versionsScanned versions examined by the scan
+   * @param bytesScanned total size of the scanned rows
+   * @param rowsFromChunks scanned rows that came from column chunks and their deltas
+   * @param boundToReplica whether this replica has or will build chunks for the plan, which other
+   *     replicas would lack
    */
   record Cost(
       long rowsScanned,
@@ -63,10 +65,10 @@ interface PlanCursor extends AutoCloseable {
   }
 
   /**
-   * Executes until there is something to say. After {@link Piece.Locked} and {@link Piece.End} only
-   * {@link #cost} and {@link #close} may follow.
+   * Runs the next execution step. After {@link Piece.Locked} or {@link Piece.End}, only {@link
+   * #cost} and {@link #close} may be called.
    *
-   * @throws io.arrowraft.server.txn.ReadCancelledException if the caller gave up
+   * @throws io.arrowraft.server.txn.ReadCancelledException if the request was cancelled
    */
   Piece next();
 

@@ -21,18 +21,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Drives one plan: executes on a worker, in the slices that {@link PlanScheduler} gives it, while
- * the receiver can take more, lets go of the worker while it cannot, and ends exactly once, by
- * whatever comes first of the plan's end, a failure and the caller's cancellation.
+ * Drives the execution of one plan. The plan runs on a worker, in time slices granted by {@link
+ * PlanScheduler}, and releases the worker while the receiver is not ready. It terminates exactly
+ * once: on completion, failure or cancellation, whichever comes first.
  *
- * <p>{@link #signal} and {@link #cancel} may be called from any thread; everything else happens in
- * one worker at a time.
+ * <p>{@link #signal} and {@link #cancel} may be called from any thread. Everything else runs on one
+ * worker at a time.
  */
 final class PlanExecution {
-  /** Batches after which a worker turns to other plans. */
+  /** Number of batches after which the worker yields to other plans. */
   private static final int BATCHES_PER_TURN = 8;
 
-  /** What an execution needs from outside. */
+  /** Dependencies of an execution. */
   record Callbacks(
       PlanScheduler scheduler,
       Priority priority,
@@ -47,7 +47,8 @@ final class PlanExecution {
   private final PlanShape shape;
   private final long freshnessNanos;
   private final PlanScheduler.Ticket ticket;
-  // Signals not yet seen; whoever raises it from zero owns the execution until it is zero again.
+  // Number of unprocessed signals. The thread that raises it from zero owns the execution until it
+  // returns to zero.
   private final AtomicInteger signals = new AtomicInteger();
   private final AtomicReference<RpcException> cancellation = new AtomicReference<>();
   private PlanCursor cursor;
@@ -57,7 +58,9 @@ final class PlanExecution {
   private long bytes;
 
   /**
-   * @param freshnessNanos how long {@code snapshot} was waited for
+   * Creates an execution.
+   *
+   * @param freshnessNanos time spent waiting for {@code snapshot}
    * @param open starts the plan on {@code snapshot}; called on a worker
    */
   PlanExecution(
@@ -76,14 +79,14 @@ final class PlanExecution {
     this.ticket = outside.scheduler().ticket(outside.priority(), this::signal);
   }
 
-  /** Starts, or goes on after the receiver could take no more. */
+  /** Starts the execution, or resumes it when the receiver becomes ready. */
   void signal() {
     if (signals.getAndIncrement() == 0) {
       runOnWorker();
     }
   }
 
-  /** Ends the execution as soon as its worker sees it. */
+  /** Cancels the execution. Takes effect at the worker's next cancellation check. */
   void cancel(RpcException reason) {
     if (cancellation.compareAndSet(null, reason)) {
       signal();
@@ -125,14 +128,14 @@ final class PlanExecution {
   }
 
   private void drainSignals() {
-    // Signals that come meanwhile find an execution that has ended.
+    // The execution has ended, so signals that arrive meanwhile can be discarded.
     int seen = signals.get();
     while (seen != 0) {
       seen = signals.addAndGet(-seen);
     }
   }
 
-  /** Executes for a while; {@code true} if there is more to do at once. */
+  /** Runs one time slice. Returns {@code true} if the plan should be rescheduled immediately. */
   private boolean turn() {
     try {
       if (!isCancelled() && !ticket.beginSlice()) {
@@ -146,7 +149,7 @@ final class PlanExecution {
           return false;
         }
         if (!sink.isReady()) {
-          // Its reader may be waiting for another plan, which needs the permit.
+          // The client may be waiting for another plan that needs this permit.
           ticket.release();
           return false;
         }
@@ -161,7 +164,7 @@ final class PlanExecution {
       } while (batches < batchesMax && !ticket.isSliceOver());
       return true;
     } catch (ReadCancelledException gaveUp) {
-      // Thrown because of the cancellation, so the next turn finds it.
+      // The next turn handles the cancellation that caused this exception.
       return true;
     } catch (RuntimeException failure) {
       refuse(failure);
@@ -169,7 +172,7 @@ final class PlanExecution {
     }
   }
 
-  /** Sends a piece; {@code false} if it was the last. */
+  /** Sends a piece. Returns {@code false} if it was the last. */
   private boolean deliver(PlanCursor.Piece piece) {
     if (piece instanceof PlanCursor.Piece.Yielded) {
       return true;
@@ -211,7 +214,7 @@ final class PlanExecution {
     }
   }
 
-  /** Releases everything, before the receiver hears of the end. */
+  /** Releases all resources. Called before the final response is sent. */
   private void end() {
     if (ended) {
       return;
@@ -224,7 +227,8 @@ final class PlanExecution {
         cursor.close();
       }
     } finally {
-      // The cures for a hot region, another leader or a split, would cost it its chunks.
+      // Do not report load for a plan that uses chunks: the leader transfer or split triggered by a
+      // hot region would lose them.
       if (!cost.boundToReplica()) {
         snapshot.load().onRead(QueryKind.COPROCESSOR, cost.rowsScanned(), cost.bytesScanned());
       }

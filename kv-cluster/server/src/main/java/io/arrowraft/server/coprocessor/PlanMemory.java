@@ -5,9 +5,9 @@ import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.server.flow.MemoryClaim;
 
 /**
- * Memory account of one plan: what it has of the store's memory. Rows that it could send at once it
- * gathers only in memory to spare; without the rest it is refused as "server is busy", and its
- * reader comes again.
+ * A plan's reservation in the store's memory pool. Buffering rows that could be sent immediately
+ * uses only spare memory. If essential memory is unavailable, the plan is rejected with "server is
+ * busy" and the client retries.
  */
 record PlanMemory(MemoryClaim claim) implements MemoryAccount, AutoCloseable {
   @Override

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The ranges of a request, ascending and apart, in plain keys.
+ * The key ranges of a request: unencoded, in ascending order and non-overlapping.
  *
- * @param ranges each with an inclusive start and an exclusive end; the end of the last may be empty
- *     for the region's end
+ * @param ranges ranges with an inclusive start and an exclusive end; the last may have an empty
+ *     end, meaning the end of the region
  */
 record PlanRanges(List<KeyRange> ranges) {
 
@@ -22,7 +22,10 @@ record PlanRanges(List<KeyRange> ranges) {
     ranges = List.copyOf(ranges);
   }
 
-  /** The ranges of a request; empty if they are not ascending and apart, or none. */
+  /**
+   * Parses the ranges of a request. Returns empty if there are none, or if they overlap or are out
+   * of order.
+   */
   static Optional<PlanRanges> of(List<io.arrowraft.proto.coprocessor.KeyRange> wanted) {
     List<KeyRange> ranges = new ArrayList<>(wanted.size());
     Bytes last = Bytes.EMPTY;
@@ -41,7 +44,7 @@ record PlanRanges(List<KeyRange> ranges) {
     return ranges.isEmpty() ? Optional.empty() : Optional.of(new PlanRanges(ranges));
   }
 
-  /** Refuses ranges that are not inside the region. */
+  /** Rejects ranges that are not within the region. */
   void requireInside(RegionBounds bounds) {
     for (KeyRange range : ranges) {
       if (range.start().equals(range.end()) && !range.end().isEmpty()) {
@@ -54,14 +57,17 @@ record PlanRanges(List<KeyRange> ranges) {
     }
   }
 
-  /** Whether they are a region from end to end, as they are for most regions of a large table. */
+  /**
+   * Returns whether a single range covers the whole region, as it does for most regions in a scan
+   * of a large table.
+   */
   boolean cover(KeyRange region) {
     return ranges.size() == 1 && Memcomparable.encode(ranges.get(0)).within(region).equals(region);
   }
 
   /**
-   * What a scan has answered that goes on at {@code resume}: ascending everything below it,
-   * descending everything from it on.
+   * Returns the range completed by a scan that resumes at {@code resume}: the keys below it for an
+   * ascending scan, or the keys at and above it for a descending scan.
    */
   io.arrowraft.proto.coprocessor.KeyRange coveredUntil(Bytes resume, boolean descending) {
     return descending
@@ -69,7 +75,7 @@ record PlanRanges(List<KeyRange> ranges) {
         : covered(ranges.get(0).start(), resume);
   }
 
-  /** Everything that was asked for. */
+  /** Returns the range that spans all requested ranges. */
   io.arrowraft.proto.coprocessor.KeyRange coveredWhole() {
     return covered(ranges.get(0).start(), ranges.get(ranges.size() - 1).end());
   }

@@ -17,18 +17,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Scheduler of a store's plans, by what each has cost so far. The cost is measured, since the same
- * plan takes 3 ms over chunks and 300 over rows.
+ * Schedules a store's plans according to the execution time that each has used. The cost is
+ * measured rather than estimated, because the same plan can take 3 ms on chunks and 300 ms on rows.
  *
- * <p>Plans run in time slices. A <em>light</em> one is admitted at once. After {@link #LIGHT_COST}
- * it is <em>heavy</em>: it sinks by one priority, so that light ones overtake it, and goes on only
- * with a permit. Permits are given in order of arrival, so that few hash tables grow at a time;
- * there is one for each worker, and half as many while the store serves writes. A plan that has had
- * its permit for {@link #PERMIT_COST} passes it on to a waiting plan.
+ * <p>Plans run in time slices. A <em>light</em> plan is admitted immediately. After {@link
+ * #LIGHT_COST} it becomes <em>heavy</em>: its priority drops by one level so that light plans
+ * overtake it, and it needs a permit to continue. Permits are granted in arrival order, which
+ * limits how many hash tables grow at the same time. There is one permit per worker, or half as
+ * many while the store is serving writes. A plan that has run with a permit for {@link
+ * #PERMIT_COST} passes it to a waiting plan.
  *
- * <p>A kernel cannot yield its worker, and one row can keep it busy for minutes. Such a plan is
- * <em>blocking</em>. It loses its permit, and it is rejected as "server is busy" if it would keep
- * the last worker from other plans. Safe for use by any thread.
+ * <p>A kernel cannot yield its worker, and a single row can keep it busy for minutes. Such a plan
+ * is <em>blocking</em>. It loses its permit, and is rejected with "server is busy" if it would
+ * occupy the last worker available to other plans. Thread-safe.
  */
 final class PlanScheduler {
   static final Duration SLICE = Duration.ofMillis(5);
@@ -42,7 +43,10 @@ final class PlanScheduler {
   /** Requires millions of steps, so that a pause of the process alone marks no plan as blocking. */
   private static final int CHECKS_PER_CLOCK_READ = 64;
 
-  /** Heavy plans that may wait for each worker; more are refused as "server is busy". */
+  /**
+   * Maximum number of waiting heavy plans per worker. Further plans are rejected with "server is
+   * busy".
+   */
   static final int WAITING_PER_WORKER = 32;
 
   private static final Duration WRITES_REMEMBERED = Duration.ofMillis(200);
@@ -63,7 +67,9 @@ final class PlanScheduler {
   private long writingUntilNanos;
 
   /**
-   * @param writes how many writes the store has carried out as a leader
+   * Creates a scheduler.
+   *
+   * @param writes supplies the number of writes that the store has completed as a leader
    */
   PlanScheduler(WorkerPool workers, int threads, TimeSource time, LongSupplier writes) {
     this.workers = workers;
@@ -75,13 +81,15 @@ final class PlanScheduler {
   }
 
   /**
-   * @param onPermit called, on any thread, when the plan has waited for a permit and has it now
+   * Creates the scheduling state for a plan.
+   *
+   * @param onPermit called on any thread when the waiting plan is granted a permit
    */
   Ticket ticket(Priority priority, Runnable onPermit) {
     return new Ticket(priority, onPermit);
   }
 
-  /** The place of one plan. Used by one thread at a time. */
+  /** Scheduling state of one plan. Not thread-safe. */
   final class Ticket {
     private final Priority priority;
     private final Runnable onPermit;
@@ -114,7 +122,7 @@ final class PlanScheduler {
       }
     }
 
-    /** Begins a slice; {@code false} if the plan has to wait for a permit. */
+    /** Starts a time slice. Returns {@code false} if the plan must wait for a permit. */
     boolean beginSlice() {
       sliceNanos = 0;
       chargedUntilNanos = time.nanos();
@@ -171,7 +179,7 @@ final class PlanScheduler {
       return costNanos;
     }
 
-    /** Gives up the permit, or the wait for it. Idempotent. */
+    /** Releases the permit or stops waiting for one. Idempotent. */
     void release() {
       endBlocking();
       if (isHeavy()) {
@@ -221,7 +229,7 @@ final class PlanScheduler {
     waiting.remove(ticket);
   }
 
-  /** Hands out the free permits; whether {@code asking} has one. */
+  /** Grants free permits to waiting plans and returns whether {@code asking} holds one. */
   private boolean grant(Ticket asking) {
     List<Ticket> woken = new ArrayList<>();
     boolean has;
@@ -244,7 +252,8 @@ final class PlanScheduler {
   private int permits() {
     long done = writes.getAsLong();
     if (done != writesSeen) {
-      // All that is known of these writes is that they came after the last look.
+      // The exact time of these writes is unknown, so assume that they happened right after the
+      // previous check.
       writingUntilNanos = lookedNanos + WRITES_REMEMBERED.toNanos();
       writesSeen = done;
     }

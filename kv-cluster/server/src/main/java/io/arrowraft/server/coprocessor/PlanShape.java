@@ -4,10 +4,10 @@ import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanStep;
 
 /**
- * Kind of work that a plan does, for the counters.
+ * The kinds of work that a plan performs, for metrics.
  *
- * @param aggregates whether rows are aggregated here
- * @param selects whether rows are filtered here
+ * @param aggregates whether the plan aggregates rows
+ * @param selects whether the plan filters rows
  */
 record PlanShape(boolean aggregates, boolean selects) {
   static PlanShape of(Plan plan) {

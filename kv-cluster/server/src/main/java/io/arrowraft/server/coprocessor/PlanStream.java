@@ -5,7 +5,7 @@ import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStream;
 
 /**
- * A plan's responses as a stream, which may become ready or be cancelled before the plan starts.
+ * Streams a plan's responses. The stream may become ready or be cancelled before the plan starts.
  */
 final class PlanStream implements CoprocessorEndpoint.Stream, ResponseSink {
   private final RpcStream<Response> responses;

@@ -5,12 +5,15 @@ import io.arrowraft.runtime.rpc.RpcException;
 
 /** Receiver of a plan's responses. */
 interface ResponseSink {
-  /** Whether a response sent now does not pile up. */
+  /** Returns whether a response can be sent now without being queued. */
   boolean isReady();
 
   void send(Response response);
 
-  /** The bytes that the transport may still hold because the receiver has not read them. */
+  /**
+   * Returns the number of bytes that the transport may still hold because the receiver has not read
+   * them.
+   */
   default long unsentBytes() {
     return 0;
   }

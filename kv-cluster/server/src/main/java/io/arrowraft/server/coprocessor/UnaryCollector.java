@@ -7,7 +7,9 @@ import io.arrowraft.server.region.Gathering;
 import io.arrowraft.server.txn.ResponseTooLargeException;
 import java.util.concurrent.CompletableFuture;
 
-/** Gathers a plan's responses into one, whose data is the batches one after the other. */
+/**
+ * Merges a plan's responses into a single response whose data is the concatenation of the batches.
+ */
 final class UnaryCollector implements ResponseSink {
   private final long bytesMax;
   private final Gathering memory;
@@ -16,8 +18,10 @@ final class UnaryCollector implements ResponseSink {
   private Response last = Response.getDefaultInstance();
 
   /**
-   * @param bytesMax most bytes of all batches
-   * @param memory told of them
+   * Creates a collector.
+   *
+   * @param bytesMax maximum total size of the batches
+   * @param memory reservation that grows with the collected batches
    */
   UnaryCollector(long bytesMax, Gathering memory) {
     this.bytesMax = bytesMax;
@@ -40,10 +44,10 @@ final class UnaryCollector implements ResponseSink {
         throw new ResponseTooLargeException("coprocessor request", bytesMax);
       }
       memory.atLeast(data.size() + (long) response.getData().size());
-      // The bytes are the plan's own and change with its next batch.
+      // Copy the bytes, because the plan reuses the buffer for its next batch.
       data = data.concat(ByteString.copyFrom(response.getData().asReadOnlyByteBuffer()));
     }
-    // The end of a plan may come in two: what is settled, then the lock that stopped it.
+    // A plan may end with two responses: the confirmed range, then the lock that stopped it.
     last = last.toBuilder().mergeFrom(response.toBuilder().clearData().build()).build();
   }
 

@@ -1,50 +1,53 @@
 /**
- * Executes coprocessor plans next to the data, over one region at one timestamp.
+ * Executes coprocessor plans on the store, each over one region at one timestamp.
  *
- * <p>What goes over the wire for requests of type {@link
- * io.arrowraft.coprocessor.plan.PlanRequest#REQUEST_TYPE}:
+ * <p>The wire protocol for requests of type {@link
+ * io.arrowraft.coprocessor.plan.PlanRequest#REQUEST_TYPE} is as follows:
  *
  * <ul>
- *   <li>{@code Request.data} is an encoded plan request, {@code ranges} are plain keys inside the
- *       region, {@code start_ts} is the read timestamp, {@code paging_size} a bound on the rows
- *       scanned.
- *   <li>{@code CoprocessorStream} answers with any number of responses. One with {@code data} holds
- *       exactly one Arrow IPC record batch message, without a schema, which follows from the plan.
- *   <li>A response with {@code range} settles what came before: the batches so far answer all rows
- *       of the requested ranges that lie inside {@code range}. The scan may be resumed from {@code
- *       range.end}. Batches that no {@code range} has settled do not count if the stream fails.
- *       Plans that yield rows in ascending order settle every few megabytes scanned or sent; all
- *       others at the end, and aggregations and top-n also where they had to send what they had
- *       because memory was short.
- *   <li>At the end of a plan that was not refused comes a response without {@code data}, with
- *       {@code range} and {@code exec_details_v2.scan_detail_v2}: rows scanned in {@code
- *       processed_versions}, versions looked at in {@code total_versions}.
- *   <li>A lock in the way ends a plan: what lies before it is settled as above, then comes a
- *       response with {@code locked}. Resolve it and ask for the rest; the parts of an aggregate
- *       add up. A descending plan that meets a lock settles nothing.
- *   <li>A refusal is a single response with {@code region_error} or {@code other_error}; what does
- *       not fit a response ends the stream with a status. Where a row had no value {@code
- *       plan_error} has the number of the {@link io.arrowraft.coprocessor.plan.EvaluationError};
- *       the text is for people alone.
- *   <li>Unary {@code Coprocessor} answers the same merged into one response, with the batches one
- *       after the other in {@code data}.
+ *   <li>{@code Request.data} is an encoded plan request, {@code ranges} are unencoded keys within
+ *       the region, {@code start_ts} is the read timestamp, and {@code paging_size} limits the
+ *       number of rows scanned.
+ *   <li>{@code CoprocessorStream} returns any number of responses. A response with {@code data}
+ *       contains exactly one Arrow IPC record batch message. The schema is omitted because it is
+ *       derived from the plan.
+ *   <li>A response with {@code range} confirms the preceding batches: they are the complete result
+ *       for the part of the requested ranges within {@code range}, and the scan can be resumed from
+ *       {@code range.end}. If the stream fails, the client must discard unconfirmed batches. Plans
+ *       that return rows in ascending order send a confirmation after every few megabytes scanned
+ *       or sent. All other plans send one at the end; aggregations and top-n also send one when low
+ *       memory forces them to flush partial results.
+ *   <li>A plan that was not rejected ends with a response that has no {@code data} but has {@code
+ *       range} and {@code exec_details_v2.scan_detail_v2}. There, {@code processed_versions} is the
+ *       number of rows scanned and {@code total_versions} is the number of versions examined.
+ *   <li>A blocking lock stops the plan. The results before the lock are confirmed as above,
+ *       followed by a response with {@code locked}. The client resolves the lock and requests the
+ *       remaining range; partial aggregates can be combined. A descending plan that encounters a
+ *       lock confirms nothing.
+ *   <li>A rejection is a single response with {@code region_error} or {@code other_error}. An error
+ *       that cannot be expressed in a response closes the stream with a status. If evaluation fails
+ *       for a row, {@code plan_error} holds the number of the {@link
+ *       io.arrowraft.coprocessor.plan.EvaluationError}; the message is not meant to be parsed.
+ *   <li>The unary {@code Coprocessor} RPC returns the same content merged into one response, with
+ *       the batches concatenated in {@code data}.
  * </ul>
  *
+ * <p>Invariants:
+ *
  * <ol>
- *   <li>No more batches are made than the receiver can take; a receiver that stalls holds a
+ *   <li>Batches are produced only as fast as the receiver accepts them. A stalled receiver holds a
  *       snapshot and its memory, but no thread.
- *   <li>An execution ends exactly once, and whatever ends it frees its snapshot, scanner and
- *       memory. A batch that the receiver has not read stays reserved until the call ends.
- *   <li>All that a plan takes comes out of the store's {@link
- *       io.arrowraft.server.flow.MemoryLedger}. Where that is short, an aggregation or a top-n
- *       sends what it has gathered and goes on with nothing; what it cannot do without is refused
- *       as "server is busy".
- *   <li>A plan that exceeds its own memory limit fails with {@code other_error}, which readers do
- *       not retry. Cancellation and the deadline stop a plan even in the middle of a kernel.
- *   <li>Rows pass from the engine's buffers to the plan without a copy for each row.
+ *   <li>An execution terminates exactly once, and always releases its snapshot, scanner and memory.
+ *       Memory for a batch that the receiver has not read stays reserved until the call ends.
+ *   <li>All plan memory is reserved from the store's {@link io.arrowraft.server.flow.MemoryLedger}.
+ *       When that runs low, an aggregation or top-n flushes its partial result and continues with
+ *       empty state. If essential memory cannot be reserved, the plan is rejected with "server is
+ *       busy".
+ *   <li>A plan that exceeds the per-plan memory limit fails with {@code other_error}, which clients
+ *       do not retry. Cancellation and deadlines interrupt a plan even inside a kernel.
+ *   <li>Rows pass from the engine's buffers to the plan without a per-row copy.
  * </ol>
  *
- * <p>Threading: {@code CoprocessorEndpoint} is safe for any thread; a plan is executed by one
- * worker at a time.
+ * <p>Threading: {@code CoprocessorEndpoint} is thread-safe. A plan runs on one worker at a time.
  */
 package io.arrowraft.server.coprocessor;

@@ -5,18 +5,19 @@ import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
 import java.time.Duration;
 
-/** Decision on a write that asks to be let in. */
+/** The admission control decision for a write. */
 public sealed interface Admission {
-  /** Goes on at once. */
+  /** The write proceeds immediately. */
   record Now() implements Admission {}
 
-  /** Goes on when its turn comes. */
+  /** The write proceeds after a delay. */
   record Later(Duration delay) implements Admission {}
 
   /**
-   * Is refused.
+   * The write is rejected.
    *
-   * @param refusal one for many writes: in an overload it is the most frequent answer
+   * @param refusal the error, which may be shared by many writes because it is the most frequent
+   *     response under overload
    */
   record Busy(RegionErrorException refusal) implements Admission {
     static Busy of(BusyCause cause, String reason, Duration backoff) {
@@ -24,7 +25,7 @@ public sealed interface Admission {
     }
   }
 
-  /** Is refused because the disk is nearly full. */
+  /** The write is rejected because the disk is nearly full. */
   record NoSpace(String reason) implements Admission {}
 
   Admission NOW = new Now();

@@ -12,21 +12,21 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Decides which writes a store takes on. Safe for use by any thread. */
+/** Admission control for a store's writes. Thread-safe. */
 public final class FlowController {
   private static final double SECOND_NANOS = 1e9;
 
-  /** Weight of the newest interval in what the store is believed to carry out. */
+  /** Weight of the latest interval in the moving average of the store's throughput. */
   private static final double NEWEST_WEIGHT = 0.3;
 
   /**
-   * The same where it did less than before while writes were refused. It may have done less because
-   * of that: a store whose writes are slow for another reason, such as processors that others use,
-   * would take on fewer and fewer.
+   * Weight used instead when throughput fell while writes were being rejected. The rejections may
+   * have caused the drop, so with the normal weight a store that is slow for another reason, such
+   * as CPU contention, would admit fewer and fewer writes.
    */
   private static final double NEWEST_WEIGHT_HELD = 0.02;
 
-  /** Writes are slowed down from here on. */
+  /** Raft log strain above which writes are throttled. */
   private static final double LOG_STRAIN_SOFT = 0.6;
 
   private static final Duration BACKOFF_MIN = Duration.ofMillis(20);
@@ -36,7 +36,7 @@ public final class FlowController {
   private final LongAdder admittedBytes = new LongAdder();
   private final LongAdder finishedWrites = new LongAdder();
 
-  /** The shortest time that a write took since the last look, or was waited for in vain. */
+  /** Minimum write latency since the last probe, including writes that timed out. */
   private final AtomicLong shortestNanos = new AtomicLong(Long.MAX_VALUE);
 
   private final MemoryLedger memory;
@@ -52,10 +52,10 @@ public final class FlowController {
   private volatile String noSpace = "";
   private volatile long queuedMax = Long.MAX_VALUE;
 
-  /** Whether a write was refused since the last look because too many waited. */
+  /** Whether a write was rejected since the last probe because the queue was full. */
   private volatile boolean held;
 
-  // What follows is guarded by the monitor.
+  // The following fields are guarded by this.
   private long observedNanos;
   private long observedBytes;
   private long observedWrites;
@@ -63,7 +63,7 @@ public final class FlowController {
   private double writesPerSecond;
   private double allowedPerSecond;
 
-  /** When all that was let in so far is paid for, at the allowed rate. */
+  /** Time at which all writes admitted so far will have drained at the allowed rate. */
   private long paidUntilNanos;
 
   public FlowController(FlowLimits limits, TimeSource time, MeterRegistry meters) {
@@ -87,7 +87,7 @@ public final class FlowController {
         .register(meters);
   }
 
-  /** Changes the bounds of a running store. */
+  /** Changes the limits of a running store. */
   public void reconfigure(FlowLimits changed) {
     limits = Objects.requireNonNull(changed, "changed");
     memory.reconfigure(changed.memoryBytesMax());
@@ -99,17 +99,17 @@ public final class FlowController {
             bounded(delay.dividedBy(2)));
   }
 
-  /** The account of the store's memory for requests, answers and snapshots. */
+  /** Returns the store's memory pool for requests, responses and snapshots. */
   public MemoryLedger memory() {
     return memory;
   }
 
-  /** How slow the store's disk has been of late. */
+  /** Returns the score that tracks how slow the store's disk has been recently. */
   public SlowScore slowness() {
     return slowness;
   }
 
-  /** Writes that have been carried out since the start. */
+  /** Returns the number of writes completed since startup. */
   public long finishedWrites() {
     return finishedWrites.sum();
   }
@@ -119,19 +119,23 @@ public final class FlowController {
   }
 
   /**
-   * Whether the engine may fall behind in sorting what it has: only its own brakes, its log and the
-   * disk then hold writes up.
+   * Enables or disables import mode, in which flush and compaction backlogs are ignored. Writes are
+   * then limited only by engine write stalls, the Raft log and disk space.
    */
   public void importing(boolean on) {
     importing = on;
   }
 
-  /** 0: the engine keeps up; 1 and more: new writes are refused. */
+  /**
+   * Returns the engine pressure: 0 if the engine keeps up, 1 or more if new writes are rejected.
+   */
   public double severity() {
     return severity;
   }
 
-  /** How many writes may wait at the moment, while there is a standing queue. */
+  /**
+   * Returns the current limit on queued writes, which applies only while there is a standing queue.
+   */
   public long queuedMax() {
     return queuedMax;
   }
@@ -141,19 +145,22 @@ public final class FlowController {
     return limit == Long.MAX_VALUE ? 0 : limit;
   }
 
-  /** Why no new data is taken for want of space; empty if it is. */
+  /**
+   * Returns the reason new data is rejected for lack of disk space, or an empty string if there is
+   * enough space.
+   */
   public String noSpace() {
     return noSpace;
   }
 
   /**
-   * Asks for a write.
+   * Decides whether to admit a write.
    *
-   * @param bytes that it brings
-   * @param addsData false for what frees space or finishes what was begun
-   * @param queued writes that wait or run already
-   * @param priority an urgent write does not wait for others, but is refused like them where there
-   *     is no room
+   * @param bytes size of the write
+   * @param addsData false for a write that frees space or completes a transaction
+   * @param queued number of writes already queued or running
+   * @param priority a high-priority write bypasses queueing and throttling, but is still rejected
+   *     if the engine is overloaded or the disk is nearly full
    */
   public Admission admit(long bytes, boolean addsData, long queued, Priority priority) {
     boolean urgent = priority == Priority.HIGH;
@@ -206,15 +213,15 @@ public final class FlowController {
     return backoff.compareTo(BACKOFF_MAX) > 0 ? BACKOFF_MAX : backoff;
   }
 
-  /** A write that was let in has been carried out, so long after it came. */
+  /** Records the completion of an admitted write and its latency. */
   public void finished(long latencyNanos) {
     finishedWrites.increment();
     took(latencyNanos);
   }
 
   /**
-   * The caller of a write that was let in no longer waits for it, so long after it came. Where
-   * every write is late none is finished, and those that nobody waits for hold up the next ones.
+   * Records that the caller of an admitted write stopped waiting after {@code waitedNanos}. If
+   * every write times out, none reports a latency, yet the abandoned writes still delay later ones.
    */
   public void late(long waitedNanos) {
     if (waitedNanos >= limits.queueDelayMax().toNanos()) {
@@ -229,9 +236,9 @@ public final class FlowController {
   }
 
   /**
-   * Tells what the engines look like; at about the probe interval.
+   * Updates the controller with the state of the engines. Called about once per probe interval.
    *
-   * @param logStrain of the Raft log: 1 is where its engine makes writers wait
+   * @param logStrain pressure on the Raft log; at 1, the log engine stalls writers
    */
   public synchronized void observe(EnginePressure pressure, double logStrain) {
     long now = time.nanos();
@@ -252,7 +259,7 @@ public final class FlowController {
     observedBytes = bytes;
     observedWrites = writes;
     if (severity == 0) {
-      // Under throttling the rate says what was allowed, not what the engine can do.
+      // While throttled, the rate reflects the limit rather than the engine's capacity.
       bytesPerSecond = blend(bytesPerSecond, byteRate, NEWEST_WEIGHT / 2);
     }
     judge(pressure, logStrain);
@@ -260,13 +267,14 @@ public final class FlowController {
   }
 
   /**
-   * When even the quickest write of an interval took long, there is a queue that does not drain,
-   * and a longer one would only make all answers later. Bursts leave the quickest one quick.
+   * Limits the queue length if even the fastest write of an interval was slow. That indicates a
+   * standing queue, and a longer queue would only add latency. A burst does not trigger the limit,
+   * because its fastest write is still fast.
    */
   private void limitQueue() {
     long shortest = shortestNanos.getAndSet(Long.MAX_VALUE);
     if (shortest == Long.MAX_VALUE) {
-      return; // nothing was carried out: that says nothing about a queue
+      return; // No writes completed, so the queue state is unknown.
     }
     long delay = limits.queueDelayMax().toNanos();
     queuedMax =
@@ -276,7 +284,8 @@ public final class FlowController {
   }
 
   private static double blend(double before, double newest, double weightDown) {
-    // What a store can do shows in its best moments, so the estimate follows up faster than down.
+    // Peak throughput is the best indicator of capacity, so the estimate rises faster than it
+    // falls.
     double weight = newest > before ? 2 * NEWEST_WEIGHT : weightDown;
     return before + weight * (newest - before);
   }
@@ -308,9 +317,9 @@ public final class FlowController {
   }
 
   /**
-   * Tells how much room is left.
+   * Updates the disk space status.
    *
-   * @param reason why no new data can be taken; empty if it can
+   * @param reason why new data must be rejected; empty if there is enough space
    */
   public void observeSpace(String reason) {
     noSpace = reason;

@@ -9,22 +9,22 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Limits beyond which a store slows new writes down, and beyond which it refuses them. Between soft
- * and hard bounds writes are let through at a falling rate.
+ * Thresholds at which a store throttles and rejects new writes. Between a soft and a hard
+ * threshold, writes are admitted at a decreasing rate.
  *
- * @param level0Files tables of one family that wait to be sorted in. The engine's own brakes begin
- *     at 40
- * @param fullBuffers write buffers of one family that wait to be flushed. The engine stops writers
- *     at 6
- * @param pendingCompactionBytes what compaction has still to rewrite
- * @param throttledBytesPerSecondMin the rate under throttling does not fall below this
- * @param delayMax a write that would have to wait longer for its turn is refused
- * @param queueDelayMax while writes queue up for longer than half of this, no more of them wait
- *     than are carried out within it
- * @param queuedWritesMin so many may always wait, however slow the store is
- * @param probeInterval how often the engine and the disk are looked at
- * @param memoryBytesMax for unpacked requests, answers under way, plans and pieces of snapshots
- *     together, see {@link MemoryLedger}
+ * @param level0Files level-0 files per column family; the engine itself starts stalling writes at
+ *     40
+ * @param fullBuffers memtables per column family that are waiting to be flushed; the engine stops
+ *     writes at 6
+ * @param pendingCompactionBytes bytes that compaction has yet to rewrite
+ * @param throttledBytesPerSecondMin minimum write rate while throttled
+ * @param delayMax maximum throttling delay; a write that would wait longer is rejected
+ * @param queueDelayMax target queueing delay. While write latency exceeds half of this, the queue
+ *     is limited to the number of writes that complete within it
+ * @param queuedWritesMin number of writes that may always be queued, however slow the store is
+ * @param probeInterval how often the engine and the disk are checked
+ * @param memoryBytesMax total memory for decoded requests, in-flight responses, plans and snapshot
+ *     chunks; see {@link MemoryLedger}
  */
 @RecordBuilder
 public record FlowLimits(
@@ -40,8 +40,10 @@ public record FlowLimits(
     implements FlowLimitsBuilder.With {
 
   /**
-   * @param soft above it writes are slowed down
-   * @param hard from here on they are refused
+   * A pair of thresholds for one metric.
+   *
+   * @param soft writes are throttled above this value
+   * @param hard writes are rejected at or above this value
    */
   public record Bounds(long soft, long hard) {
     public Bounds {
@@ -50,13 +52,16 @@ public record FlowLimits(
       }
     }
 
-    /** 0 up to the soft bound, 1 and more from the hard one. */
+    /**
+     * Returns 0 up to the soft threshold, rising linearly to 1 at the hard threshold and beyond 1
+     * above it.
+     */
     double severity(long value) {
       return value <= soft ? 0 : (double) (value - soft) / (hard - soft);
     }
   }
 
-  /** Where RocksDB's own brakes stand; see the options of the data engine. */
+  /** RocksDB's write stall thresholds; see the options of the data engine. */
   private static final long ENGINE_LEVEL0_FILES = 40;
 
   private static final long ENGINE_BUFFERS = 6;

@@ -8,21 +8,21 @@ import io.arrowraft.server.region.RegionErrors;
 import java.time.Duration;
 
 /**
- * Claim of one user on the {@link MemoryLedger}. It grows before the memory is taken and is closed
- * once, when the memory is free; closing it again does nothing, and growing it then is a mistake
- * that leaves no trace in the ledger. Safe for use by any thread.
+ * A memory reservation in the {@link MemoryLedger}. Grow it before allocating memory, and close it
+ * once the memory is freed. Closing is idempotent. Growing a closed reservation is a bug, but does
+ * not affect the pool. Thread-safe.
  */
 public final class MemoryClaim implements Gathering, AutoCloseable {
   /**
-   * Up to here a claim is neither counted nor refused: most requests are small, and had better not
-   * pay or wait for the large ones.
+   * Reservations up to this size are neither counted nor rejected. Most requests are small and
+   * should not be delayed or rejected because of large ones.
    */
   static final long UNCOUNTED_BYTES = 64 << 10;
 
-  /** Taken at a time, so that one who gathers small pieces seldom touches the ledger. */
+  /** Minimum growth increment, so that many small allocations rarely touch the shared pool. */
   private static final long STEP_BYTES = 256 << 10;
 
-  /** Frequent in an overload, and always the same. */
+  /** Shared instance, because this error is frequent under overload and never varies. */
   private static final RegionErrorException BUSY =
       RegionErrors.serverIsBusy(
           BusyCause.BUDGET_IN_USE,
@@ -38,14 +38,14 @@ public final class MemoryClaim implements Gathering, AutoCloseable {
     this.ledger = ledger;
   }
 
-  /** What those are told for whom there is no room. */
+  /** Returns the error for requests that are rejected because the pool is exhausted. */
   public static RegionErrorException busy() {
     return BUSY;
   }
 
   /**
-   * As {@link #tryGrow}, for bytes that the user can do without: it gets them only as long as
-   * enough is left for others, and 0 asks whether that is so.
+   * Like {@link #tryGrow}, but for optional memory, which is granted only while enough remains for
+   * other requests. Pass 0 to test that condition.
    */
   public synchronized boolean tryGrowSpare(long bytes) {
     long needed = neededBytes + bytes;
@@ -60,7 +60,7 @@ public final class MemoryClaim implements Gathering, AutoCloseable {
     return true;
   }
 
-  /** Gives some of it back; a little may stay on account for the next time. */
+  /** Releases part of the reservation. A small surplus may stay reserved for later growth. */
   public synchronized void shrink(long bytes) {
     Invariant.check(
         bytes <= neededBytes, "more memory was given back than claimed", "bytes", bytes);
@@ -70,7 +70,10 @@ public final class MemoryClaim implements Gathering, AutoCloseable {
     }
   }
 
-  /** Whether there was room for {@code bytes} more; if not, the claim stays as it is. */
+  /**
+   * Tries to reserve {@code bytes} more. On failure, returns false and leaves the reservation
+   * unchanged.
+   */
   public synchronized boolean tryGrow(long bytes) {
     long needed = neededBytes + bytes;
     if (!closed && needed > UNCOUNTED_BYTES && needed > reservedBytes) {
@@ -85,9 +88,9 @@ public final class MemoryClaim implements Gathering, AutoCloseable {
   }
 
   /**
-   * Grows for bytes that are put together for an answer.
+   * Reserves memory for data that is being added to a response.
    *
-   * @throws RegionErrorException telling the caller to come again, if there is no room
+   * @throws RegionErrorException with a retryable error if the pool is exhausted
    */
   @Override
   public void add(long bytes) {
@@ -103,7 +106,10 @@ public final class MemoryClaim implements Gathering, AutoCloseable {
     }
   }
 
-  /** Says what is really taken, more or less than before; it is not refused any more. */
+  /**
+   * Sets the reservation to the memory actually in use, which may be more or less than before.
+   * Never fails.
+   */
   public synchronized void settle(long bytes) {
     neededBytes = bytes;
     if (!closed) {
@@ -111,7 +117,10 @@ public final class MemoryClaim implements Gathering, AutoCloseable {
     }
   }
 
-  /** Small claims, which are most, do not touch what all threads share. */
+  /**
+   * Adjusts the amount reserved in the pool. Small reservations, the common case, do not touch the
+   * shared pool.
+   */
   private void account(long bytes) {
     if (bytes > reservedBytes) {
       ledger.reserve(bytes - reservedBytes);
@@ -121,12 +130,12 @@ public final class MemoryClaim implements Gathering, AutoCloseable {
     reservedBytes = bytes;
   }
 
-  /** Whether the ledger has it on account. */
+  /** Returns whether this reservation is counted in the pool. */
   public synchronized boolean isCounted() {
     return reservedBytes > 0;
   }
 
-  /** Gives everything back; idempotent. */
+  /** Releases the whole reservation. Idempotent. */
   @Override
   public synchronized void close() {
     closed = true;

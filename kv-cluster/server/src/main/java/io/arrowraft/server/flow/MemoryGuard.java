@@ -18,13 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Keeps the account of what requests and their answers take of the store's memory: from the moment
- * when a request is unpacked until its answer has left, or there will be none.
+ * Reserves store memory for each request and its response, from the time the request is decoded
+ * until the response has been sent or discarded.
  */
 public final class MemoryGuard {
   /**
-   * What finishes or undoes what was begun, or frees space, is taken on in any case, for it gives
-   * more back than it takes.
+   * Methods that are always admitted. They complete or roll back transactions or free space, so
+   * they release more resources than they use.
    */
   private static final Set<String> ALWAYS_TAKEN =
       Set.of(
@@ -63,8 +63,8 @@ public final class MemoryGuard {
   }
 
   /**
-   * The same service, whose calls are {@link MeteredCall}s. What streams take and send is theirs to
-   * account for.
+   * Wraps a service so that its calls are {@link MeteredCall}s. Streaming handlers must reserve
+   * memory for their own messages.
    */
   public RpcService guard(RpcService service) {
     RpcService.Builder guarded = RpcService.named(service.name());
@@ -107,7 +107,7 @@ public final class MemoryGuard {
       }
       return answer.whenComplete(
           (value, failure) -> {
-            // Also of a caller who has gone: the work took memory until now.
+            // This also applies to a cancelled call, whose work used memory until now.
             claim.settle(failure == null ? requestBytes + sizeOf(value) : 0);
             if (claim.isCounted()) {
               call.onEnd(claim::close);
@@ -122,7 +122,7 @@ public final class MemoryGuard {
     return message instanceof MessageLite known ? known.getSerializedSize() : 0;
   }
 
-  /** A response that says no in the field that all of them have for it. */
+  /** Builds a response that reports the rejection in its {@code region_error} field. */
   @SuppressWarnings("unchecked") // Built from the method's own response.
   private static <R> R refusal(RpcMethod<?, R> method, RegionErrorException reason) {
     R blank = method.responses().decode(InputStream.nullInputStream());

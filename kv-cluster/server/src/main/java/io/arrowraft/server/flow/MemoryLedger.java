@@ -7,31 +7,34 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The one account of a store's memory for what is as large as others make it: requests that have
- * been unpacked, answers until they have left, pieces of snapshots, what plans gather. Each user
- * has a {@link MemoryClaim}, grows it before it takes memory, and closes it when the memory is free
- * again. Safe for use by any thread.
+ * A store's memory pool for allocations whose size depends on remote input: decoded requests,
+ * unsent responses, snapshot chunks and plan state. Each consumer holds a {@link MemoryClaim},
+ * grows it before allocating, and closes it when the memory is freed. Thread-safe.
  *
- * <p>With a bound of 100 MB, of eight answers of 45 MB two fit. The third claim that wants to grow
- * past the bound may, since all might have got half of what they need, and nobody would end; while
- * it lasts, all others are refused and may come again.
+ * <p>One reservation at a time may exceed the limit. Otherwise every request could hold half of the
+ * memory it needs and none would finish. For example, with a limit of 100 MB and eight responses of
+ * 45 MB, two fit and a third may exceed the limit. Until it is released, the others are rejected
+ * with a retryable error.
  *
- * <p>Who can do with less, as an aggregation that sends the groups it has, asks for memory <em>to
- * spare</em>, and leaves a quarter of the bound to those who cannot.
+ * <p>A consumer that can work with less memory, such as an aggregation that can flush its groups,
+ * requests <em>spare</em> memory. Such requests leave a quarter of the pool for consumers that
+ * cannot.
  */
 public final class MemoryLedger {
-  /** One part of so many is never spared. */
+  /** {@code 1 / KEPT_PART} of the pool is never granted as spare memory. */
   private static final int KEPT_PART = 4;
 
   private final AtomicLong usedBytes = new AtomicLong();
   private final Counter refused;
   private volatile long bytesMax;
 
-  /** The one claim that may go past the bound; null if none has to. */
+  /** The only reservation allowed to exceed the limit, or null if there is none. */
   private MemoryClaim exempt;
 
   /**
-   * @param bytesMax what may be claimed in all
+   * Creates a pool.
+   *
+   * @param bytesMax limit on the total size of all reservations
    */
   public MemoryLedger(long bytesMax, MeterRegistry meters) {
     reconfigure(bytesMax);
@@ -47,7 +50,7 @@ public final class MemoryLedger {
         .register(meters);
   }
 
-  /** Changes the bound of a running store; what is claimed stays. */
+  /** Changes the limit of a running store. Existing reservations are not affected. */
   public void reconfigure(long changedBytesMax) {
     if (changedBytesMax < 1) {
       throw new IllegalArgumentException("memoryBytesMax must be positive, is " + changedBytesMax);
@@ -55,22 +58,22 @@ public final class MemoryLedger {
     bytesMax = changedBytesMax;
   }
 
-  /** A claim on nothing yet. */
+  /** Creates an empty reservation. */
   public MemoryClaim open() {
     return new MemoryClaim(this);
   }
 
-  /** What may be claimed in all. */
+  /** Returns the limit on the total size of all reservations. */
   public long bytesMax() {
     return bytesMax;
   }
 
-  /** What is claimed now. */
+  /** Returns the number of bytes currently reserved. */
   public long usedBytes() {
     return usedBytes.get();
   }
 
-  /** Whether there are {@code bytes} that nobody needs more than who asks. */
+  /** Tries to reserve {@code bytes} of spare memory. */
   boolean trySpare(long bytes) {
     long bound = bytesMax;
     return tryReserve(bytes, bound - bound / KEPT_PART);
@@ -87,7 +90,7 @@ public final class MemoryLedger {
     return false;
   }
 
-  /** Whether {@code claim} gets {@code bytes} more. */
+  /** Tries to reserve {@code bytes} more for {@code claim}. */
   boolean tryReserve(MemoryClaim claim, long bytes) {
     if (tryReserve(bytes, bytesMax)) {
       return true;
@@ -107,13 +110,15 @@ public final class MemoryLedger {
     return exempt == claim;
   }
 
-  /** Takes what has to be taken, whether there is room or not. */
+  /** Reserves memory unconditionally, even beyond the limit. */
   void reserve(long bytes) {
     usedBytes.addAndGet(bytes);
   }
 
   /**
-   * @param all whether the claim has nothing left
+   * Returns memory to the pool.
+   *
+   * @param all whether the reservation is now empty
    */
   void release(MemoryClaim claim, long bytes, boolean all) {
     long left = usedBytes.addAndGet(-bytes);

@@ -3,22 +3,22 @@ package io.arrowraft.server.flow;
 import java.time.Duration;
 
 /**
- * Says how slow a store is, from 1 to 100: grows by up to its double in each interval in which more
- * than a few operations were slow, and falls steadily while none is. After TiKV's slow score.
- * Updated by one thread; any may read it.
+ * Scores how slow a store is, from 1 to 100, modeled on TiKV's slow score. The score rises by up to
+ * a factor of two in each interval with slow operations, and falls linearly while there are none.
+ * Updated by one thread; readable by any.
  */
 public final class SlowScore {
   static final double MAX = 100;
 
-  /** A share of slow operations from which on the score grows as fast as it can. */
+  /** Fraction of slow operations at which the score grows at its maximum rate. */
   private static final double SHARE_FULL = 0.1;
 
-  /** From the highest score down to the lowest takes this long without slow operations. */
+  /** Time for the score to fall from its maximum to its minimum if no operation is slow. */
   private static final Duration RECOVERY = Duration.ofMinutes(5);
 
   private volatile double value = 1;
 
-  /** Takes over what happened in an interval, and returns the new score. */
+  /** Records the operations of an interval and returns the new score. */
   public int update(long operations, long slow, Duration interval) {
     if (slow == 0) {
       value = Math.max(1, value - MAX * interval.toMillis() / RECOVERY.toMillis());
@@ -29,7 +29,7 @@ public final class SlowScore {
     return score();
   }
 
-  /** The score as it stands. */
+  /** Returns the current score. */
   public int score() {
     return (int) Math.round(value);
   }

@@ -11,12 +11,13 @@ import java.util.Objects;
 /**
  * Settings of a store's garbage collection.
  *
- * @param interval how often the placement driver is asked, and regions are looked at
- * @param regionsAtOnce regions whose locks are looked at together
- * @param callTimeout of a question to another store
- * @param page how much is removed by one command
- * @param removalsPerSecond records removed, at most
- * @param garbageRatio which part of a region's versions may be garbage before it is visited
+ * @param interval how often the placement driver is polled and regions are checked
+ * @param regionsAtOnce number of regions whose locks are resolved concurrently
+ * @param callTimeout timeout of a request to another store
+ * @param page limits on how much one command removes
+ * @param removalsPerSecond maximum number of records removed per second
+ * @param garbageRatio fraction of a region's versions that may be garbage before the region is
+ *     collected
  */
 @RecordBuilder
 public record GcConfig(

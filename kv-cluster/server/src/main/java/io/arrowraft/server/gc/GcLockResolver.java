@@ -35,11 +35,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Settles the old locks of a region that is led here, page by page. Safe for use by any thread. */
+/** Resolves the old locks of a region led by this store, one page at a time. Thread-safe. */
 final class GcLockResolver {
   private static final int LOCKS_PER_PAGE = 256;
 
-  /** Of the whole region; what is not done by then is begun anew later. */
+  /** Timeout for the whole region. A run that times out is restarted later. */
   private static final Duration BOUND = Duration.ofSeconds(30);
 
   private final SnapshotReads reads;
@@ -50,7 +50,9 @@ final class GcLockResolver {
   private final Counter settled;
 
   /**
-   * @param settled counts locks
+   * Creates a resolver.
+   *
+   * @param settled counts resolved locks
    */
   GcLockResolver(
       SnapshotReads reads,
@@ -67,15 +69,16 @@ final class GcLockResolver {
     this.settled = settled;
   }
 
-  /** One region's sweep. */
+  /** Parameters of a run over one region. */
   private record Run(RegionContext request, long target, long endBefore) {}
 
   /**
-   * Settles what can be settled.
+   * Resolves all resolvable locks up to {@code target}.
    *
-   * @param endBefore a transaction that started before this is ended, also if it lives
-   * @return up to where no lock is left, at most {@code target}; fails if the region has moved, or
-   *     somebody does not answer
+   * @param endBefore transactions that started before this timestamp are aborted even if they are
+   *     alive
+   * @return the timestamp up to which no lock remains, at most {@code target}; fails if the region
+   *     has moved or another store does not respond
    */
   CompletionStage<Long> run(RegionView region, long target, long endBefore) {
     RegionContext request =
@@ -124,7 +127,7 @@ final class GcLockResolver {
     }
   }
 
-  /** Locks of one transaction and kind. */
+  /** Groups locks by transaction and lock kind. */
   private record Owned(long startTs, boolean pessimistic, Bytes primary) {
     static Owned of(LockedKey locked) {
       return new Owned(
@@ -132,7 +135,10 @@ final class GcLockResolver {
     }
   }
 
-  /** The oldest start of a transaction that lives; 0 if none does. */
+  /**
+   * Resolves a page of locks. Returns the oldest start timestamp of a live transaction, or 0 if
+   * there is none.
+   */
   private CompletionStage<Long> settle(Run run, ScanLocks.Page page) {
     Map<Owned, List<LockedKey>> byOwner = new LinkedHashMap<>();
     for (LockedKey locked : page.locks()) {
@@ -151,7 +157,7 @@ final class GcLockResolver {
     return oldest;
   }
 
-  /** The earlier of two starts, where 0 is none. */
+  /** Returns the earlier of two start timestamps, treating 0 as absent. */
   private static long older(long a, long b) {
     if (a == 0 || b == 0) {
       return a == 0 ? b : a;
@@ -159,7 +165,10 @@ final class GcLockResolver {
     return min(a, b);
   }
 
-  /** The transaction's start if it lives, else 0. */
+  /**
+   * Resolves one transaction's locks. Returns its start timestamp if the locks must stay, otherwise
+   * 0.
+   */
   private CompletionStage<Long> settle(Run run, List<LockedKey> locks, ResolvedStatus fate) {
     long startTs = locks.get(0).lock().startTs();
     if (fate instanceof ResolvedStatus.Alive) {
@@ -167,7 +176,7 @@ final class GcLockResolver {
     }
     boolean pessimistic = locks.get(0).lock().isPessimistic();
     if (fate instanceof ResolvedStatus.Unlocked && !pessimistic) {
-      return CompletableFuture.completedFuture(startTs); // a prewritten lock is never just dropped
+      return CompletableFuture.completedFuture(startTs); // Keep prewritten locks.
     }
     List<Bytes> keys = locks.stream().map(LockedKey::key).toList();
     Command<Done> command;

@@ -24,10 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Removes versions of a region that is led here, a page at a time: reads a page, proposes its
- * removals in the term of the snapshot, waits until they are applied, rests. A visit that is cut
- * off leaves the region as it should be, only not as clean; the count of garbage is corrected by
- * the last command alone. Safe for use by any thread.
+ * Removes old versions from a region led by this store, one page at a time. For each page, it scans
+ * for garbage, proposes the removals in the snapshot's term, waits until they are applied and then
+ * pauses. An interrupted pass leaves the region consistent but only partly collected; only the last
+ * command corrects the garbage count. Thread-safe.
  */
 final class GcPass {
   private static final Duration PAGE_BOUND = Duration.ofSeconds(20);
@@ -44,8 +44,10 @@ final class GcPass {
   private volatile boolean stopped;
 
   /**
-   * @param flow says when the engine is behind
-   * @param removed counts records
+   * Creates the component that runs GC passes.
+   *
+   * @param flow reports when the engine is overloaded
+   * @param removed counts removed records
    */
   GcPass(
       RegionStore regions,
@@ -64,7 +66,7 @@ final class GcPass {
     this.removed = removed;
   }
 
-  /** One region's visit. */
+  /** Parameters of a pass over one region. */
   private record Run(RegionView region, long safePoint, KeyRange range) {
     RegionContext request(TimeSource time) {
       return new RegionContext(
@@ -77,18 +79,21 @@ final class GcPass {
     }
   }
 
-  /** A page, the term that its snapshot was confirmed in, and the last entry in it. */
+  /**
+   * A scanned page, with the term in which its snapshot was confirmed and the snapshot's applied
+   * index.
+   */
   private record Read(GarbageScan.Page page, long term, long index) {}
 
-  /** Ends visits under way at their next page. */
+  /** Stops running passes before their next page. */
   void stop() {
     stopped = true;
   }
 
   /**
-   * Visits a region.
+   * Runs a GC pass over a region.
    *
-   * @return fails if the region has moved
+   * @return a stage that fails if the region has moved
    */
   CompletionStage<Void> run(RegionView region, long safePoint) {
     Run run = new Run(region, safePoint, RegionBounds.of(region.region()).range());
@@ -143,7 +148,10 @@ final class GcPass {
         .thenRun(() -> removed.increment(page.writes().size()));
   }
 
-  /** As long as the page has taken, and no less than the rate asks for. */
+  /**
+   * Returns the pause after a page: the time that the page took, or longer if the rate limit
+   * requires it.
+   */
   private Duration rest(GarbageScan.Page page, long tookNanos) {
     long paid = page.writes().size() * SECOND_NANOS / config.removalsPerSecond();
     return Duration.ofNanos(Math.max(tookNanos, paid));

@@ -28,7 +28,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the placement driver how far to go, and goes there region by region. */
+/**
+ * Polls the placement driver for the GC timestamps, then resolves locks and removes old versions
+ * region by region.
+ */
 public final class GcWorker {
   private static final Logger LOG = LoggerFactory.getLogger(GcWorker.class);
   private static final int REPORTS_MAX = 1024;
@@ -57,12 +60,12 @@ public final class GcWorker {
   private Timer timer = () -> {};
 
   /**
-   * Where the worker works.
+   * Store components that the worker uses.
    *
-   * @param commands settle locks
-   * @param addresses of other stores
-   * @param client reaches them
-   * @param flow says when the engine is behind
+   * @param commands runs the commands that resolve locks
+   * @param addresses resolves the addresses of other stores
+   * @param client sends requests to other stores
+   * @param flow reports when the engine is overloaded
    */
   public record Store(
       RegionStore regions,
@@ -117,12 +120,12 @@ public final class GcWorker {
     return Counter.builder(name).description(description).register(meters);
   }
 
-  /** Begins, at an instant of its own. */
+  /** Starts the periodic GC rounds asynchronously. */
   public void start() {
     loop.execute(this::round);
   }
 
-  /** Begins nothing any more; what runs ends at its next step. */
+  /** Stops scheduling work. Running tasks stop at their next step. */
   public void stop() {
     versions.stop();
     loop.execute(
@@ -162,7 +165,10 @@ public final class GcWorker {
     }
   }
 
-  /** Writes, if it is news, so not on the loop. */
+  /**
+   * Raises the store's safe point if it has advanced. This writes to disk, so it runs off the event
+   * loop.
+   */
   private void hold(long safePoint) {
     if (!Ledger.isBelow(regions.safePoint(), safePoint)) {
       return;
@@ -174,7 +180,10 @@ public final class GcWorker {
     }
   }
 
-  /** Lines up what is due: new targets need not wait for the visits of old ones. */
+  /**
+   * Queues the regions that are due. Lock resolution has its own queue, so a new target does not
+   * wait for version removal at an older one.
+   */
   private void look() {
     boolean sweepsLack = toSweep.isEmpty();
     boolean visitsLack = toCollect.isEmpty();
@@ -216,7 +225,10 @@ public final class GcWorker {
     }
   }
 
-  /** The region as of now, if it is still led here and nothing else is done to it. */
+  /**
+   * Returns the current view of a region if this store still leads it and it has no running task or
+   * backoff.
+   */
   private Optional<RegionView> leading(long regionId) {
     return regions
         .region(regionId)
@@ -263,13 +275,13 @@ public final class GcWorker {
         });
   }
 
-  /** Work that may throw at once. */
+  /** An asynchronous task that may also throw synchronously. */
   @FunctionalInterface
   private interface Work<T> {
     CompletionStage<T> begin();
   }
 
-  /** What to do with the result; on the loop. */
+  /** Completion callback of a task. Runs on the event loop. */
   @FunctionalInterface
   private interface End<T> {
     void accept(T result, Throwable failure);

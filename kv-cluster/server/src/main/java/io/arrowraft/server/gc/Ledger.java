@@ -11,25 +11,27 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Ledger of what was done for each region that is led here. Forgotten when the leadership goes, or
- * the region gets another range: doing it again is cheap. That locks were resolved stays true for
- * the keys they were resolved on, and is told also after that: else leaders that move more often
- * than reports are made would never be heard. Confined to the worker's loop.
+ * Tracks the GC progress of each region led by this store. A region's entry is dropped when
+ * leadership is lost or its range changes, because redoing the work is cheap.
+ *
+ * <p>Lock resolution stays valid for the key range that was resolved, so it is still reported
+ * afterwards. Otherwise a region whose leader moves more often than the report interval would never
+ * be reported. Confined to the worker's event loop.
  */
 final class Ledger {
   private static final Duration BACKOFF_MAX = Duration.ofMinutes(1);
 
-  /** Regions that are not led here any more and of which something is still to be told. */
+  /** Maximum number of regions with pending reports that this store no longer leads. */
   private static final int LEFT_MAX = 1024;
 
   private final TreeMap<Long, Entry> entries = new TreeMap<>();
 
-  /** By region, of the range that it had then. */
+  /** Resolved ranges by region id. Each is the range that the region had when it was scanned. */
   private final TreeMap<Long, ResolvedRange> swept = new TreeMap<>();
 
   private long nextReported;
 
-  /** One region. */
+  /** GC progress of one region. */
   static final class Entry {
     private final long version;
     private long resolved;
@@ -43,17 +45,17 @@ final class Ledger {
       notBeforeNanos = nowNanos;
     }
 
-    /** Up to where its locks are resolved. */
+    /** Returns the timestamp up to which the region's locks are resolved. */
     long resolved() {
       return resolved;
     }
 
-    /** At which safe point it was visited last. */
+    /** Returns the safe point of the region's last GC pass. */
     long collected() {
       return collected;
     }
 
-    /** Whether something may be begun for it now. */
+    /** Returns whether a task may start: none is running and the backoff has elapsed. */
     boolean isFree(long nowNanos) {
       return !busy && nowNanos - notBeforeNanos >= 0;
     }
@@ -83,7 +85,7 @@ final class Ledger {
     }
   }
 
-  /** Keeps the regions that are led here, and no others. */
+  /** Updates the tracked regions to exactly the given ones, which this store leads. */
   void keep(List<RegionView> led, long nowNanos) {
     TreeMap<Long, Entry> kept = new TreeMap<>();
     for (RegionView view : led) {
@@ -109,9 +111,9 @@ final class Ledger {
   }
 
   /**
-   * Locks are resolved on the keys that {@code region}, as it was looked through, holds.
+   * Records that locks are resolved in the range that {@code region} had when it was scanned.
    *
-   * @param timestamp up to where
+   * @param timestamp the timestamp up to which locks are resolved
    */
   void swept(Region region, long timestamp) {
     swept.put(
@@ -127,12 +129,15 @@ final class Ledger {
     return entries.get(regionId);
   }
 
-  /** How many regions are not resolved up to {@code target}. */
+  /** Returns the number of regions that are not resolved up to {@code target}. */
   long lagging(long target) {
     return entries.values().stream().filter(entry -> isBelow(entry.resolved, target)).count();
   }
 
-  /** Reports above {@code collectable}, those next whose turn it is. */
+  /**
+   * Returns up to {@code limit} ranges that are resolved beyond {@code collectable}, in round-robin
+   * order.
+   */
   List<ResolvedRange> reports(long collectable, int limit) {
     swept.values().removeIf(range -> !isBelow(collectable, range.getResolved()));
     List<ResolvedRange> reports = new ArrayList<>();

@@ -1,16 +1,16 @@
 package io.arrowraft.server.gc;
 
-/** Status of a transaction, to somebody who met one of its locks. */
+/** Status of a transaction, as determined when resolving one of its locks. */
 sealed interface ResolvedStatus {
-  /** Committed: its other locks are to be committed at the same timestamp. */
+  /** The transaction committed. Its remaining locks must be committed at the same timestamp. */
   record Committed(long commitTs) implements ResolvedStatus {}
 
-  /** Rolled back, before or just now. */
+  /** The transaction was rolled back, either earlier or by this status check. */
   record RolledBack() implements ResolvedStatus {}
 
-  /** Of a pessimistic lock: it protects nothing any more, and goes without a record. */
+  /** The pessimistic lock is obsolete and can be removed without writing a record. */
   record Unlocked() implements ResolvedStatus {}
 
-  /** Under way, or not known to be over. */
+  /** The transaction is still running, or is not known to have finished. */
   record Alive() implements ResolvedStatus {}
 }

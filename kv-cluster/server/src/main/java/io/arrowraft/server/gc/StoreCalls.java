@@ -29,8 +29,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Asks the leaders of other regions, on this store or another, what clients ask them. Every failure
- * is the caller's to take up again later, from the start. Safe for use by any thread.
+ * Sends client-protocol requests to the leaders of other regions, on this store or another. Does
+ * not retry: after any failure, the caller must restart its operation later. Thread-safe.
  */
 final class StoreCalls {
   private static final RpcMethod<CheckTxnStatusRequest, CheckTxnStatusResponse> STATUS =
@@ -50,15 +50,15 @@ final class StoreCalls {
     this.timeout = timeout;
   }
 
-  /** A timestamp of the present. */
+  /** Fetches a current timestamp from the placement driver. */
   CompletionStage<Long> now() {
     return pd.timestamp().thenApply(timestamp -> timestamp.value());
   }
 
   /**
-   * Asks the region of a transaction's primary.
+   * Sends {@code CheckTxnStatus} to the region that holds a transaction's primary key.
    *
-   * @param request without context
+   * @param request the request, without its region context
    */
   CompletionStage<CheckTxnStatusResponse> status(CheckTxnStatusRequest.Builder request) {
     return regionOf(Bytes.wrap(request.getPrimaryKey().toByteArray()))
@@ -70,7 +70,10 @@ final class StoreCalls {
             });
   }
 
-  /** Asks all regions that hold secondaries; one answer of each. */
+  /**
+   * Sends {@code CheckSecondaryLocks} to every region that holds one of the keys, and returns one
+   * response per region.
+   */
   CompletionStage<List<CheckSecondaryLocksResponse>> secondaries(
       List<ByteString> keys, long startTs) {
     TreeSet<Bytes> wanted = new TreeSet<>();

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out what has become of transactions, ending those that are abandoned. */
+/** Determines the status of transactions and rolls back abandoned ones. */
 final class TxnStatusResolver {
   private static final Logger LOG = LoggerFactory.getLogger(TxnStatusResolver.class);
 
@@ -26,11 +26,10 @@ final class TxnStatusResolver {
   }
 
   /**
-   * The fate of a lock's transaction.
+   * Determines the status of the transaction that owns a lock.
    *
-   * @param target a live transaction will not commit at or before it
-   * @param endBefore a transaction that started before this has no more time: it is taken for
-   *     expired
+   * @param target a live transaction is prevented from committing at or before this timestamp
+   * @param endBefore transactions that started before this timestamp are treated as expired
    */
   CompletionStage<ResolvedStatus> of(LockedKey locked, long target, long endBefore) {
     boolean ends = Timestamps.isAfter(endBefore, locked.lock().startTs());
@@ -52,7 +51,7 @@ final class TxnStatusResolver {
             .setLockTs(lock.startTs())
             .setCallerStartTs(target)
             .setCurrentTs(now)
-            // Before this lock has expired its primary may merely not have arrived yet.
+            // Until this lock expires, a missing primary may simply not have been written yet.
             .setRollbackIfNotExist(lock.isExpiredAt(now))
             .setVerifyIsPrimary(true)
             .setResolvingPessimisticLock(lock.isPessimistic())
@@ -67,7 +66,7 @@ final class TxnStatusResolver {
     if (!asynchronous || !isExpired(primary, now)) {
       return CompletableFuture.completedFuture(fate(locked, answer));
     }
-    // Rule 39: it may have committed, and only the secondaries know.
+    // Rule 39: an async-commit transaction may have committed; only its secondaries determine that.
     return calls
         .secondaries(primary.getSecondariesList(), primary.getLockVersion())
         .thenCompose(
@@ -102,7 +101,7 @@ final class TxnStatusResolver {
 
   private static ResolvedStatus refused(LockedKey locked, KeyError error) {
     if (error.hasPrimaryMismatch() && locked.lock().isPessimistic()) {
-      // Rule 46: the transaction has chosen another primary since, and this lock is a stale one.
+      // Rule 46: the transaction has since chosen a different primary, so this lock is stale.
       return new ResolvedStatus.Unlocked();
     }
     if (!error.hasTxnNotFound()) {
@@ -115,7 +114,10 @@ final class TxnStatusResolver {
     return new ResolvedStatus.Alive();
   }
 
-  /** Empty if it fell back to two phases, so that its primary decides. */
+  /**
+   * Derives the status from the secondaries. Returns empty if the transaction fell back to
+   * two-phase commit, in which case the primary determines the status.
+   */
   private static Optional<ResolvedStatus> verdict(
       LockInfo primary, List<CheckSecondaryLocksResponse> answers) {
     int locked = 0;

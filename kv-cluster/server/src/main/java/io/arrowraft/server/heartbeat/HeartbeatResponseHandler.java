@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out what the placement driver orders for regions led here. An order is a wish: one that
- * is obsolete or cannot be done now is dropped, and comes again as long as it is wanted.
+ * Executes the placement driver's operator steps for regions led by this store. Execution is
+ * best-effort: a step that is stale or cannot run now is dropped, and the placement driver resends
+ * it for as long as it is needed.
  */
 final class HeartbeatResponseHandler {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatResponseHandler.class);
@@ -27,7 +28,7 @@ final class HeartbeatResponseHandler {
     this.merges = merges;
   }
 
-  /** On the region's loop. */
+  /** Executes an operator step. Must be called on the region's event loop. */
   void carryOut(Reporter peer, RegionHeartbeatResponse order) {
     if (!peer.isServing() || !peer.isLeader()) {
       return;
@@ -55,7 +56,10 @@ final class HeartbeatResponseHandler {
     }
   }
 
-  /** Not to a silent peer: until it took over, or was given up, the region would take no writes. */
+  /**
+   * Transfers leadership unless the target is unresponsive. In that case the region would reject
+   * writes until the transfer completed or was aborted.
+   */
   private void transferLeader(Reporter peer, TransferLeader order) {
     long successor = order.getPeer().getId();
     boolean begun = peer.transferLeadership(id -> id == successor) != 0;

@@ -18,26 +18,28 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Builder of the heartbeats in which a leader tells the placement driver about its region. Owned by
- * the region's loop.
+ * Builds the heartbeats in which a leader reports its region to the placement driver. Confined to
+ * the region's event loop.
  */
 public final class RegionHeartbeatBuilder {
   private final Replica peer;
   private final TimeSource time;
   private final Supplier<Duration> downAfter;
 
-  /** Since when each silent peer has been silent. */
+  /** Time at which each unresponsive peer was first seen to be inactive, by peer id. */
   private final Map<Long, Long> silentSinceNanos = new TreeMap<>();
 
   private Troubles reported = new Troubles(List.of(), List.of());
 
-  /** Wall clock; 0 before the first report. */
+  /** Wall-clock time of the last heartbeat; 0 before the first. */
   private long reportedAtSeconds;
 
   /**
-   * @param down peers that have been silent for long enough to be given up
-   * @param pending peers that cannot be relied upon now: silent ones, and those that lack what is
-   *     compacted away
+   * The unhealthy peers of a region.
+   *
+   * @param down peers that have been unresponsive long enough to be considered down
+   * @param pending peers that are currently unreliable, because they are unresponsive or need log
+   *     entries that have been compacted
    */
   private record Troubles(List<Long> down, List<Long> pending) {
     boolean isEmpty() {
@@ -46,7 +48,10 @@ public final class RegionHeartbeatBuilder {
   }
 
   /**
-   * @param downAfter the silence after which a peer is reported as down, as it is configured now
+   * Creates a builder.
+   *
+   * @param downAfter supplies the currently configured time after which an unresponsive peer is
+   *     reported as down
    */
   public RegionHeartbeatBuilder(Replica peer, TimeSource time, Supplier<Duration> downAfter) {
     this.peer = peer;
@@ -54,7 +59,7 @@ public final class RegionHeartbeatBuilder {
     this.downAfter = downAfter;
   }
 
-  /** The report as of now; empty if this replica does not lead. */
+  /** Builds the next heartbeat, or returns empty if this replica is not the leader. */
   Optional<RegionHeartbeatRequest> next() {
     if (!peer.isServing() || !peer.isLeader()) {
       return Optional.empty();
@@ -78,7 +83,7 @@ public final class RegionHeartbeatBuilder {
                 TimeInterval.newBuilder()
                     .setStartTimestamp(reportedAtSeconds == 0 ? wallSeconds : reportedAtSeconds)
                     .setEndTimestamp(wallSeconds))
-            // Zero would read as "not known yet".
+            // Zero would be interpreted as "unknown".
             .setApproximateSize(Math.max(1, peer.counts().bytes()))
             .setApproximateKeys(peer.counts().keys());
     reportedAtSeconds = wallSeconds;
@@ -100,14 +105,14 @@ public final class RegionHeartbeatBuilder {
   }
 
   /**
-   * Whether peers have fallen silent, are given up, have come back or caught up since the last
-   * report: the placement driver waits for that.
+   * Returns whether any peer has become unresponsive, gone down, recovered or caught up since the
+   * last heartbeat. The placement driver waits for these changes.
    */
   public boolean isDue() {
     return peer.isServing() && peer.isLeader() && !look().equals(reported);
   }
 
-  /** The same, for a leader whose last report named peers in trouble. */
+  /** Like {@link #isDue}, but only if the last heartbeat reported unhealthy peers. */
   public boolean isDueAfterTrouble() {
     return !reported.isEmpty() && isDue();
   }

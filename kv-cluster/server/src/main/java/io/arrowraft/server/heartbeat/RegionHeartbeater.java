@@ -9,15 +9,18 @@ import io.arrowraft.server.replica.ReplicaHost;
 import io.arrowraft.server.split.RegionSplitter;
 
 /**
- * The line to the placement driver: reports of the regions led here go up, orders come down.
- * Callable from any thread; reports are made on the loops of their regions.
+ * Owns the region heartbeat stream: sends heartbeats for the regions led by this store and receives
+ * operator steps from the placement driver. May be called from any thread; each heartbeat is built
+ * on its region's event loop.
  */
 public final class RegionHeartbeater implements RegionHeartbeats.Listener {
   private final ReplicaHost.Directory<? extends Reporter> directory;
   private final HeartbeatResponseHandler orders;
   private volatile RegionHeartbeats line;
 
-  /** Port of a replica that reports its region and takes orders. On the region's loop. */
+  /**
+   * A replica that sends heartbeats and executes operator steps. Used on the region's event loop.
+   */
   public interface Reporter extends RegionSplitter.Splittable, RegionMerges.Mergeable {
     RegionHeartbeatBuilder reports();
   }
@@ -34,7 +37,7 @@ public final class RegionHeartbeater implements RegionHeartbeats.Listener {
     line = pd.openRegionHeartbeats(this);
   }
 
-  /** Reports one region, if it is led here. */
+  /** Sends a heartbeat for a region if this store leads it. */
   public void report(Reporter peer) {
     peer.loop()
         .run(
@@ -46,12 +49,15 @@ public final class RegionHeartbeater implements RegionHeartbeats.Listener {
             });
   }
 
-  /** Reports all regions that are led here. */
+  /** Sends heartbeats for all regions led by this store. */
   void reportAll() {
     directory.all().forEach(this::report);
   }
 
-  /** Reports those regions led here whose place among {@code parts} is {@code part}. */
+  /**
+   * Divides the regions into {@code parts} groups and sends heartbeats for the leaders in group
+   * {@code part}.
+   */
   public void reportPart(int part, int parts) {
     for (Reporter peer : directory.all()) {
       if (MultiRaft.placeOf(peer.regionId(), parts) == part) {
@@ -60,7 +66,10 @@ public final class RegionHeartbeater implements RegionHeartbeats.Listener {
     }
   }
 
-  /** The placement driver may have restarted and know nothing (correctness rule 53). */
+  /**
+   * Resends all heartbeats, because the placement driver may have restarted and lost its region
+   * state (correctness rule 53).
+   */
   @Override
   public void onConnected() {
     reportAll();

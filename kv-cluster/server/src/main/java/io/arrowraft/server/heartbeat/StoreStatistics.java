@@ -5,17 +5,17 @@ import io.arrowraft.server.region.LoadCounts;
 import java.util.List;
 
 /**
- * Statistics of a store: what it did since it was last asked.
+ * Statistics of a store for the period since they were last collected.
  *
- * @param load of all its regions
- * @param hot the busiest of them
- * @param refusals requests refused because a queue was full
- * @param logWrites synced writes of the Raft logs
- * @param slowLogWrites those that took longer than {@code Supervision.logSyncSlow}
- * @param logStalled none has completed for that long
- * @param full new data is refused for want of room
- * @param sendingSnapshots on their way out now
- * @param damagedRegions regions whose replica here must be replaced
+ * @param load total load of all regions
+ * @param hot load of the busiest regions
+ * @param refusals requests rejected because a queue was full
+ * @param logWrites synced writes to the Raft logs
+ * @param slowLogWrites synced writes that took longer than {@code Supervision.logSyncSlow}
+ * @param logStalled whether no log write has completed within that time
+ * @param full whether new data is being rejected for lack of disk space
+ * @param sendingSnapshots snapshots currently being sent
+ * @param damagedRegions regions whose local replica must be replaced
  */
 public record StoreStatistics(
     LoadCounts load,

@@ -8,7 +8,7 @@ import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.engine.SortedFiles;
 import java.util.zip.CRC32;
 
-/** The pairs of one stream that go to one family. Belongs to one thread at a time. */
+/** Writes the staged file for one column family of an import stream. Not thread-safe. */
 final class FamilyFile implements AutoCloseable {
   private final Engine engine;
   private final SortedFiles.Name name;
@@ -24,6 +24,8 @@ final class FamilyFile implements AutoCloseable {
   private long lowestTimestamp;
 
   /**
+   * Creates a file writer.
+   *
    * @param identity name, region and epoch of the file
    */
   FamilyFile(Engine engine, ColumnFamily family, StagedFile identity) {
@@ -33,9 +35,9 @@ final class FamilyFile implements AutoCloseable {
   }
 
   /**
-   * Appends a pair; the file is begun with the first one.
+   * Appends a key-value pair. The first pair creates the file.
    *
-   * @param regionKey the key without version
+   * @param regionKey the key without its version suffix
    */
   void put(byte[] key, byte[] value, byte[] regionKey, boolean delete) {
     if (writer == null) {
@@ -54,7 +56,7 @@ final class FamilyFile implements AutoCloseable {
     checksum.update(value, 0, value.length);
   }
 
-  /** Versions that follow are committed then. */
+  /** Records the commit timestamp of the versions that follow. */
   void committedAt(long timestamp) {
     if (lowestTimestamp == 0 || Long.compareUnsigned(timestamp, lowestTimestamp) < 0) {
       lowestTimestamp = timestamp;
@@ -79,7 +81,7 @@ final class FamilyFile implements AutoCloseable {
     return bytes;
   }
 
-  /** Makes the file durable; its record is the caller's to write. */
+  /** Makes the file durable and returns its record, which the caller must write. */
   StagedFile finish() {
     writer.finish();
     return identity.toBuilder()

@@ -12,16 +12,16 @@ import io.arrowraft.storage.engine.ColumnFamily;
 import java.util.HexFormat;
 import java.util.Locale;
 
-/** Files as clients describe them and as stores record them. */
+/** Converts between the file descriptions that clients send and the records that stores keep. */
 final class FileNames {
   private static final int UUID_BYTES = 16;
 
   private FileNames() {}
 
   /**
-   * Checks what begins a stream.
+   * Validates the metadata that starts a stream.
    *
-   * @throws RpcException INVALID_ARGUMENT saying what is wrong with it
+   * @throws RpcException with status INVALID_ARGUMENT if the metadata is invalid
    */
   static void check(SSTMeta meta) {
     if (meta.getUuid().size() != UUID_BYTES) {
@@ -38,7 +38,9 @@ final class FileNames {
     }
   }
 
-  /** Tells a file from all others, of the same stream too. */
+  /**
+   * Returns the fields that uniquely identify a file, including among the files of the same stream.
+   */
   static StagedFile identity(SSTMeta meta, ColumnFamily family) {
     return StagedFile.newBuilder()
         .setName(name(meta, family))
@@ -48,7 +50,10 @@ final class FileNames {
         .build();
   }
 
-  /** The name of the file that {@code meta} describes, of the family that it names. */
+  /**
+   * Returns the name of the file that {@code meta} describes, for the column family that it
+   * specifies.
+   */
   static String name(SSTMeta meta) {
     for (ColumnFamily family :
         new ColumnFamily[] {ColumnFamily.DEFAULT, ColumnFamily.WRITE, ColumnFamily.RAW}) {
@@ -56,7 +61,7 @@ final class FileNames {
         return name(meta, family);
       }
     }
-    // Raw data has no family of its own on the wire.
+    // Raw data has no separate column family in the wire protocol.
     throw invalid("family '" + meta.getCfName() + "' takes no files");
   }
 
@@ -76,7 +81,7 @@ final class FileNames {
     return family.familyName().toLowerCase(Locale.ROOT);
   }
 
-  /** What the client is told of a file. */
+  /** Returns the description of a staged file that is sent to the client. */
   static SSTMeta meta(SSTMeta asked, StagedFile file) {
     return asked.toBuilder()
         .setRange(Range.newBuilder().setStart(file.getFirstKey()).setEnd(file.getLastKey()).build())

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Metrics of what imports bring to a store. Safe for use by any thread. */
+/** Bulk import metrics of a store. Thread-safe. */
 final class ImportMeters {
   private final TimeSource time;
   private final Counter stagedFiles;
@@ -75,7 +75,7 @@ final class ImportMeters {
     refused.increment();
   }
 
-  /** So many bytes wait now. */
+  /** Sets the total size of the files that are waiting to be ingested. */
   void waiting(long bytes) {
     waitingBytes.set(bytes);
   }

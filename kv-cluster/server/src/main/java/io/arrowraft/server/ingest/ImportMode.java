@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Import mode of a store, in which the engine may fall behind. It ends by itself, since whoever
- * asked for it may be gone. Safe for use by any thread.
+ * A store's import mode, in which the engine may build up a compaction backlog. The mode expires
+ * automatically, because the client that enabled it may have failed. Thread-safe.
  */
 final class ImportMode {
   private final TimeSource time;
@@ -16,8 +16,10 @@ final class ImportMode {
   private long endNanos;
 
   /**
-   * @param lasts how long the mode lasts after it was asked for last
-   * @param listener told of changes
+   * Creates the mode, initially disabled.
+   *
+   * @param lasts how long the mode stays enabled after the latest request
+   * @param listener notified when the mode changes
    */
   ImportMode(TimeSource time, Duration lasts, Consumer<Boolean> listener) {
     this.time = time;
@@ -30,7 +32,7 @@ final class ImportMode {
     change(on);
   }
 
-  /** Ends the mode if its time is over. */
+  /** Disables the mode if it has expired. */
   synchronized void sweep() {
     if (importing && time.nanos() - endNanos >= 0) {
       change(false);

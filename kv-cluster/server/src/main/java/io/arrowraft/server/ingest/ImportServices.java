@@ -54,18 +54,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The services of bulk import on one store. Safe for use by any thread. */
+/** The bulk import RPC services of a store. Thread-safe. */
 public final class ImportServices {
   private static final Logger LOG = LoggerFactory.getLogger(ImportServices.class);
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
   private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(60);
   private static final int TASKS_MAX = 1_024;
 
-  /** What a store asks another about its files. */
+  /** Store-to-store RPC that checks for staged files and renews their TTL. */
   public static final RpcMethod<HoldRequest, HoldResponse> HOLD =
       RpcMethods.of(StagedFilesGrpc.getHoldMethod());
 
-  /** What a store asks another about a stream. */
+  /** Store-to-store RPC that fetches the TTL start time of a stream. */
   public static final RpcMethod<SinceRequest, SinceResponse> SINCE =
       RpcMethods.of(StagedFilesGrpc.getSinceMethod());
 
@@ -87,15 +87,17 @@ public final class ImportServices {
   private volatile boolean stopped;
 
   /**
-   * What decides on this store about all that comes in.
+   * The store's admission controls for imported data.
    *
-   * @param flow told of import mode, and asked whether the disk takes more data
-   * @param maxTsLimit of the timestamps at which versions are committed
+   * @param flow notified of import mode changes, and consulted for free disk space
+   * @param maxTsLimit upper limit on the commit timestamps of imported versions
    */
   public record Admission(FlowController flow, MaxTsLimit maxTsLimit) {}
 
   /**
-   * @param timers on which what has expired is looked for
+   * Creates the services.
+   *
+   * @param timers event loop that schedules the expiry checks
    */
   public ImportServices(
       Environment environment,
@@ -120,7 +122,7 @@ public final class ImportServices {
     this.mode = new ImportMode(environment.time(), config.importModeMax(), this::switched);
   }
 
-  /** Removes what a crash has left, and what expires from now on; touches the disk. */
+  /** Cleans up after any earlier crash and starts the periodic expiry checks. Performs disk I/O. */
   public void start() {
     staged.open();
     arm();
@@ -134,7 +136,7 @@ public final class ImportServices {
     }
   }
 
-  /** What the store's RPC server binds. */
+  /** Returns the services to register with the store's RPC server. */
   public List<RpcService> services() {
     return List.of(
         RpcService.named(ImportSSTGrpc.SERVICE_NAME)
@@ -185,7 +187,7 @@ public final class ImportServices {
         HoldResponse.newBuilder().addAllMissing(staged.hold(request.getFilesList())).build());
   }
 
-  // Streams.
+  // Upload streams.
 
   private <Q, R> RpcReceiver<Q> stream(
       UploadStream.Form<Q, R> form, RpcStream<R> responses, RpcCall call) {
@@ -222,7 +224,7 @@ public final class ImportServices {
   private void requireImportable(long commitTimestamp) {
     SafePointPassedException.requireImportable(commitTimestamp, regions.safePoint());
     if (!maxTsLimit.covers(commitTimestamp)) {
-      maxTsLimit.ask(); // if its clock has jumped, the next try finds out
+      maxTsLimit.ask(); // Refresh the limit, in case of a clock jump.
       throw FileNames.invalid(
           "commit_ts "
               + Long.toUnsignedString(commitTimestamp)
@@ -308,7 +310,7 @@ public final class ImportServices {
       return message.hasMeta() ? Optional.of(message.getMeta()) : Optional.empty();
     }
 
-    /** As client-java sends it in API V1. */
+    /** Returns true for a batch with a TTL but no timestamp, which client-java sends in API V1. */
     @Override
     public boolean needsTime(RawWriteRequest message) {
       return message.getBatch().getTtl() != 0 && message.getBatch().getTs() == 0;
@@ -330,7 +332,7 @@ public final class ImportServices {
     }
   }
 
-  /** Takes what a refused stream still sends. */
+  /** Discards the remaining messages of a rejected stream. */
   private static final class Ignored<T> implements RpcReceiver<T> {
     @Override
     public void onMessage(T message) {}
@@ -342,7 +344,7 @@ public final class ImportServices {
     public void onError(RpcException failure) {}
   }
 
-  // Ingesting.
+  // Ingestion.
 
   private CompletionStage<IngestResponse> ingest(
       Context context, List<SSTMeta> metas, RpcCall call) {
@@ -370,7 +372,10 @@ public final class ImportServices {
             });
   }
 
-  /** Without files a client asks whether this store could take some in. */
+  /**
+   * Handles an ingest request without files, which clients send to check whether the store is ready
+   * to ingest.
+   */
   private IngestResponse readiness() {
     String full = flow.noSpace();
     if (!full.isEmpty()) {
@@ -395,7 +400,7 @@ public final class ImportServices {
     throw told(cause);
   }
 
-  /** Runs on a worker, since it looks at the disk. */
+  /** Runs a task on a worker, because it performs disk I/O. */
   private <T> CompletionStage<T> work(Supplier<CompletionStage<T>> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
     try {

@@ -10,16 +10,16 @@ import io.arrowraft.storage.mvcc.MvccKeys;
 import java.time.Duration;
 
 /**
- * Bounds of bulk import.
+ * Limits of bulk import.
  *
- * @param threads that sort and write files
- * @param streamsMax streams that are open at a time; further ones are refused
- * @param stagedBytesMax files that wait to be ingested, in all
- * @param streamBytesMax keys and values of one stream
- * @param keyBytesMax longest key, plain
- * @param timeToLive how long a file waits
- * @param importModeMax how long import mode lasts unless it is asked for again
- * @param api how raw keys are stored
+ * @param threads number of threads that sort and write files
+ * @param streamsMax maximum number of concurrent streams; further streams are rejected
+ * @param stagedBytesMax maximum total size of the files waiting to be ingested
+ * @param streamBytesMax maximum size of the keys and values in one stream
+ * @param keyBytesMax maximum length of an unencoded key
+ * @param timeToLive how long a staged file is kept
+ * @param importModeMax how long import mode lasts unless it is renewed
+ * @param api the API version, which determines how raw keys are stored
  */
 public record IngestConfig(
     int threads,
@@ -74,13 +74,13 @@ public record IngestConfig(
         ApiVersion.of(settings.get(StorageSettings.API_VERSION)));
   }
 
-  /** The same with other bounds of bytes. */
+  /** Returns a copy with different size limits. */
   public IngestConfig withBytes(long staged, long stream) {
     return new IngestConfig(
         threads, streamsMax, staged, stream, keyBytesMax, timeToLive, importModeMax, api);
   }
 
-  /** The same for a cluster that speaks another API version. */
+  /** Returns a copy with a different API version. */
   public IngestConfig withApi(ApiVersion other) {
     return new IngestConfig(
         threads,

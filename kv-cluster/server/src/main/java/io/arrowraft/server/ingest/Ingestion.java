@@ -18,13 +18,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Has a region take in staged files, once enough of its replicas say to have them. */
+/** Ingests staged files into a region after enough replicas have confirmed that they have them. */
 final class Ingestion {
   private final RegionStore regions;
   private final StagedFiles staged;
   private final ReplicaFiles replicas;
 
-  /** What the voters said. */
+  /** Combined responses of the voters. */
   private record Answers(int have, Optional<String> lacking) {}
 
   Ingestion(RegionStore regions, StagedFiles staged, ReplicaFiles replicas) {
@@ -34,8 +34,11 @@ final class Ingestion {
   }
 
   /**
-   * @param metas as stores have answered a stream; at least one
-   * @return fails with {@link RegionErrorException}, or with what {@link RegionStore#ingest} says
+   * Verifies the files on the region's voters and proposes their ingestion.
+   *
+   * @param metas file descriptions that the stores returned for a stream; at least one
+   * @return a stage that fails with {@link RegionErrorException} or with any error from {@link
+   *     RegionStore#ingest}
    */
   CompletionStage<Void> ingest(RegionContext request, List<SSTMeta> metas) {
     Optional<RegionView> view = regions.region(request.regionId());
@@ -44,7 +47,7 @@ final class Ingestion {
             && view.get().isLeader()
             && view.get().region().getRegionEpoch().equals(request.epoch());
     if (!current) {
-      // Nobody else need be asked: the region says itself what is wrong with the request.
+      // Skip the other replicas: the local region rejects the request with the appropriate error.
       return regions.ingest(request, List.of());
     }
     List<StagedFile> files = find(metas);
@@ -83,7 +86,7 @@ final class Ingestion {
       }
       files.add(file);
     }
-    // Values before the records that make them visible.
+    // Ingest values before the write records that make them visible.
     files.sort(Comparator.comparing(file -> file.getFamily() == Family.DEFAULT ? 0 : 1));
     return files;
   }

@@ -5,19 +5,20 @@ import io.arrowraft.proto.store.StagedFile;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Asks other stores about their staged files. Safe for use by any thread. */
+/** Queries other stores about their staged files. Thread-safe. */
 public interface ReplicaFiles {
   /**
-   * Has a store keep files for as long as it keeps new ones.
+   * Checks that a store has the given files and renews their TTL.
    *
-   * @return names of those that it lacks, or has with other content; fails if it does not answer
+   * @return names of the files that are missing or have different content; fails if the store does
+   *     not respond
    */
   CompletionStage<List<String>> hold(long storeId, List<StagedFile> files);
 
   /**
-   * From when the pairs of a stream live, as {@link StreamTimes} has it there.
+   * Fetches the TTL start time that a store's {@link StreamTimes} has assigned to a stream.
    *
-   * @return seconds since the epoch; fails if the store does not answer
+   * @return seconds since the epoch; fails if the store does not respond
    */
   CompletionStage<Long> since(long storeId, ByteString uuid);
 }

@@ -20,12 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files that wait on this store to be ingested. Safe for use by any thread; touches the disk.
+ * Manages the files that are staged on this store for ingestion. Thread-safe. Methods perform disk
+ * I/O.
  */
 public final class StagedFiles {
   private static final Logger LOG = LoggerFactory.getLogger(StagedFiles.class);
 
-  /** The quota on files is one for so many bytes of the quota on their size. */
+  /** The file count quota allows one file for every this many bytes of the size quota. */
   private static final long BYTES_PER_FILE = 512 << 10;
 
   private static final long FILES_MIN = 1024;
@@ -34,7 +35,7 @@ public final class StagedFiles {
   private final IngestConfig config;
   private final TimeSource time;
 
-  /** When files expire, by name; a file that is not here has its whole time before it. */
+  /** Expiry times by file name. A file without an entry still has its full TTL. */
   private final ConcurrentSkipListMap<String, Long> expiries = new ConcurrentSkipListMap<>();
 
   /** Names of files whose streams are open. */
@@ -46,7 +47,7 @@ public final class StagedFiles {
     this.time = time;
   }
 
-  /** Removes what a crash has left: files without records, and records without files. */
+  /** Cleans up after a crash by deleting files without records and records without files. */
   public void open() {
     TreeSet<String> recorded = new TreeSet<>();
     WriteBatch lost = new WriteBatch();
@@ -68,10 +69,10 @@ public final class StagedFiles {
   }
 
   /**
-   * Reserves names for a stream's files until {@link #end}. A name that is recorded may be in an
-   * entry of the log by now, which names its content, so nothing takes its place.
+   * Reserves the names of a stream's files until {@link #end} is called. A recorded file cannot be
+   * replaced, because a log entry may already refer to its name and content.
    *
-   * @throws RpcException ALREADY_EXISTS if one of the names is recorded or reserved
+   * @throws RpcException with status ALREADY_EXISTS if a name is already recorded or reserved
    */
   void begin(List<String> names) {
     for (int i = 0; i < names.size(); i++) {
@@ -89,7 +90,10 @@ public final class StagedFiles {
     names.forEach(underWay::remove);
   }
 
-  /** Limits the number of files, which their total size does not. */
+  /**
+   * Enforces the limit on the number of files. The size quota alone would allow any number of small
+   * files.
+   */
   void checkCount() {
     long max = Math.max(FILES_MIN, config.stagedBytesMax() / BYTES_PER_FILE);
     int files = engine.sortedFiles().names().size();
@@ -105,7 +109,7 @@ public final class StagedFiles {
     return engine.sortedFiles().byteSize();
   }
 
-  /** Records files that are durable; durable itself on return. */
+  /** Durably writes the records of files that are already durable. */
   void add(List<StagedFile> files) {
     WriteBatch batch = new WriteBatch();
     for (StagedFile file : files) {
@@ -121,9 +125,9 @@ public final class StagedFiles {
   }
 
   /**
-   * Keeps files for another time to live.
+   * Renews the TTL of the given files.
    *
-   * @return names of those that are not here, or not the same
+   * @return names of the files that are missing or have different content
    */
   public List<String> hold(List<StagedFile> files) {
     List<String> missing = new ArrayList<>();

@@ -11,15 +11,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * From when the pairs of streams live whose clients give them a ttl and no time.
+ * Assigns the TTL start time for streams whose pairs have a TTL but no timestamp.
  *
- * <p>Every store makes its own file of a stream, and the files must be equal. By the stores' own
- * clocks they would not be. So the store that leads the region names a time for each stream, and
- * all take that. If the lead moves meanwhile, two times may be named: the files differ then, and
- * the region refuses them. Safe for use by any thread.
+ * <p>Every store builds its own file from a stream, and the files must be identical, so stores
+ * cannot use their local clocks. Instead, the store that leads the region assigns one time per
+ * stream, which all stores use. If leadership moves during the upload, two different times may be
+ * assigned; the files then differ and the ingest is rejected. Thread-safe.
  */
 final class StreamTimes {
-  /** Streams remembered; those before them have ended long ago. */
+  /** Number of streams to remember. Older streams are assumed to have finished. */
   private static final int STREAMS_MAX = 10_000;
 
   private final RegionStore regions;
@@ -41,12 +41,15 @@ final class StreamTimes {
     this.time = time;
   }
 
-  /** What this store names for a stream, in seconds since the epoch. */
+  /** Returns the time that this store assigns to a stream, in seconds since the epoch. */
   synchronized long name(ByteString uuid) {
     return named.computeIfAbsent(uuid, first -> time.wallMillis() / 1000);
   }
 
-  /** What the leader names, in seconds since the epoch; fails if there is none that answers. */
+  /**
+   * Fetches the time assigned by the region's leader, in seconds since the epoch. Fails if the
+   * leader is unknown or does not respond.
+   */
   CompletionStage<Long> of(SSTMeta meta) {
     Optional<Long> leader =
         regions

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Makes files of one stream's pairs. The same stream gives the same pairs on every store: nothing
- * of the store's own, such as its clock, goes into them. Belongs to one thread at a time.
+ * Writes the key-value pairs of one stream to staged files. The output is identical on every store,
+ * because it depends on no local state such as the clock. Not thread-safe.
  */
 final class Upload implements AutoCloseable {
 
@@ -43,12 +43,12 @@ final class Upload implements AutoCloseable {
   private OptionalLong liveSince = OptionalLong.empty();
   private boolean closed;
 
-  /** Between which timestamps versions may be committed. */
+  /** Validates the commit timestamps of imported versions. */
   @FunctionalInterface
   interface Bounds {
     /**
      * Throws {@link io.arrowraft.server.region.SafePointPassedException} or {@link RpcException} if
-     * it is outside.
+     * the timestamp is outside the allowed range.
      */
     void requireImportable(long commitTimestamp);
   }
@@ -80,7 +80,10 @@ final class Upload implements AutoCloseable {
     return new FamilyFile(engine, family, FileNames.identity(meta, family));
   }
 
-  /** Transactional pairs: versions committed at the batch's timestamp, which is their start too. */
+  /**
+   * Writes transactional pairs as committed versions. The batch's timestamp is both their start and
+   * commit timestamp.
+   */
   void put(WriteBatch batch) {
     long timestamp = batch.getCommitTs();
     if (timestamp == 0) {
@@ -137,12 +140,14 @@ final class Upload implements AutoCloseable {
     return liveSince.isPresent();
   }
 
-  /** From when pairs live that have a ttl and no time of their own, in seconds since the epoch. */
+  /**
+   * Sets the TTL start time for pairs that have a TTL but no timestamp, in seconds since the epoch.
+   */
   void liveSince(long seconds) {
     liveSince = OptionalLong.of(seconds);
   }
 
-  /** Raw pairs. */
+  /** Writes raw pairs. */
   void put(RawWriteBatch batch) {
     if (Long.compareUnsigned(batch.getTtl(), RawValue.TTL_SECONDS_MAX) > 0) {
       throw FileNames.invalid(
@@ -151,7 +156,8 @@ final class Upload implements AutoCloseable {
     }
     long expiry = 0;
     if (batch.getTtl() != 0) {
-      // By the stores' clocks the replicas would expire at different times.
+      // Do not use the local clock, or the pairs would expire at different times on different
+      // replicas.
       long since =
           batch.getTs() != 0
               ? Timestamps.physicalMillis(batch.getTs()) / 1000

@@ -17,21 +17,21 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 
 /**
- * One stream of pairs: its messages are worked off one after the other, and no more than a few are
- * asked for ahead.
+ * Receives one import stream. Messages are processed sequentially, and only a few are requested in
+ * advance.
  *
- * @param <Q> its messages
- * @param <R> its answer
+ * @param <Q> request message type
+ * @param <R> response type
  */
 final class UploadStream<Q, R> implements RpcReceiver<Q> {
   private static final int AHEAD = 2;
 
-  /** How the two kinds of streams differ. */
+  /** Abstracts over transactional and raw streams. */
   interface Form<Q, R> {
-    /** The beginning of a stream, if the message is that. */
+    /** Returns the stream's metadata if the message contains it. */
     Optional<SSTMeta> meta(Q message);
 
-    /** Whether the message can be put only once it is known from when its pairs live. */
+    /** Returns whether the message needs the stream's TTL start time before it can be written. */
     default boolean needsTime(Q message) {
       return false;
     }
@@ -44,12 +44,12 @@ final class UploadStream<Q, R> implements RpcReceiver<Q> {
   }
 
   /**
-   * What all streams need of their store.
+   * Store components shared by all streams.
    *
-   * @param begin makes the files of a stream, or throws
-   * @param time tells from when the pairs of a stream live that have a ttl and no time
-   * @param translate what of a failure the caller is told
-   * @param memory which messages are counted in from when they are unpacked until they are in files
+   * @param begin creates the upload for a stream, or throws to reject it
+   * @param time fetches the TTL start time for pairs that have a TTL but no timestamp
+   * @param translate converts a failure to the error returned to the client
+   * @param memory pool in which messages are reserved from decoding until they are written to files
    */
   record Surroundings(
       Executor workers,
@@ -67,14 +67,16 @@ final class UploadStream<Q, R> implements RpcReceiver<Q> {
   private boolean running;
   private boolean over;
 
-  /** Touched by the running task alone. */
+  /** Accessed only by the running task. */
   private Upload upload;
 
-  /** What the next step must wait for; null: nothing. */
+  /** Stage that must complete before the next step runs, or null. */
   private CompletionStage<Void> awaited;
 
   /**
-   * @param ended run once, when nothing of the stream is left
+   * Creates a receiver and requests the first messages.
+   *
+   * @param ended called once, after all resources of the stream are released
    */
   UploadStream(Form<Q, R> form, RpcStream<R> responses, Surroundings store, Runnable ended) {
     this.form = form;
@@ -122,7 +124,7 @@ final class UploadStream<Q, R> implements RpcReceiver<Q> {
     try {
       store.workers().execute(this::drain);
     } catch (RejectedExecutionException full) {
-      // Nothing of this stream runs, so its end can run here.
+      // No task of this stream is running, so it is safe to close it on this thread.
       end(new RpcException(RpcStatus.RESOURCE_EXHAUSTED, "too many imports run on this store"));
     }
   }
@@ -173,7 +175,7 @@ final class UploadStream<Q, R> implements RpcReceiver<Q> {
     responses.request(1);
   }
 
-  /** Puts the message once the time is known, before all that has come after it. */
+  /** Fetches the TTL start time, then processes the message ahead of any later ones. */
   private CompletionStage<Void> findTime(Q message) {
     return store
         .time()
@@ -199,7 +201,7 @@ final class UploadStream<Q, R> implements RpcReceiver<Q> {
     if (upload == null) {
       throw FileNames.invalid("a stream begins with its meta");
     }
-    memory.close(); // everything is in files
+    memory.close(); // All messages have been written to files.
     List<SSTMeta> metas = upload.finish();
     responses.send(form.answer(metas));
     responses.complete();

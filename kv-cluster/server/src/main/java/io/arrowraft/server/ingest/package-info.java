@@ -1,37 +1,39 @@
 /**
- * Bulk import: TiKV's {@code import_sstpb.ImportSST}. A client streams sorted pairs to every store
- * that has a peer of their region; each makes files of them beside its data ("stages" them), off
- * the paths of other requests. Then the client asks the region's leader to ingest: one small entry
- * in the log names the files, and every replica takes in its own.
+ * Bulk import, implementing TiKV's {@code import_sstpb.ImportSST}. A client streams sorted
+ * key-value pairs to every store that has a peer of the target region. Each store stages them: it
+ * writes them to files alongside its data, outside the paths that serve other requests. The client
+ * then sends an ingest request to the region's leader. A single small Raft entry lists the files,
+ * and every replica ingests its local copies.
  *
  * <ol>
- *   <li>A stream is answered when its files and their records are durable. A record holds what all
- *       replicas must agree on: region, both parts of the epoch, first and last key, counts and a
- *       checksum of the pairs. It lies in the data engine, so that it ends in the batch that moves
- *       the applied index past the ingest.
- *   <li>A file's name is its stream's uuid, region and family. What is recorded under a name is
- *       never replaced, since an entry of the log may speak of it.
- *   <li>The leader proposes only what a majority of the voters says to have, durably and the same,
- *       and nothing that a replica which answers says to lack. So a replica that lacks a file all
- *       the same is one of a minority: it is marked as damaged and replaced, as decision record
- *       0002 of this module explains. No two entries name the same file, however often a client
- *       asks.
- *   <li>Both parts of the epoch are checked at the proposal and at apply (correctness rule 15):
- *       after a split, a merge or a change of peers the files are of no use, on all replicas alike.
- *   <li>Ingesting takes its turn in the region's apply queue, so it never overlaps the hash or the
- *       snapshot of its region (rule 25); engine snapshots that are open do not see it.
- *   <li>Files that nobody ingests go: after their time to live, which is renewed when a leader asks
- *       for them; at once when the region's epoch here has moved past theirs. Files without a
- *       record and records without a file go at start. Staged bytes have a bound, and nothing is
- *       staged on a disk that is nearly full.
- *   <li>Versions at or below the safe point are neither staged nor ingested, and no removal of
- *       garbage collection is older than an ingest before it (decision record 0003).
+ *   <li>A stream gets its response once its files and their records are durable. A record holds the
+ *       metadata that must match on all replicas: the region, both parts of the epoch, the first
+ *       and last key, counts and a checksum of the pairs. It is stored in the data engine, so it
+ *       can be deleted in the same batch that advances the applied index past the ingest.
+ *   <li>A file name consists of the stream's UUID, the region and the column family. A recorded
+ *       file is never replaced, because a log entry may refer to it.
+ *   <li>The leader proposes an ingest only if a majority of voters confirm that they have
+ *       identical, durable files, and no responding replica reports a missing file. A replica that
+ *       still lacks a file is therefore in the minority; it is marked corrupt and replaced (see
+ *       decision record 0002 of this module). No two entries refer to the same file, even if the
+ *       client retries.
+ *   <li>Both parts of the epoch are checked at propose time and at apply time (correctness rule
+ *       15). A split, merge or membership change invalidates the files on all replicas.
+ *   <li>Ingestion runs in the region's apply queue, so it never overlaps a hash or snapshot of the
+ *       region (rule 25). Engine snapshots that are already open do not see the ingested data.
+ *   <li>Files that are not ingested are deleted when their TTL expires, or as soon as the region's
+ *       local epoch has advanced past theirs. The TTL is renewed when a leader checks for the
+ *       files. Files without a record and records without a file are deleted at startup. The total
+ *       staged size is limited, and nothing is staged on a nearly full disk.
+ *   <li>Versions at or below the safe point are neither staged nor ingested. A GC removal is never
+ *       applied if it was computed before an ingest that precedes it in the log (decision record
+ *       0003).
  * </ol>
  *
- * <p>What ingesting does not look at: locks, other versions, and the timestamps at which others
- * have read. The caller loads a range that nobody else uses until it is done.
+ * <p>Ingestion does not check locks, other versions or the timestamps of earlier reads. The caller
+ * must have exclusive use of the range until the import completes.
  *
- * <p>Threading: streams are handled on a pool of their own, each by one thread at a time; the
- * transport's threads only queue their messages.
+ * <p>Threading: streams are processed on a dedicated pool, each by one thread at a time. Transport
+ * threads only queue the messages.
  */
 package io.arrowraft.server.ingest;

@@ -14,7 +14,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings the waits of this store to the one that watches over all. Safe for use by any thread. */
+/**
+ * Forwards this store's lock waits to the store that runs the cluster's deadlock detector.
+ * Thread-safe.
+ */
 public final class ClusterDeadlockDetector implements DeadlockDetector {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterDeadlockDetector.class);
   private static final Duration CALL_TIMEOUT = Duration.ofMillis(500);
@@ -31,7 +34,9 @@ public final class ClusterDeadlockDetector implements DeadlockDetector {
   private record Known(long storeId, long sinceNanos) {}
 
   /**
-   * @param firstLeader asks which store leads the region with the empty key
+   * Creates a client of the cluster's deadlock detector.
+   *
+   * @param firstLeader looks up the store that leads the region containing the empty key
    */
   public ClusterDeadlockDetector(
       long storeId,
@@ -75,13 +80,16 @@ public final class ClusterDeadlockDetector implements DeadlockDetector {
         .whenComplete(
             (answer, failure) -> {
               if (failure != null) {
-                // The wait ends by its bound there.
+                // The detector drops the wait when its timeout expires.
                 LOG.debug("the end of a wait was not told", Async.cause(failure));
               }
             });
   }
 
-  /** Tells whom we believe in; if that is not the one, asks again who is, once. */
+  /**
+   * Sends an update to the cached detector store. If that store is no longer the detector, looks it
+   * up again and retries once.
+   */
   private CompletionStage<WaitAnswer> tell(WaitNews news) {
     return watcher()
         .thenCompose(store -> tell(store, news))

@@ -4,10 +4,10 @@ import io.arrowraft.keys.Bytes;
 import java.util.List;
 
 /**
- * Transactions that wait for each other in a circle.
+ * A cycle of transactions that wait for each other.
  *
- * @param chain the whole circle, from the wait that closed it: each entry's holder is the next
- *     one's waiter, and the last one's holder is the first one's waiter
+ * @param chain the full cycle, starting with the wait that closed it. Each entry's holder is the
+ *     next entry's waiter, and the last entry's holder is the first entry's waiter
  */
 public record Deadlock(List<WaitFor> chain) {
   public Deadlock {
@@ -17,12 +17,15 @@ public record Deadlock(List<WaitFor> chain) {
     }
   }
 
-  /** The wait that must be given up. */
+  /** Returns the wait that closed the cycle, which must be aborted. */
   public WaitFor closing() {
     return chain.get(0);
   }
 
-  /** The key that the refused transaction holds and that another one of the circle wants. */
+  /**
+   * Returns the key that the rejected transaction holds and another transaction in the cycle is
+   * waiting for.
+   */
   public Bytes heldKey() {
     return chain.get(chain.size() - 1).key();
   }

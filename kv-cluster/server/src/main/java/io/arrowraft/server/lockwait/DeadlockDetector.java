@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Is told of all waits of this store and finds circles among those of the whole cluster. */
+/** Receives this store's lock waits and detects deadlocks across the cluster. */
 public interface DeadlockDetector {
   /**
-   * A transaction begins to wait, for {@code bound} at most.
+   * Registers a wait that lasts at most {@code bound}.
    *
-   * @return the circle that the wait would close, if there is one; empty also if nobody can tell
-   *     now. Never fails
+   * @return the deadlock that the wait would cause, or empty if there is none or the detector is
+   *     unavailable; never fails
    */
   CompletionStage<Optional<Deadlock>> waits(WaitFor edge, Duration bound);
 
-  /** The transaction no longer waits for the other. */
+  /** Unregisters a wait. */
   void ended(WaitFor edge);
 }

@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Those who wait for locks of this store, in a queue for each key. Public methods may be called
- * from any thread; the queues belong to the loop.
+ * Per-key queues of the requests that are waiting for locks on this store. Public methods may be
+ * called from any thread; the queues are confined to the event loop.
  */
 public final class LockQueues implements RegionObserver {
   private static final int RELEASE_COUNTERS = 4096;
@@ -38,7 +38,7 @@ public final class LockQueues implements RegionObserver {
   private final Counter deadlocks;
   private long arrivals;
 
-  /** The oldest transaction first; of one transaction, the request that came first. */
+  /** Position in a queue: oldest transaction first, then by arrival order within a transaction. */
   private record Place(long startTs, long arrival) implements Comparable<Place> {
     @Override
     public int compareTo(Place other) {
@@ -50,7 +50,7 @@ public final class LockQueues implements RegionObserver {
   private static final class Queue {
     private final TreeMap<Place, Waiter> waiting = new TreeMap<>();
 
-    /** Somebody has been told to try; the others wait for what comes of it. */
+    /** Whether a waiter has been woken and is retrying. The others wait for its outcome. */
     private boolean turnTaken;
 
     private boolean releasedMeanwhile;
@@ -72,7 +72,9 @@ public final class LockQueues implements RegionObserver {
   }
 
   /**
-   * @param waitersMax how many may wait; those beyond are told at once that the lock is there
+   * Creates the queues.
+   *
+   * @param waitersMax maximum number of waiters; further waits time out immediately
    */
   public LockQueues(
       EventLoop loop,
@@ -89,15 +91,15 @@ public final class LockQueues implements RegionObserver {
     this.deadlocks = Counter.builder("arrowraft_server_lock_deadlocks_total").register(meters);
   }
 
-  /** How often locks on a key have been released, or on others that share its counter. */
+  /** Returns the release counter of a key. Several keys may share a counter. */
   public long releases(Bytes key) {
     return releases.get(slot(key));
   }
 
   /**
-   * Waits for a lock to go.
+   * Waits for a lock to be released.
    *
-   * @return how the wait ended; never fails
+   * @return the outcome of the wait; never fails
    */
   public CompletableFuture<WaitEnd> await(LockWait wait) {
     CompletableFuture<WaitEnd> end = new CompletableFuture<>();
@@ -111,7 +113,7 @@ public final class LockQueues implements RegionObserver {
     return end;
   }
 
-  /** Locks on these keys are gone, or may be. */
+  /** Wakes waiters after the locks on these keys have been, or may have been, released. */
   public void released(List<Bytes> keys) {
     for (Bytes key : keys) {
       releases.incrementAndGet(slot(key));
@@ -121,7 +123,7 @@ public final class LockQueues implements RegionObserver {
     }
   }
 
-  /** Who waits now, for the operator. */
+  /** Returns the current waits, for diagnostics. */
   public CompletableFuture<List<WaitFor>> waiting() {
     CompletableFuture<List<WaitFor>> all = new CompletableFuture<>();
     loop.execute(
@@ -133,7 +135,10 @@ public final class LockQueues implements RegionObserver {
     return all;
   }
 
-  /** Locks are met where their region is led: when that may have moved, the wait goes elsewhere. */
+  /**
+   * Wakes a region's waiters when its leadership or range changes, so that they retry on the
+   * current leader.
+   */
   @Override
   public void onEvent(RegionEvent event) {
     boolean moved =
@@ -187,7 +192,7 @@ public final class LockQueues implements RegionObserver {
     }
   }
 
-  /** False if the waiter has left before. */
+  /** Removes a waiter from its queue. Returns false if it was already removed. */
   private boolean leave(Waiter waiter) {
     Queue queue = queues.get(waiter.edge.key());
     if (queue == null || queue.waiting.remove(waiter.place) == null) {
@@ -244,7 +249,7 @@ public final class LockQueues implements RegionObserver {
     }
     for (Waiter waiter : List.copyOf(queue.waiting.values())) {
       if (waiter.wait.edge().waiter() == holder) {
-        // The same request came twice: this one finds the lock that the other has taken.
+        // Duplicate request: on retry it finds the lock that its own transaction has just acquired.
         sendAway(waiter);
       } else {
         waitFor(waiter, holder);
@@ -253,7 +258,10 @@ public final class LockQueues implements RegionObserver {
     dropIfIdle(key, queue);
   }
 
-  /** The key has another owner now: circles may have opened, and others closed. */
+  /**
+   * Updates a waiter's edge after the lock has changed owner, which may break or create a wait-for
+   * cycle.
+   */
   private void waitFor(Waiter waiter, long holder) {
     if (waiter.edge.holder() == holder) {
       return;
@@ -277,7 +285,7 @@ public final class LockQueues implements RegionObserver {
     leaving.forEach(this::sendAway);
   }
 
-  /** It tries again without having a turn. */
+  /** Wakes a waiter so that it retries, without granting it the queue's turn. */
   private void sendAway(Waiter waiter) {
     leave(waiter);
     waiter.end.complete(new WaitEnd.Retry(holder -> {}));

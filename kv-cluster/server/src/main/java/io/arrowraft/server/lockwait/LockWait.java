@@ -4,13 +4,14 @@ import io.arrowraft.runtime.Deadline;
 import java.util.Objects;
 
 /**
- * A wish to wait.
+ * A request to wait for a lock.
  *
- * @param edge who waits for whom, and where
- * @param regionId the region of the key
- * @param deadline when the wait ends at the latest
- * @param detect whether a deadlock is possible: not for a transaction that has locked nothing yet
- * @param releasesBefore of the key, as counted before the request was evaluated that met the lock
+ * @param edge the waiting transaction, the lock holder and the key
+ * @param regionId the region that contains the key
+ * @param deadline when the wait times out
+ * @param detect whether to run deadlock detection; unnecessary if the transaction holds no locks
+ *     yet
+ * @param releasesBefore the key's release counter, read before the blocked request was evaluated
  */
 public record LockWait(
     WaitFor edge, long regionId, Deadline deadline, boolean detect, long releasesBefore) {

@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Bounds of waiting for locks.
+ * Limits on lock waits.
  *
- * @param waitMax how long a request waits at most, and if it does not say how long; clients ask
- *     again after it
- * @param waitersMax how many requests may wait on a store
+ * @param waitMax maximum wait time, which is also the default if the request specifies none;
+ *     clients retry after it
+ * @param waitersMax maximum number of waiting requests per store
  */
 public record LockWaitLimits(Duration waitMax, int waitersMax) {
   public LockWaitLimits {

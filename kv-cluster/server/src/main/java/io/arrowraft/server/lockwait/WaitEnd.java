@@ -2,23 +2,24 @@ package io.arrowraft.server.lockwait;
 
 /** Outcome of a wait for a lock. */
 public sealed interface WaitEnd {
-  /** Try again; {@code turn} must be told what came of it. */
+  /** The request should be retried, and the outcome must be reported to {@code turn}. */
   record Retry(Turn turn) implements WaitEnd {}
 
-  /** The lock is still there. */
+  /** The wait timed out while the lock was still held. */
   record TimedOut() implements WaitEnd {}
 
-  /** The wait would never have ended. */
+  /** The wait was aborted because of a deadlock. */
   record Deadlocked(Deadlock deadlock) implements WaitEnd {}
 
-  /** The right to try before the others who wait for the same key. */
+  /** The right to retry before the other waiters for the same key. */
   @FunctionalInterface
   interface Turn {
     /**
-     * The attempt is over. To be called exactly once, before anybody else is told.
+     * Reports that the retry has finished. Must be called exactly once, before any other
+     * notification of the outcome.
      *
-     * @param holder start timestamp of whoever has the key locked now, as far as the attempt has
-     *     seen; 0 if nobody
+     * @param holder start timestamp of the transaction that now holds the lock, as observed by the
+     *     retry; 0 if the key is unlocked
      */
     void end(long holder);
   }

@@ -7,12 +7,12 @@ import io.arrowraft.proto.deadlock.WaitForEntry;
 import java.util.Objects;
 
 /**
- * One transaction waits for another.
+ * An edge of the wait-for graph: one transaction waiting for another.
  *
- * @param waiter start timestamp of the transaction that waits
- * @param holder start timestamp of the one whose lock it met
- * @param key the user key they meet at
- * @param tag what the client attached to its request, to be found again in errors
+ * @param waiter start timestamp of the waiting transaction
+ * @param holder start timestamp of the transaction that holds the lock
+ * @param key the locked user key
+ * @param tag the tag that the client attached to its request, which is echoed in errors
  */
 public record WaitFor(long waiter, long holder, Bytes key, ByteString tag) {
   public WaitFor {
@@ -24,7 +24,7 @@ public record WaitFor(long waiter, long holder, Bytes key, ByteString tag) {
     return new WaitFor(waiter, newHolder, key, tag);
   }
 
-  /** The form in which it travels, and clients read it. */
+  /** Converts to the wire format used by stores and clients. */
   public WaitForEntry toProto() {
     return WaitForEntry.newBuilder()
         .setTxn(waiter)
@@ -43,7 +43,9 @@ public record WaitFor(long waiter, long holder, Bytes key, ByteString tag) {
         entry.getResourceGroupTag());
   }
 
-  /** 64-bit FNV-1a: the same on every store, which is all that clients ask of it. */
+  /**
+   * Hashes a key with 64-bit FNV-1a. Clients require only that every store computes the same hash.
+   */
   public static long hash(Bytes key) {
     long hash = 0xcbf29ce484222325L;
     for (byte each : key.unsafeArray()) {

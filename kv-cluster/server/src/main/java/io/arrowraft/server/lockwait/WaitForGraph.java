@@ -10,14 +10,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Graph of who waits for whom, all over the cluster. A wait that would close a circle is not
- * entered.
+ * The cluster-wide wait-for graph. An edge that would create a cycle is not added.
  *
- * <p>Belongs to one loop. Its size is bounded: beyond it waits go unseen, and end by their
- * deadlines.
+ * <p>Confined to one event loop. The size is limited; waits beyond the limit are not tracked and
+ * rely on their timeouts.
  */
 final class WaitForGraph {
-  /** Waits by waiter, then by holder and key: a transaction may wait in several statements. */
+  /**
+   * Waits by waiter, then by holder and key. A transaction may wait in several statements
+   * concurrently.
+   */
   private final Map<Long, Map<Target, Wait>> waits = new LinkedHashMap<>();
 
   private final int entriesMax;
@@ -32,10 +34,10 @@ final class WaitForGraph {
   }
 
   /**
-   * Enters a wait, unless it closes a circle.
+   * Adds a wait, unless it would create a cycle.
    *
-   * @param expiresNanos when the wait is over at the latest
-   * @return the circle, if there is one
+   * @param expiresNanos when the wait times out
+   * @return the deadlock, if the wait would create one
    */
   Optional<Deadlock> add(WaitFor edge, long expiresNanos, long nowNanos) {
     Optional<Deadlock> circle = circle(edge, nowNanos);
@@ -56,7 +58,7 @@ final class WaitForGraph {
     return Optional.empty();
   }
 
-  /** The wait is over. */
+  /** Removes a wait that has ended. */
   void remove(WaitFor edge) {
     Map<Target, Wait> ofWaiter = waits.get(edge.waiter());
     if (ofWaiter != null && ofWaiter.remove(new Target(edge.holder(), edge.key())) != null) {
@@ -67,7 +69,7 @@ final class WaitForGraph {
     }
   }
 
-  /** Forgets everything: another store sees the waits now. */
+  /** Removes all waits. Called when the detector role moves between stores. */
   void clear() {
     waits.clear();
     entries = 0;
@@ -77,7 +79,10 @@ final class WaitForGraph {
     return entries;
   }
 
-  /** Breadth first from the holder: the shortest circle is the clearest message. */
+  /**
+   * Searches breadth-first from the holder, because the shortest cycle gives the clearest error
+   * message.
+   */
   private Optional<Deadlock> circle(WaitFor closing, long nowNanos) {
     if (closing.waiter() == closing.holder()) {
       return Optional.of(new Deadlock(List.of(closing)));

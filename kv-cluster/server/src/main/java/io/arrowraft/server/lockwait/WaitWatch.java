@@ -19,11 +19,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * This store as the one that sees all waits, while it leads the region that holds the empty key.
- * Safe for use by any thread; the graph belongs to the loop.
+ * The cluster-wide deadlock detector. It is active on the store that leads the region containing
+ * the empty key. Thread-safe; the graph is confined to the event loop.
  */
 public final class WaitWatch implements RegionObserver {
-  /** Nobody waits longer for a lock. */
+  /** Upper limit on the duration of a lock wait. */
   private static final long BOUND_MILLIS_MAX = Duration.ofHours(1).toMillis();
 
   static final RpcMethod<WaitNews, WaitAnswer> TELL =
@@ -35,10 +35,12 @@ public final class WaitWatch implements RegionObserver {
   private final TimeSource time;
   private final WaitForGraph graph = new WaitForGraph(ENTRIES_MAX);
 
-  /** The regions that are led here. Owned by the loop, like the rest. */
+  /** Regions led by this store. This and the following fields are confined to the event loop. */
   private final Set<Long> led = new HashSet<>();
 
-  /** The region that holds the empty key, as far as its events have come by here; 0 if none has. */
+  /**
+   * Id of the region that contains the empty key, according to local region events; 0 if unknown.
+   */
   private long first;
 
   private boolean watching;
@@ -83,7 +85,10 @@ public final class WaitWatch implements RegionObserver {
     look();
   }
 
-  /** What was seen before somebody else watched, or while somebody else does, is worth nothing. */
+  /**
+   * Updates whether this store is the detector. A change clears the graph, which is stale once
+   * another store has had the role.
+   */
   private void look() {
     boolean now = led.contains(first);
     if (now != watching) {
@@ -92,7 +97,7 @@ public final class WaitWatch implements RegionObserver {
     }
   }
 
-  /** Takes news of this store or another. */
+  /** Processes a wait update from this or another store. */
   CompletableFuture<WaitAnswer> tell(WaitNews news) {
     CompletableFuture<WaitAnswer> answer = new CompletableFuture<>();
     loop.execute(() -> answer.complete(answer(news)));
@@ -117,7 +122,7 @@ public final class WaitWatch implements RegionObserver {
     return answer.build();
   }
 
-  /** What other stores call. */
+  /** Returns the RPC service that other stores call. */
   public RpcService service() {
     return RpcService.named(TELL.service()).unary(TELL, (news, call) -> tell(news)).build();
   }

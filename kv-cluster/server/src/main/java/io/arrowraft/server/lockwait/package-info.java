@@ -1,22 +1,24 @@
 /**
- * RequestTimeouts for locks: requests of pessimistic transactions that met another's lock wait here
- * until it is gone, and two transactions that wait for each other are found.
+ * Lock waiting and deadlock detection. A request of a pessimistic transaction that encounters
+ * another transaction's lock waits here until the lock is released. Transactions that wait for each
+ * other are detected as a deadlock.
  *
  * <ol>
- *   <li>A waiter holds nothing: no latch, no thread, no snapshot. When its turn comes, its request
- *       is evaluated again like a new one.
- *   <li>Of those who wait for a key the oldest transaction goes first; the next one's turn comes
- *       when the one before has ended without taking the lock, or has given it up.
- *   <li>No release is missed: each is counted before it is told, and a waiter compares the count of
- *       its key with that from before its request was evaluated.
- *   <li>Every wait ends: by its turn, by its deadline, by a deadlock, or because the region is no
- *       longer led here. Their number is bounded.
- *   <li>One store of the cluster, the leader of the region that holds the empty key, sees all waits
- *       and finds the circles among them. It keeps nothing that is not told again: a wait outlives
- *       no detector for longer than its own deadline, so a lost message costs time and no answer.
+ *   <li>A waiter holds no latch, thread or snapshot. When it is woken, its request is re-evaluated
+ *       from the start.
+ *   <li>Among the waiters for a key, the oldest transaction is woken first. The next is woken when
+ *       the previous one finishes without acquiring the lock, or releases it.
+ *   <li>No wake-up is lost. Each release increments a counter before waiters are notified, and a
+ *       waiter compares its key's counter with the value from before its request was evaluated.
+ *   <li>Every wait terminates: by a wake-up, its deadline, a deadlock, or the loss of region
+ *       leadership. The number of waiters is limited.
+ *   <li>One store in the cluster, the leader of the region that contains the empty key, receives
+ *       all waits and detects cycles among them. It keeps only soft state that is reported again. A
+ *       wait lasts no longer than its deadline even if the detector is lost, so a lost message
+ *       causes a delay but never a lost response.
  * </ol>
  *
- * <p>Reading order: {@code WaitForGraph}, {@code LockQueues}, {@code DeadlockDetection}, {@code
- * DetectorLine}. Threading: each class says which loop owns it.
+ * <p>Suggested reading order: {@code WaitForGraph}, {@code LockQueues}, {@code WaitWatch}, {@code
+ * ClusterDeadlockDetector}. Threading: each class documents the event loop that owns it.
  */
 package io.arrowraft.server.lockwait;

@@ -7,7 +7,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The disk on which a directory lies. */
+/** Measures the space on the file system that contains a directory. */
 record FileDiskSpace(Path directory) implements DiskSpace {
   @Override
   public Room measure() {

@@ -21,9 +21,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The first calls to a store, which it makes itself before it says that it serves. What a JVM does
- * for the first time takes a hundred times as long as later, and clients of TiKV wait no longer
- * than 100 to 200 ms for an answer. Only reads, and only of what is here anyway.
+ * Warm-up requests that a store sends to itself before it reports that it is ready. Cold JVM code
+ * is about a hundred times slower, and TiKV clients time out after 100 to 200 ms. The requests only
+ * read local data.
  */
 final class FirstCalls {
   private static final RpcMethod<GetRequest, GetResponse> GET =
@@ -33,7 +33,10 @@ final class FirstCalls {
 
   private static final int ROUNDS = 300;
 
-  /** Together: on a busy machine clients come sooner than the last of the calls. */
+  /**
+   * Time limit for the whole warm-up. On a busy machine, clients would arrive before all rounds had
+   * finished.
+   */
   private static final Duration BOUND = Duration.ofSeconds(1);
 
   private final RpcClient client;
@@ -41,7 +44,9 @@ final class FirstCalls {
   private final TimeSource time;
 
   /**
-   * @param address where the store listens
+   * Creates the warm-up client.
+   *
+   * @param address the store's listen address
    */
   FirstCalls(RpcClient client, String address, TimeSource time) {
     this.client = client;
@@ -50,9 +55,10 @@ final class FirstCalls {
   }
 
   /**
-   * Makes the calls and waits for the answers, whatever they are.
+   * Sends the requests and waits for the responses, ignoring their content.
    *
-   * @param regions of the store; one that it leads is read from if there is one
+   * @param regions the store's regions; the requests target one that the store leads, if there is
+   *     one
    */
   void run(List<RegionView> regions) {
     Context context =
@@ -76,7 +82,7 @@ final class FirstCalls {
         await(RAW_GET, rawGet);
       }
     } catch (RpcException slow) {
-      // Then the first callers wait as well: there is nothing to be done about a busy machine.
+      // Warm-up is best-effort. On a busy machine, the first client requests are simply slower.
       return;
     }
   }

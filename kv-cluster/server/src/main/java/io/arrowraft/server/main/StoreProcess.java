@@ -42,7 +42,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A running store, over RocksDB and gRPC. */
+/** A running store that uses RocksDB and gRPC. */
 public final class StoreProcess implements AutoCloseable {
   private static final Duration START_BOUND = Duration.ofMinutes(5);
   private static final Duration LEAVE_PATIENCE = Duration.ofSeconds(8);
@@ -50,7 +50,7 @@ public final class StoreProcess implements AutoCloseable {
   private static final int STATUS_QUESTIONS_MAX = 16;
   private static final int LOG_READS_MAX = 1_024;
 
-  /** What to close, the last opened first. */
+  /** Resources to close, in reverse order of opening. */
   private final OpenResources opened = new OpenResources();
 
   private StoreNode node;
@@ -58,7 +58,7 @@ public final class StoreProcess implements AutoCloseable {
   private String statusAddress = "";
   private RaftLogEngine log;
 
-  /** What the status endpoint shows; set once the store serves, until it stops. */
+  /** State shown by the status endpoint; null unless the store is serving. */
   private volatile Serving serving;
 
   private record Serving(long clusterId, StoreNode node, OnlineConfig online) {}
@@ -85,9 +85,9 @@ public final class StoreProcess implements AutoCloseable {
   }
 
   /**
-   * The same.
+   * Starts a store and waits until it is serving, with a callback for log level changes.
    *
-   * @param logLevels takes a new level of this process's log, such as {@code debug}
+   * @param logLevels applies a new log level, such as {@code debug}, to this process
    */
   public static StoreProcess start(
       Path root,
@@ -105,33 +105,38 @@ public final class StoreProcess implements AutoCloseable {
     }
   }
 
-  /** The store itself. */
+  /** Returns the store node. */
   public StoreNode node() {
     return node;
   }
 
-  /** {@code host:port} of {@code /status} and its like; empty if the configuration names none. */
+  /**
+   * Returns the {@code host:port} of the HTTP status endpoints, such as {@code /status}; empty if
+   * none is configured.
+   */
   public String statusAddress() {
     return statusAddress;
   }
 
   /**
-   * Has the JVM do for the first time what clients are going to ask for, which takes up to a
-   * second. For a process that is about to say that it serves.
+   * Warms up the JVM on the request path, which takes up to a second. Call before reporting that
+   * the store is ready.
    */
   public void warmUp() {
     new FirstCalls(client, node.address(), SystemTime.INSTANCE).run(node.regions().regions());
   }
 
-  /** Hands leadership over to other stores for a moment; to be called before {@link #close}. */
+  /**
+   * Transfers leadership to other stores, waiting for a limited time. Call before {@link #close}.
+   */
   public void leave() {
     leave(new CompletableFuture<>());
   }
 
   /**
-   * The same, as long as there are others.
+   * Like {@link #leave()}, but stops waiting if the whole cluster is shutting down.
    *
-   * @param clusterStops completed when the other stores stop as well
+   * @param clusterStops completes when the other stores are stopping too
    */
   public void leave(CompletableFuture<Void> clusterStops) {
     if (clusterStops.isDone()) {
@@ -148,7 +153,7 @@ public final class StoreProcess implements AutoCloseable {
     opened.close();
   }
 
-  /** Syncs of the Raft log since the start. */
+  /** Returns the number of Raft log syncs since startup. */
   public long logSyncs() {
     return log.syncs();
   }
@@ -178,7 +183,7 @@ public final class StoreProcess implements AutoCloseable {
     logEngine.measure("log", telemetry.meters());
     opened.add(this::closeNode);
     String name = directory.root().getFileName().toString();
-    // Closed after the loops: what a loop still sends must find the transport's threads alive.
+    // Closed after the loops, which need the transport's threads for their last messages.
     GrpcTransportOptions transport =
         transport(config).withIoThreads(settings.get(ThreadSettings.GRPC_THREADS));
     IoThreads ioThreads = opened.add(IoThreads.start(name, transport));
@@ -253,7 +258,10 @@ public final class StoreProcess implements AutoCloseable {
     return GrpcTransportOptions.defaults().withSecurity(config.listen().security());
   }
 
-  /** Opens the status address first, so that a store that cannot start can still be looked into. */
+  /**
+   * Opens the status endpoint. This happens before the store starts, so that a stuck startup can be
+   * diagnosed.
+   */
   private StoreConfig openStatus(
       StoreConfig config,
       Configuration settings,

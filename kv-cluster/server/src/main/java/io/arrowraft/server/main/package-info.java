@@ -1,11 +1,11 @@
 /**
- * A store on this machine: its directory, its engines, its threads and its port, wired by hand. One
- * of the shells.
+ * Runs a store on the local machine by wiring together its data directory, engines, threads and
+ * port. This is a shell package, which connects the store's logic to real I/O.
  *
  * <ol>
- *   <li>What is opened here is closed here, in the reverse order: server, loops, services, engines,
- *       directory.
- *   <li>A directory is claimed for its store before it is used further.
+ *   <li>Every resource opened here is closed here, in reverse order: server, loops, services,
+ *       engines, directory.
+ *   <li>A data directory is marked as owned by its store before any further use.
  * </ol>
  */
 package io.arrowraft.server.main;

@@ -20,13 +20,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applier of the steps of a merge, on a replica of its source or of its target. The crash table is
- * on this package's page. Owned by the replica's apply loop.
+ * Applies merge entries on a replica of the source or target region. See the package documentation
+ * for crash recovery. Confined to the replica's apply loop.
  */
 public final class MergeApply {
   private final ApplyContext context;
 
-  /** What the next commit takes in; null until it stands still. */
+  /** Source for the next {@code CommitMerge}; null until it has caught up and stopped. */
   private MergeSource readySource;
 
   public MergeApply(ApplyContext context) {
@@ -34,7 +34,8 @@ public final class MergeApply {
   }
 
   /**
-   * Whether the next commit has to wait for {@link SourceCatchUp}; one that is refused does not.
+   * Returns whether the next {@code CommitMerge} must wait for {@link SourceCatchUp}. An entry that
+   * will be rejected does not wait.
    */
   public boolean awaitsSource() {
     return readySource == null && !context.isMerging();
@@ -44,7 +45,7 @@ public final class MergeApply {
     readySource = ready;
   }
 
-  /** Applies {@code PrepareMerge} to the source, or refuses it. */
+  /** Applies {@code PrepareMerge} to the source, or rejects it. */
   public void prepare(Entry entry, RegionCommand command) {
     if (context.isMerging() || !context.hasEpoch(command.getEpoch())) {
       context.refuse(entry);
@@ -57,7 +58,7 @@ public final class MergeApply {
         new RegionEvent.MergeStateChanged(context.region(), entry.index(), entry.index()));
   }
 
-  /** Applies {@code RollbackMerge} to the source, or refuses it. */
+  /** Applies {@code RollbackMerge} to the source, or rejects it. */
   public void rollBack(Entry entry, RegionCommand command) {
     long commit = command.getRollbackMerge().getCommit();
     if (context.merging().filter(merge -> merge.getCommit() == commit).isEmpty()
@@ -72,9 +73,9 @@ public final class MergeApply {
   }
 
   /**
-   * Applies {@code CommitMerge} to the target, durably.
+   * Durably applies {@code CommitMerge} to the target.
    *
-   * @return the last state of the source; empty if the entry is refused
+   * @return the final state of the source, or empty if the entry is rejected
    */
   public Optional<RegionState> commit(Entry entry, RegionCommand command) {
     if (context.isMerging() || !context.hasEpoch(command.getEpoch())) {
@@ -103,8 +104,8 @@ public final class MergeApply {
   }
 
   /**
-   * The source once its merge is prepared: both parts of its epoch have moved, so that whatever was
-   * proposed before is refused from here on, data as well as splits and changes of peers.
+   * Returns the source region after {@code PrepareMerge}. Both parts of the epoch are incremented,
+   * so that all previously proposed writes, splits and membership changes are rejected from now on.
    */
   static Region prepared(Region source) {
     Region.Builder prepared = source.toBuilder();
@@ -124,14 +125,20 @@ public final class MergeApply {
         .build();
   }
 
-  /** The source after all; its version moves, so that no second rollback is taken for another. */
+  /**
+   * Returns the source region after a rollback. The version is incremented so that a duplicate
+   * rollback cannot apply to a later merge.
+   */
   private static Region rolledBack(Region source) {
     Region.Builder back = source.toBuilder();
     back.getRegionEpochBuilder().setVersion(source.getRegionEpoch().getVersion() + 1);
     return back.build();
   }
 
-  /** The target with the source's range. Its version is above both. */
+  /**
+   * Returns the target extended by the source's range, with a version greater than that of either
+   * region.
+   */
   private static Region merged(Region target, Region source) {
     Region.Builder merged = target.toBuilder();
     if (KeyRanges.adjoin(target, source)) {
@@ -155,7 +162,7 @@ public final class MergeApply {
     return merged.build();
   }
 
-  /** Whether the source here is what the merge was committed for. */
+  /** Verifies that the local source replica is in the state that the merge command expects. */
   private static void check(CommitMergeCommand merge, MergeSource source) {
     RegionState state = source.state();
     Invariant.check(
@@ -172,7 +179,7 @@ public final class MergeApply {
         source.appliedIndex());
   }
 
-  /** The source's end. Its data stays, as the target's. */
+  /** Writes the source's tombstone. Its data is kept and now belongs to the target. */
   private static void bury(WriteBatch batch, RegionState source, long targetId) {
     long sourceId = source.getRegion().getId();
     RegionRecords.deleteChunks(batch, sourceId);
@@ -186,7 +193,7 @@ public final class MergeApply {
             .build());
   }
 
-  /** The source's entries that the merge carries, after {@code applied}. */
+  /** Returns the source entries after index {@code applied} that the merge command carries. */
   public static List<Entry> carried(CommitMergeCommand merge, long applied) {
     List<Entry> entries = new ArrayList<>(merge.getEntriesCount());
     long index = merge.getMinIndex();

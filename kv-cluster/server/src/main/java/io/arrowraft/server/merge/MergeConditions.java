@@ -12,11 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Conditions under which two regions may merge. Decisions over values; each answer is why not. */
+/**
+ * Preconditions for merging two regions. Each check is a pure function that returns the reason the
+ * merge is not allowed, if any.
+ */
 final class MergeConditions {
   private MergeConditions() {}
 
-  /** What speaks against making {@code source} a part of {@code target}. */
+  /** Returns the reason {@code source} cannot be merged into {@code target}, if any. */
   static Optional<String> problem(Region source, Region target) {
     if (source.getId() == target.getId()) {
       return Optional.of("a region cannot merge with itself");
@@ -39,19 +42,19 @@ final class MergeConditions {
   }
 
   /**
-   * What the source's replicas have to catch up with.
+   * The part of the source's log that some of its replicas may lack.
    *
-   * @param minIndex the first entry that not all of them are known to have
-   * @param problem why that is too much; empty if it is not
+   * @param minIndex index of the first entry that not all replicas are known to have
+   * @param problem the reason the gap prevents a merge; empty if it does not
    */
   record Gap(long minIndex, Optional<String> problem) {}
 
   /**
-   * How far the source's replicas are apart. The leader counts with what is durable in its own log:
-   * the rest is gone if it crashes, and the others may have committed it without it.
+   * Computes how far the source's replicas lag. For the leader, only durable entries count: it
+   * would lose the rest in a crash, and the other replicas may have committed them without it.
    *
-   * @param entriesMax that replicas may lag; no more than what every log keeps of what it applied,
-   *     or a replica could not bring the others up to date
+   * @param entriesMax maximum lag in entries. Must not exceed the number of applied entries that
+   *     every log retains, or a replica could not bring the others up to date
    */
   static Gap gap(RaftStatus source, long entriesMax) {
     long match = source.lastIndex();
@@ -75,7 +78,7 @@ final class MergeConditions {
             : Optional.empty());
   }
 
-  /** Whether what the replicas lack can travel in the target's log. */
+  /** Returns the reason the missing entries cannot be carried in the target's log, if any. */
   static Optional<String> problem(List<Entry> gap, long bytesMax) {
     long bytes = 0;
     for (Entry entry : gap) {

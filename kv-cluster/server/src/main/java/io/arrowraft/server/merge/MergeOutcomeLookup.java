@@ -10,13 +10,14 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Other stores that may know what became of a region. Safe for use by any thread. */
+/** Queries other stores to find out whether a region was merged. Thread-safe. */
 record MergeOutcomeLookup(long storeId, RegionMerges.Remote others) {
   private static final Logger LOG = LoggerFactory.getLogger(MergeOutcomeLookup.class);
 
   /**
-   * Whether a store knows that {@code region} has become part of another one: one of those that had
-   * it with this store, or of those that have its range now. False proves nothing.
+   * Returns whether any other store has a record that {@code region} was merged into another
+   * region. Queries the stores of its former peers and the stores of the region that now owns its
+   * range. A false result is inconclusive.
    */
   CompletableFuture<Boolean> haveSeenMerged(Region region, Region owner) {
     Set<Long> witnesses = new TreeSet<>();

@@ -8,21 +8,26 @@ import io.arrowraft.storage.engine.EngineReader;
 import java.util.Optional;
 
 /**
- * Outlook of a merge that is prepared, as far as this store can tell from its own replica of the
- * target. The target takes the source in by an entry of its log that applies at one epoch only, and
- * remembers that it did: so one replica that has seen a later epoch knows for all.
+ * Status of a prepared merge, as determined from this store's replica of the target. {@code
+ * CommitMerge} applies at only one target epoch, and the target records each merge. Any target
+ * replica at a later epoch can therefore determine the outcome for the whole region.
  */
 enum MergeOutlook {
-  /** The target can still take the source in. */
+  /** The merge can still be committed. */
   OPEN,
-  /** The target has changed otherwise and never will (correctness rule 21). */
+  /**
+   * The target has changed without committing the merge, so it can never be committed (correctness
+   * rule 21).
+   */
   IMPOSSIBLE,
-  /** It did, and this store has missed it. */
+  /** The merge was committed, but this store missed it. */
   DONE,
-  /** The target is not here, or has forgotten. */
+  /**
+   * The target has no replica on this store, or its merge history does not reach back far enough.
+   */
   UNKNOWN;
 
-  /** The outlook of region {@code sourceId}, which is prepared for {@code merge}. */
+  /** Returns the status of {@code merge}, which region {@code sourceId} has prepared. */
   static MergeOutlook of(EngineReader engine, long sourceId, MergeState merge) {
     Optional<RegionState> found = RegionRecords.regionState(engine, merge.getTarget().getId());
     if (found.isEmpty()) {
@@ -34,11 +39,12 @@ enum MergeOutlook {
     }
     return switch (target.getPhase()) {
       case NORMAL -> judge(target, merge);
-      // It takes nothing in before it is rolled back, and then its epoch has moved.
+      // A merging target cannot commit another merge until it is rolled back, which advances its
+      // epoch.
       case MERGING -> isBefore(target, merge) ? OPEN : never(target, merge);
-      // What is being installed is not in force yet.
+      // The snapshot that is being installed has not taken effect yet.
       case APPLYING -> OPEN;
-      // One that its own log has ended has applied all that came before.
+      // A replica that was destroyed by a log entry has applied all earlier entries.
       case TOMBSTONE ->
           target.getRemovedIndex() != 0 || target.getMergedInto() != 0
               ? never(target, merge)
@@ -55,9 +61,9 @@ enum MergeOutlook {
   }
 
   /**
-   * The target is past the merge and does not remember it. Where the replica of the target has
-   * followed it all along, the merge would have ended the source's replica, which asks: so there
-   * was none, however much is forgotten.
+   * Handles a target that is past the merge's epoch but has no record of the merge. If the target
+   * replica has followed its log throughout, a committed merge would have destroyed the calling
+   * source replica. The merge therefore did not happen, even if the history is truncated.
    */
   private static MergeOutlook never(RegionState target, MergeState merge) {
     boolean followed = merge.getTarget().getRegionEpoch().getVersion() >= target.getFollowedFrom();
@@ -66,7 +72,10 @@ enum MergeOutlook {
         : UNKNOWN;
   }
 
-  /** A target that merges at an earlier epoch has been, or will be, rolled back before that one. */
+  /**
+   * Returns whether the target is at an earlier epoch than the merge expects. Its own merge then
+   * has been, or will be, rolled back before it reaches that epoch.
+   */
   private static boolean isBefore(RegionState target, MergeState merge) {
     return isAfter(merge.getTarget().getRegionEpoch(), target.getRegion().getRegionEpoch());
   }

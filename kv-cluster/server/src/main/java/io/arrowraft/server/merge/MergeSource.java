@@ -5,10 +5,10 @@ import io.arrowraft.server.state.Counts;
 import java.util.Objects;
 
 /**
- * A replica that has applied all of its log up to the entry that prepared its merge, and applies
- * nothing any more.
+ * A source replica that has applied its log up to the entry that prepared its merge, and has
+ * stopped applying.
  *
- * @param state as it is in the engine
+ * @param state the region state as stored in the engine
  */
 public record MergeSource(RegionState state, long appliedIndex, Counts counts) {
   public MergeSource {

@@ -5,17 +5,23 @@ import io.arrowraft.proto.store.MergedRegion;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The regions that have become part of a region, as its state keeps them. */
+/**
+ * Maintains a region's merge history: the list, stored in its state, of regions that were merged
+ * into it.
+ */
 public final class MergedRegions {
-  /** Enough for whoever missed a merge to learn of it from the region's state long afterwards. */
+  /**
+   * Maximum history length. Long enough for a replica that missed a merge to discover it much
+   * later.
+   */
   static final int KEPT_MAX = 256;
 
   private MergedRegions() {}
 
   /**
-   * The list after a merge.
+   * Returns the target's history after a merge.
    *
-   * @param ofSource what has become part of the source before; part of the target now
+   * @param ofSource the source's history, which the target inherits
    */
   public static List<MergedRegion> with(
       List<MergedRegion> known, List<MergedRegion> ofSource, Region source) {
@@ -33,7 +39,7 @@ public final class MergedRegions {
     return merged.stream().anyMatch(each -> each.getRegionId() == regionId);
   }
 
-  /** Whether what is not in the list may have been forgotten. */
+  /** Returns whether older entries may have been dropped from the history. */
   public static boolean mayHaveForgotten(List<MergedRegion> merged) {
     return merged.size() >= KEPT_MAX;
   }

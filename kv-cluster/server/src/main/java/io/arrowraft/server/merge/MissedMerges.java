@@ -19,12 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finder of replicas whose region has become part of another without their hearing of it. They
- * destroy themselves only on the placement driver's word (correctness rule 24), and not while
- * another replica here may still need their data. That the placement driver knows the region no
- * longer, and that a newer one has its range, does not prove that it is over: a region that splits
- * is forgotten for a moment when its child reports first. So a store that knows of the merge has to
- * be found. Called on the replica's loop unless said otherwise.
+ * Detects replicas that missed the merge of their region into another. Such a replica is destroyed
+ * only after confirmation from the placement driver (correctness rule 24), and never while another
+ * local replica may still need its data.
+ *
+ * <p>It is not sufficient that the placement driver no longer lists the region and a newer region
+ * covers its range, because that also happens briefly after a split if the child reports first. A
+ * store with a record of the merge must also be found. Methods run on the replica's event loop
+ * unless noted otherwise.
  */
 final class MissedMerges {
   private static final Logger LOG = LoggerFactory.getLogger(MissedMerges.class);
@@ -43,9 +45,9 @@ final class MissedMerges {
   }
 
   /**
-   * The region is not known any more: it may have become part of one that has its range. As long as
-   * committed entries wait to be applied, nobody can tell who needs this replica: one of them may
-   * be the split that makes the neighbour which takes it in.
+   * Checks whether a region that the placement driver no longer lists was merged into a region that
+   * now covers its range. Does nothing while committed entries are unapplied, because one of them
+   * may be the split that creates the neighbor that needs this replica.
    */
   void check(Mergeable peer) {
     if (!hasAppliedAll(peer)) {
@@ -78,7 +80,7 @@ final class MissedMerges {
         .thenApply(found -> found.stream().map(RegionInfo::meta).toList());
   }
 
-  /** On the control loop. */
+  /** Checks whether a neighboring replica still needs this one. Runs on the control loop. */
   private void askNeighbours(Mergeable peer, Optional<Region> target, Region owner, long applied) {
     long version = owner.getRegionEpoch().getVersion();
     Async.on(peer.loop(), demand.isThere(rangeOf(peer), target, version))
@@ -90,11 +92,11 @@ final class MissedMerges {
   }
 
   /**
-   * Who may need a replica.
+   * Result of checking whether a replica is still needed.
    *
-   * @param applied the replica's applied index when this was looked up; it holds no longer than
-   *     that
-   * @param wanted a neighbour may need its data
+   * @param applied the replica's applied index at the time of the check; the result is valid only
+   *     at this index
+   * @param wanted whether a neighbor may need the replica's data
    */
   private record Outlook(long applied, boolean wanted) {}
 
@@ -113,19 +115,28 @@ final class MissedMerges {
     return !peer.isClosed() && hasAppliedAll(peer) && peer.appliedIndex() == outlook.applied();
   }
 
-  /** What a damaged replica has not applied it never will. */
+  /**
+   * Returns whether the replica has nothing left to apply. A corrupt replica never applies further
+   * entries.
+   */
   private static boolean hasAppliedAll(Mergeable peer) {
     return peer.isDamaged() || peer.group().committed() <= peer.appliedIndex();
   }
 
-  /** Nobody can use a damaged replica: who would take it in is replaced instead. */
+  /**
+   * Returns whether no other replica needs this one. A corrupt replica is never needed, because its
+   * merge target is replaced instead.
+   */
   private boolean isNeededByNobody(Mergeable peer, Outlook outlook) {
     return peer.isDamaged()
         || (!outlook.wanted()
             && peer.preparedMerge().filter(merge -> mayStillCome(peer, merge.state())).isEmpty());
   }
 
-  /** What is impossible was rolled back, which this replica has missed. */
+  /**
+   * Returns whether the target may still need this source. An impossible merge was rolled back, and
+   * this replica missed the rollback.
+   */
   private boolean mayStillCome(Mergeable peer, MergeState merge) {
     return switch (MergeOutlook.of(host.engine(), peer.regionId(), merge)) {
       case OPEN, DONE -> true;
@@ -152,7 +163,10 @@ final class MissedMerges {
     peer.end().destroy(peer.region());
   }
 
-  /** Whether this store knows that a region has become part of another one. Any thread. */
+  /**
+   * Returns whether this store has a record that a region was merged into another. May be called
+   * from any thread.
+   */
   boolean isKnownToHaveMerged(long regionId) {
     for (RegionState state : RegionRecords.allRegionStates(host.engine())) {
       boolean ended =

@@ -4,16 +4,16 @@ import io.arrowraft.proto.store.MergeState;
 import java.time.Duration;
 
 /**
- * A merge that a replica of its source has prepared, with the times of its next steps. Owned by the
- * source's loop.
+ * A merge prepared on a source replica, with the timers for its next steps. Confined to the
+ * source's event loop.
  */
 public final class PreparedMerge {
   private final MergeState state;
 
-  /** When the prepared merge is looked after again. */
+  /** When the merge is next checked. */
   private long nextStepNanos = Long.MIN_VALUE;
 
-  /** Since when it waits for its target. */
+  /** When the merge started waiting for its target. */
   private long waitingSinceNanos = Long.MIN_VALUE;
 
   public PreparedMerge(MergeState state) {
@@ -33,8 +33,8 @@ public final class PreparedMerge {
   }
 
   /**
-   * Whether the prepared merge has waited for its target for so long, since this was first asked or
-   * was last so.
+   * Returns whether {@code patience} has elapsed since the first call, or since the last call that
+   * returned true.
    */
   boolean hasWaited(long nowNanos, Duration patience) {
     boolean first = waitingSinceNanos == Long.MIN_VALUE;

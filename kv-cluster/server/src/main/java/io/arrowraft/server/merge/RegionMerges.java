@@ -30,57 +30,67 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Merges of regions: prepared where the source is led, by order of the placement driver; proposed
- * to the target by whichever store leads that; rolled back by the source's leader when the target
- * has changed instead. Called on the source's loop unless said otherwise.
+ * Drives region merges. The source's leader prepares a merge when the placement driver requests it.
+ * The store that leads the target proposes the commit. If the target has changed in the meantime,
+ * the source's leader rolls the merge back. Methods run on the source's event loop unless noted
+ * otherwise.
  */
 public final class RegionMerges {
   private static final Logger LOG = LoggerFactory.getLogger(RegionMerges.class);
   private static final Duration STEP_INTERVAL = Duration.ofMillis(200);
 
-  /** How long a leader that cannot tell what became of its merge waits before others may try. */
+  /**
+   * How long a leader that cannot determine the status of its merge waits before retrying the
+   * transfer of leadership to another replica.
+   */
   private static final Duration UNKNOWN_MAX = Duration.ofSeconds(5);
 
-  /** How long a leader waits for the store that leads the target. */
+  /**
+   * How long the source's leader waits for the target's leader before it requests the target's
+   * leadership.
+   */
   private static final Duration TARGET_PATIENCE = Duration.ofSeconds(2);
 
   private final ReplicaHost<? extends Mergeable> host;
   private final Remote others;
   private final MissedMerges missed;
 
-  /** Port of a replica whose region can become part of another. On the region's loop. */
+  /** A replica that can be the source of a merge. Used on the region's event loop. */
   public interface Mergeable extends Replica {
-    /** Whether a split or a merge of the region is under way. */
+    /** Returns whether a split or merge of the region is in progress. */
     boolean isChangingRange();
 
-    /** The merge is on its way, so the lease ends. To be called before anything is sent. */
+    /**
+     * Revokes the lease because a merge has been proposed. Must be called before any message is
+     * sent.
+     */
     void onMergeProposed(long index);
 
-    /** The merge that is prepared here. */
+    /** Returns the merge that this replica has prepared, if any. */
     Optional<PreparedMerge> preparedMerge();
 
     /**
-     * Stops, to become part of another region: applies what is missing up to the entry that
-     * prepared the merge, and nothing afterwards.
+     * Stops this replica so that it can be merged. It applies any missing entries up to the one
+     * that prepared the merge, and none after that.
      *
-     * @return false if this replica cannot, since it is gone or has no data
+     * @return false if the replica is destroyed or has no data
      */
     boolean yieldTo(CommitMergeCommand merge, LogStore logs, CompletableFuture<MergeSource> done);
   }
 
-  /** Port through which a merge asks other stores. Safe for use by any thread. */
+  /** Sends merge-related requests to other stores. Thread-safe. */
   public interface Remote {
     /**
-     * Whether a store knows that a region has become part of another one. If not, it proves
-     * nothing.
+     * Returns whether a store has a record that a region was merged into another. A false result is
+     * inconclusive.
      */
     CompletionStage<Boolean> hasMerged(long storeId, long regionId);
 
     /**
-     * Has a store that leads a region hand it over.
+     * Requests a leader transfer from the store that leads a region.
      *
-     * @param successor who is to lead
-     * @return whether that has begun
+     * @param successor peer id of the new leader
+     * @return whether the transfer has started
      */
     CompletionStage<Boolean> requestHandover(long storeId, long regionId, long successor);
   }
@@ -95,7 +105,9 @@ public final class RegionMerges {
     this.missed = new MissedMerges(host, controlLoop, ranges, others);
   }
 
-  /** The same as {@link #begin}, by an operator. Any thread. */
+  /**
+   * Like {@link #begin}, for a merge requested by an administrator. May be called from any thread.
+   */
   public CompletableFuture<Optional<String>> order(long regionId, Region wanted) {
     Optional<? extends Mergeable> source = host.directory().find(regionId);
     if (source.isEmpty()) {
@@ -116,9 +128,10 @@ public final class RegionMerges {
   }
 
   /**
-   * Makes the region a part of its neighbour, which is as it was when this was ordered.
+   * Starts merging a region into its neighbor, provided that the neighbor's epoch still matches
+   * {@code wanted}.
    *
-   * @return why not; empty if it has begun
+   * @return the reason for rejection, or empty if the merge has started
    */
   public Optional<String> begin(Mergeable source, Region wanted) {
     Region region = source.region();
@@ -182,7 +195,7 @@ public final class RegionMerges {
         : MergeConditions.problem(lacked, bytesMax);
   }
 
-  /** Takes the next step of a merge that is prepared, on any replica of the source. */
+  /** Runs the next step of a prepared merge. Called on every replica of the source. */
   public void visit(Mergeable source) {
     PreparedMerge prepared = source.preparedMerge().orElse(null);
     if (prepared == null || !source.isServing() || !prepared.isStepDue(now())) {
@@ -210,9 +223,9 @@ public final class RegionMerges {
   }
 
   /**
-   * The replica has come to lead its region: what is to become part of that is offered at once.
-   * Where leaders move often, each could be gone again by the time its store looks after merges,
-   * and the source serves nobody until then. On the target's loop.
+   * Immediately proposes any prepared merges into a region whose local replica has just become
+   * leader. If leadership moves often, each leader could be replaced before its store's next
+   * periodic check, and the source is unavailable meanwhile. Runs on the target's event loop.
    */
   public void onLeading(Replica target) {
     for (Mergeable source : host.directory().merging()) {
@@ -257,14 +270,15 @@ public final class RegionMerges {
               .setData(UnsafeByteOperations.unsafeWrap(entry.data())));
     }
     byte[] data = CommandCodec.commitMerge(wanted.getRegionEpoch(), command.build());
-    // One that is applied in vain is refused by its epoch.
+    // A duplicate proposal is harmless: the epoch check rejects it.
     prepared.stepTaken(now() + 5 * STEP_INTERVAL.toNanos());
     target.get().loop().execute(() -> propose(target.get(), source.regionId(), wanted, data));
   }
 
   /**
-   * The store that leads the target may have no sound replica of the source, and then never takes
-   * it in. As long as the source is prepared, nothing can be done for that replica.
+   * Requests the target's leadership for this store. The store that leads the target may have no
+   * healthy replica of the source, and would then never commit the merge. That replica cannot be
+   * repaired while the merge is prepared.
    */
   private void askForTarget(Mergeable source, PreparedMerge prepared, RegionView target) {
     if (!source.isLeader()
@@ -287,7 +301,7 @@ public final class RegionMerges {
                     .log("merge waits for its target, which is asked for"));
   }
 
-  /** On the target's loop. */
+  /** Proposes {@code CommitMerge}. Runs on the target's event loop. */
   private static void propose(Replica target, long sourceId, Region wanted, byte[] data) {
     if (!target.isServing()
         || !target.isLeader()
@@ -325,14 +339,17 @@ public final class RegionMerges {
   }
 
   /**
-   * Ends a replica whose region the placement driver knows no longer, if it has missed its merge
-   * and nobody here needs it.
+   * Destroys a replica whose region the placement driver no longer lists, if it missed its merge
+   * and no local replica needs it.
    */
   public void checkMissed(Mergeable source) {
     missed.check(source);
   }
 
-  /** Whether this store knows that a region has become part of another one. Any thread. */
+  /**
+   * Returns whether this store has a record that a region was merged into another. May be called
+   * from any thread.
+   */
   public boolean hasMerged(long regionId) {
     return missed.isKnownToHaveMerged(regionId);
   }

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Coordinator of what a merge asks of two replicas of a store at once. Owned by the control loop.
+ * Coordinates a store's source and target replicas during a merge. Confined to the control loop.
  */
 public final class SourceCatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(SourceCatchUp.class);
@@ -49,7 +49,9 @@ public final class SourceCatchUp {
     stopped = true;
   }
 
-  /** Brings the source of a merge to the end of its log, and to a standstill. Any thread. */
+  /**
+   * Has the source of a merge apply the rest of its log and stop. May be called from any thread.
+   */
   public CompletableFuture<MergeSource> source(Replica target, CommitMergeCommand merge) {
     CompletableFuture<MergeSource> ready = new CompletableFuture<>();
     host.meters().onMergeWait(1);
@@ -87,7 +89,10 @@ public final class SourceCatchUp {
             });
   }
 
-  /** Whether the replica that a merge needs has left this store: no later one takes its place. */
+  /**
+   * Returns whether the source replica that a merge needs has been destroyed on this store. A newer
+   * replica cannot substitute for it.
+   */
   private boolean hasEnded(Region source) {
     long needed = PeerChanges.onStore(source, host.storeId()).map(Peer::getId).orElse(0L);
     return RegionRecords.regionState(host.engine(), source.getId())
@@ -107,9 +112,12 @@ public final class SourceCatchUp {
     loop.schedule(LOOK_AGAIN, () -> findSource(target, merge, ready));
   }
 
-  /** The regions' tombstones are durable: their logs go, and their ranges are the target's. */
+  /**
+   * Completes merges once the sources' tombstones are durable: assigns their ranges to the target
+   * and deletes their logs.
+   */
   public void absorbed(Region target, List<RegionState> sources) {
-    // Its range first, or the sources' would look free for a moment.
+    // Register the target's range first, or the sources' ranges would briefly appear unowned.
     loop.execute(() -> ranges.hold(target));
     loop.execute(
         () -> {
@@ -126,7 +134,10 @@ public final class SourceCatchUp {
         });
   }
 
-  /** The source's data was to become that of a replica which is gone. On its own apply loop. */
+  /**
+   * Destroys a source replica whose target replica has been removed from this store. The deletion
+   * runs on the source's apply loop.
+   */
   public void obsolete(RegionState source) {
     host.directory()
         .find(source.getRegion().getId())

@@ -19,11 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Demand on this store for a replica whose region has become part of another one: it is still
- * needed by a neighbour that is not yet at the entry of its log that takes the replica in. A
- * neighbour that has applied all that its region has committed is past that entry. One whose own
- * region is over comes there only if somebody needs it in turn. One that waits for its first
- * snapshot has no range yet; the snapshot may be older than the merge. Owned by the control loop.
+ * Determines whether this store still needs a replica whose region was merged into another. The
+ * replica is needed by any neighbor that has not yet applied the {@code CommitMerge} entry for it.
+ *
+ * <p>A neighbor that has applied all of its region's committed entries is past that entry. A
+ * neighbor whose region was itself merged reaches the entry only if another replica needs it in
+ * turn. A target that is waiting for its first snapshot has no range yet, but may receive a
+ * snapshot that predates the merge. Confined to the control loop.
  */
 final class SourceDemand {
   private static final Logger LOG = LoggerFactory.getLogger(SourceDemand.class);
@@ -42,11 +44,11 @@ final class SourceDemand {
   }
 
   /**
-   * Looks for whoever may need the replica of {@code source}.
+   * Returns whether any local replica may need the replica of {@code source}.
    *
-   * @param target that the source was prepared for, if that is known here
-   * @param version of the newest region that has some of its range now, which its target is older
-   *     than
+   * @param target the region that the source was prepared to merge into, if known locally
+   * @param version epoch version of the newest region that now overlaps the source's range; the
+   *     target is older than this
    */
   CompletableFuture<Boolean> isThere(Region source, Optional<Region> target, long version) {
     loop.requireInLoop();
@@ -61,10 +63,10 @@ final class SourceDemand {
     return host.directory().find(region.getId()).filter(peer -> peer.view().isEmpty()).isPresent();
   }
 
-  /** A region whose neighbours below a version may need the source. */
+  /** A region whose neighbors may need the source if they are older than {@code version}. */
   private record Origin(Region region, long version) {}
 
-  /** Goes from neighbour to neighbour. */
+  /** Breadth-first search over neighboring replicas. */
   private final class Search {
     private final List<Origin> origins = new ArrayList<>();
     private final ArrayDeque<Region> open = new ArrayDeque<>();
@@ -91,7 +93,8 @@ final class SourceDemand {
                     if (!current) {
                       return pass(next);
                     }
-                    // It may have split on the way: then its child is a neighbour too.
+                    // The neighbor may have split while catching up, making its child a neighbor
+                    // too.
                     origins.forEach(this::look);
                     return goOn();
                   })

@@ -7,9 +7,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds out who has the range now of a region that the placement driver knows no longer. */
+/**
+ * Finds the regions that now cover the range of a region that the placement driver no longer lists.
+ */
 final class Successors {
-  /** More regions than have come of one while a store was away. */
+  /**
+   * Scan limit. Exceeds the number of regions that one region can split into while a store is down.
+   */
   static final int MAX = 10_000;
 
   private static final Comparator<Region> BY_VERSION =
@@ -18,14 +22,14 @@ final class Successors {
   private Successors() {}
 
   /**
-   * The newest of them. If {@code past} has become part of another region, that one is at least as
-   * old: it has some of this range, though perhaps not its start, which {@code past} may have given
-   * to a child before.
+   * Returns the newest region that overlaps the range of {@code past}. If {@code past} was merged,
+   * its target is no newer than this region. The target covers part of the range, but not
+   * necessarily its start, which may have been split off earlier.
    *
-   * @param past as a replica knows it, which may have missed splits
-   * @param found regions that touch its range, in key order
-   * @return empty if they leave a gap or one is not newer, since not all have been heard of then;
-   *     or if {@code past} has been heard of meanwhile
+   * @param past the region as known to a replica, which may have missed splits
+   * @param found the regions that overlap its range, in key order
+   * @return empty if the regions leave a gap or one is not newer than {@code past}, which means
+   *     that not all have reported yet; also empty if {@code past} has reported in the meantime
    */
   static Optional<Region> newest(Region past, List<Region> found) {
     ByteString reached = past.getStartKey();

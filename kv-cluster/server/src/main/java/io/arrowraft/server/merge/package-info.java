@@ -1,73 +1,81 @@
 /**
- * Merges of regions. {@code RegionMerges} proposes each step, as {@code MergeConditions} and {@code
- * MergeOutlook} decide; {@code SourceCatchUp} brings the source to its end; {@code MergeApply}
- * applies the entries; {@code MergedRegions} is what a target remembers; {@code MissedMerges} ends
- * replicas that were left behind. A replica is seen through {@code RegionMerges.Mergeable}.
+ * Region merges. {@code RegionMerges} proposes each step, based on {@code MergeConditions} and
+ * {@code MergeOutlook}. {@code SourceCatchUp} has the source apply the rest of its log, and {@code
+ * MergeApply} applies the merge entries. {@code MergedRegions} is the target's merge history, and
+ * {@code MissedMerges} destroys replicas that missed a merge. Replicas are accessed through {@code
+ * RegionMerges.Mergeable}.
  *
- * <p>A region, the source, becomes part of its neighbour, the target, on all their stores, which
- * are the same, for voters and for learners. The source's leader proposes {@code PrepareMerge} to
- * its own log; it names the target at its epoch of then. Applied, it moves both parts of the
- * source's epoch, and the source serves nobody. Each store that has applied it and leads the
- * target, or comes to lead it, proposes {@code CommitMerge} to the target's log, with that part of
- * the source's log which not all replicas are known to have. Where that is applied, the source's
- * replica first applies what it lacks and stops; then one batch gives the target the source's range
- * and makes the source a tombstone.
+ * <p>A source region is merged into an adjacent target region. Both must have their voters and
+ * learners on the same stores. The source's leader proposes {@code PrepareMerge} to the source's
+ * log, naming the target at its current epoch. Applying it increments both parts of the source's
+ * epoch, and the source stops serving requests. Any store that has applied it and is, or becomes,
+ * the target's leader proposes {@code CommitMerge} to the target's log. That command carries the
+ * part of the source's log that some replicas may lack. When it is applied, the local source
+ * replica first applies its missing entries and stops. One batch then extends the target's range
+ * and turns the source into a tombstone.
  *
  * <ol>
- *   <li>{@code CommitMerge} applies at the one epoch of the target that {@code PrepareMerge} names,
- *       and the target's state remembers the latest regions it has taken in. So one replica of the
- *       target that has a later epoch tells for all whether the merge is done or can never be, and
- *       only the latter is rolled back (correctness rule 21). A merge so old that it may be
- *       forgotten is told apart by replicas that have followed the target by its log since then.
- *   <li>From before {@code PrepareMerge} leaves its leader until it has failed or is rolled back,
- *       the source has no lease, confirms no read and takes no write, split or change of peers;
- *       after a restart the phase {@code MERGING} says so (rule 22).
- *   <li>No log of the source is compacted while it is {@code MERGING}, and replicas may lag by no
- *       more than what every log keeps: so any store has what {@code CommitMerge} carries.
- *   <li>Where the store that leads the target has no sound replica of the source, nobody proposes
- *       {@code CommitMerge}; so a source's leader that waits asks for the target's leadership.
- *   <li>A target whose source is not ready waits, without holding up other regions of its apply
- *       loop; Raft bounds what gathers behind it, and a gauge counts such targets. Where the
- *       source's replica has left its store, which nothing here should do, the target's is
- *       replaced.
- *   <li>A store that missed {@code CommitMerge} gets a snapshot of the target. It names the regions
- *       that the target has taken in; their replicas end in the batch that begins to install it,
- *       and not before, since until then the target could still come to {@code CommitMerge} by its
- *       log.
- *   <li>A replica of a source that nobody talks to any more asks the placement driver (rule 24). It
- *       stays as long as a replica of its target may need it.
- *   <li>The target's version is above the source's and its own, which makes leaders ask for a new
- *       timestamp before they time commits again (rule 36).
+ *   <li>{@code CommitMerge} applies only at the target epoch named in {@code PrepareMerge}, and the
+ *       target's state records its most recent merges. Any target replica at a later epoch can
+ *       therefore determine whether the merge completed or has become impossible; only an
+ *       impossible merge is rolled back (correctness rule 21). If a merge is old enough to have
+ *       left the history, replicas that have followed the target's log since then can still decide.
+ *   <li>From before the leader sends {@code PrepareMerge} until it fails or is rolled back, the
+ *       source holds no lease, confirms no reads, and accepts no writes, splits or membership
+ *       changes. After a restart, the {@code MERGING} phase enforces this (rule 22).
+ *   <li>The source's log is not compacted while it is {@code MERGING}, and replicas may lag by no
+ *       more than the number of entries that every log retains. Every store therefore has the
+ *       entries that {@code CommitMerge} carries.
+ *   <li>If the store that leads the target has no healthy replica of the source, it never proposes
+ *       {@code CommitMerge}. A source leader that has been waiting therefore requests the target's
+ *       leadership.
+ *   <li>A target whose source is not ready waits without blocking other regions on its apply loop.
+ *       Raft limits the entries that queue behind it, and a gauge counts such targets. If the
+ *       source replica has been removed from the store, which should never happen, the target
+ *       replica is replaced.
+ *   <li>A store that missed {@code CommitMerge} receives a snapshot of the target, which lists the
+ *       regions merged into it. Their replicas are destroyed in the batch that starts installing
+ *       the snapshot and no earlier, because until then the target could still reach {@code
+ *       CommitMerge} through its log.
+ *   <li>A source replica that no longer receives messages queries the placement driver (rule 24).
+ *       It is kept for as long as a replica of its target may need it.
+ *   <li>The target's new version is greater than the previous versions of both regions, which
+ *       forces leaders to fetch a new timestamp before they compute commit timestamps again (rule
+ *       36).
  * </ol>
  *
- * <p>Crash table. "Data" is the data engine, whose writes survive a crash in order; "log" the Raft
- * log engine, where an entry is durable before it is applied. The batch of {@code CommitMerge} is
- * synced, and with it all that the source has applied; the source's log goes after it.
+ * <p>Crash recovery relies on two guarantees: writes to the data engine survive a crash in order,
+ * and an entry is durable in the Raft log engine before it is applied. The {@code CommitMerge}
+ * batch is synced, which also persists everything that the source has applied. The source's log is
+ * deleted afterwards.
  *
  * <table>
- *   <caption>What startup finds and does</caption>
- *   <tr><th>crash</th><th>source</th><th>target</th><th>done at start</th></tr>
- *   <tr><td>before {@code PrepareMerge} is applied, or its batch lost</td><td>{@code NORMAL}</td>
- *       <td>unchanged</td><td>the entry is applied again</td></tr>
- *   <tr><td>after it</td><td>{@code MERGING}</td><td>unchanged</td><td>no lease; the merge is offered
- *       to the target again, or rolled back</td></tr>
- *   <tr><td>while the source applies what {@code CommitMerge} carries</td><td>{@code NORMAL} or {@code
- *       MERGING}, applied past the end of its log, or where its log has entries that were never
- *       chosen</td><td>unchanged, the entry in its log</td><td>the source's log begins after what is
- *       applied, as after a snapshot; the entry is applied again</td></tr>
- *   <tr><td>after the batch of {@code CommitMerge}</td><td>tombstone that names the target, log still
- *       there</td><td>has both ranges</td><td>the source's log is removed</td></tr>
- *   <tr><td>after the source's log is gone</td><td>tombstone</td><td>has both ranges</td>
- *       <td>nothing</td></tr>
- *   <tr><td>after {@code RollbackMerge}, or its batch lost</td><td>{@code NORMAL} with a later version,
- *       or {@code MERGING}</td><td>a later epoch</td><td>nothing, or the entry is applied
- *       again</td></tr>
- *   <tr><td>a snapshot of the target replaces both, after its {@code APPLYING} batch</td><td>tombstone,
- *       log still there</td><td>{@code APPLYING}</td><td>the installation is finished, the source's log
- *       removed</td></tr>
+ * <caption>Recovery from a crash during a merge</caption>
+ * <tr><th>Crash point</th><th>Source</th><th>Target</th><th>Recovery</th></tr>
+ * <tr><td>before {@code PrepareMerge} is applied, or its batch is lost</td>
+ * <td>{@code NORMAL}</td><td>unchanged</td><td>the entry is reapplied</td></tr>
+ * <tr><td>after {@code PrepareMerge}</td><td>{@code MERGING}</td><td>unchanged</td>
+ * <td>no lease; the merge is proposed to the target again, or rolled back</td></tr>
+ * <tr><td>while the source applies the entries carried by {@code CommitMerge}</td>
+ * <td>{@code NORMAL} or {@code MERGING}; applied beyond the end of its log, or at
+ * indexes where its log has entries that were never committed</td>
+ * <td>unchanged, with the entry in its log</td>
+ * <td>the source's log restarts after the applied index, as after a snapshot; the entry
+ * is reapplied</td></tr>
+ * <tr><td>after the {@code CommitMerge} batch</td>
+ * <td>tombstone that names the target; log present</td><td>covers both ranges</td>
+ * <td>the source's log is deleted</td></tr>
+ * <tr><td>after the source's log is deleted</td><td>tombstone</td>
+ * <td>covers both ranges</td><td>none needed</td></tr>
+ * <tr><td>after {@code RollbackMerge}, or its batch is lost</td>
+ * <td>{@code NORMAL} with a later version, or {@code MERGING}</td><td>a later epoch</td>
+ * <td>none needed, or the entry is reapplied</td></tr>
+ * <tr><td>after the {@code APPLYING} batch of a target snapshot that replaces both</td>
+ * <td>tombstone; log present</td><td>{@code APPLYING}</td>
+ * <td>the installation is completed and the source's log is deleted</td></tr>
  * </table>
  *
- * <p>Threading: steps are proposed on the regions' loops and applied on their apply loops; what
- * concerns two replicas at once is decided on the control loop.
+ * <p>Threading: steps are proposed on the regions' event loops and applied on their apply loops.
+ * Decisions that involve two replicas are made on the control loop.
  */
 package io.arrowraft.server.merge;

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stands in for the log of a damaged replica, below a group that is closed before it hears of
- * anything: what the log has promised may be lost, so nothing of it is read, and nothing is written
- * but its end.
+ * Placeholder log for a corrupt replica, whose Raft group is closed before it receives any message.
+ * The real log may have lost votes or acknowledged entries, so it is never read, and the only
+ * permitted write destroys it.
  */
 record AbandonedLog(LogStore logs) implements LogStore {
   @Override

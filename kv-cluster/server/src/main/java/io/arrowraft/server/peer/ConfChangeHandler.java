@@ -25,15 +25,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes of a region's peers that the placement driver orders: one at once, several by way of a
- * joint state that the leader leaves by itself, none to leave it now.
+ * Executes membership changes requested by the placement driver. A single change is proposed
+ * directly. Multiple changes go through a joint configuration, which the leader leaves
+ * automatically. An empty list of changes leaves the joint configuration immediately.
  */
 final class ConfChangeHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ConfChangeHandler.class);
 
   private ConfChangeHandler() {}
 
-  /** On the region's loop, by its leader. */
+  /** Validates and proposes the changes. Must be called on the leader's region loop. */
   static void carryOut(Replica peer, List<ChangePeer> orders) {
     Region region = peer.region();
     if (orders.isEmpty()) {
@@ -53,7 +54,8 @@ final class ConfChangeHandler {
     }
     Membership after = status.membership().after(change);
     if (!after.voters().contains(peer.peerId())) {
-      // A leader that gives up its vote would leave its group without one for an election.
+      // Transfer leadership first. A leader that lost its vote would leave the group leaderless
+      // until the next election.
       long successor = TransferLeadership.begin(peer, after.voters()::contains);
       LOG.atInfo()
           .addKeyValue("region", region.getId())
@@ -71,7 +73,10 @@ final class ConfChangeHandler {
     return new TreeSet<>(List.of(peer.peerId()));
   }
 
-  /** Whether a majority can go on without a snapshot (correctness rule 10). */
+  /**
+   * Returns whether a majority of the given voters can make progress without a snapshot
+   * (correctness rule 10).
+   */
   private static boolean isReady(RaftStatus status, SortedSet<Long> voters) {
     int ready = 0;
     for (RaftStatus.PeerStatus peer : status.peers()) {
@@ -159,7 +164,7 @@ final class ConfChangeHandler {
     };
   }
 
-  // Problems.
+  // Validation.
 
   private static Optional<String> problemWith(Region region, List<ChangePeer> orders) {
     if (PeerChanges.isJoint(region)) {
@@ -178,7 +183,7 @@ final class ConfChangeHandler {
       }
       voterChanges |= changesVoters(region, order);
     }
-    // Without a peer that gains or loses its vote nobody could see the joint state.
+    // The joint state is visible in the region metadata only if some peer gains or loses its vote.
     return several && !voterChanges
         ? Optional.of("several changes, and none of a voter")
         : Optional.empty();
@@ -211,7 +216,7 @@ final class ConfChangeHandler {
     if (wanted.getId() != 0 && wanted.getId() != present.get().getId()) {
       return Optional.of("the peer on store " + wanted.getStoreId() + " is another");
     }
-    // It would have a vote in one membership and no role in the other.
+    // The peer would be a voter in the old configuration and have no role in the new one.
     return several && PeerChanges.isVoter(present.get())
         ? Optional.of("a voter becomes a learner before it is removed with others")
         : Optional.empty();

@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicas whose data or log is not what it should be (correctness rule 55). A durable mark comes
- * first, then the replica stops: it serves, votes and acknowledges nothing any more, also after a
- * restart, until it is removed from its region and destroyed. A replica whose log cannot be read
- * stops even before the mark, since the next message may ask for what it has forgotten. Safe for
- * use by any thread.
+ * Tracks replicas whose data or log is corrupt (correctness rule 55). A corrupt replica is first
+ * marked durably and then stopped. It no longer serves requests, votes or acknowledges entries,
+ * even after a restart, until it is removed from its region and destroyed. A replica with an
+ * unreadable log stops even before it is marked, because the next message may depend on state that
+ * it has lost. Thread-safe.
  */
 final class DamagedReplicas implements ReplicaHost.Damaged {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedReplicas.class);
@@ -43,9 +43,9 @@ final class DamagedReplicas implements ReplicaHost.Damaged {
   }
 
   /**
-   * Whether damage is known to be one replica's: in its log, at its records, or among the data that
-   * was read for it. What comes without a place, as from writing or opening an engine, is
-   * everybody's.
+   * Returns whether the corruption can be attributed to one replica: it is in that replica's log or
+   * records, or in data read on its behalf. Corruption without a location, such as a failure to
+   * write to or open an engine, affects the whole store.
    */
   static boolean isOfOneReplica(CorruptDataException met) {
     return met.group().isPresent()
@@ -56,7 +56,10 @@ final class DamagedReplicas implements ReplicaHost.Damaged {
             .isPresent();
   }
 
-  /** Damage that was met on behalf of a replica; it may be another's, which goes with it. */
+  /**
+   * Reports corruption found while working for {@code peer}. If the corrupt data belongs to another
+   * replica, both are marked.
+   */
   void met(RegionPeer peer, CorruptDataException met) {
     String reason = "it cannot be read: " + met.getMessage();
     OptionalLong named =
@@ -93,9 +96,9 @@ final class DamagedReplicas implements ReplicaHost.Damaged {
   }
 
   /**
-   * Marks a replica that is not in use yet, or stands still.
+   * Durably marks a replica as corrupt. The replica must be stopped or not yet in use.
    *
-   * @return whether it was not marked before
+   * @return true if it was not already marked
    */
   boolean note(long regionId, long peerId, String reason) {
     if (!damaged.add(regionId)) {
@@ -114,11 +117,11 @@ final class DamagedReplicas implements ReplicaHost.Damaged {
   }
 
   /**
-   * Does without the tables that the engine's own work could not read: it removes them once all
-   * replicas are marked that may have had data there. At the start, before any of them runs.
+   * Discards the table files that the engine's background work could not read, after marking every
+   * replica that may have had data in them. Called at startup, before any replica runs.
    *
-   * @param here the states of all regions
-   * @throws CorruptDataException if something would be lost that no other store has
+   * @param here the states of all local regions
+   * @throws CorruptDataException if data would be lost that no other store has
    */
   void discardTables(Collection<RegionState> here) {
     engine.discardDamage(damage -> markOwners(damage, here));
@@ -148,13 +151,16 @@ final class DamagedReplicas implements ReplicaHost.Damaged {
     }
   }
 
-  /** Whether the replica was marked, now or by an earlier run. Before it hears of anything. */
+  /**
+   * Returns whether the replica is marked as corrupt, by this run or an earlier one. Called before
+   * the replica receives any message.
+   */
   boolean recall(long regionId, long peerId) {
     Optional<String> reason;
     try {
       reason = RegionRecords.damageOf(engine, regionId, peerId);
     } catch (CorruptDataException unreadable) {
-      // Whoever has no mark has no record that could be damaged.
+      // An unreadable marker still means that a marker exists.
       reason = Optional.of("its mark cannot be read: " + unreadable.getMessage());
     }
     if (reason.isPresent() && damaged.add(regionId)) {
@@ -172,7 +178,7 @@ final class DamagedReplicas implements ReplicaHost.Damaged {
     return damaged.contains(regionId);
   }
 
-  /** The replica is gone. */
+  /** Clears the marker of a destroyed replica. */
   void forget(RegionPeer peer) {
     if (damaged.remove(peer.regionId())) {
       WriteBatch batch = new WriteBatch();
@@ -181,7 +187,7 @@ final class DamagedReplicas implements ReplicaHost.Damaged {
     }
   }
 
-  /** The regions with such a replica here. */
+  /** Returns the ids of the regions with a corrupt replica on this store. */
   List<Long> regions() {
     return List.copyOf(damaged);
   }

@@ -16,16 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicas in which a task has failed for a reason that nobody foresaw: a message or an entry that
- * the code cannot handle. To the other replicas of the region it is as if the store had been
- * restarted, and the store's other regions notice nothing. One that fails again and again, since
- * the reason is in its log, waits longer each time.
+ * Restarts replicas in which a task failed unexpectedly, for example on a message or entry that the
+ * code cannot handle. To the region's other replicas, this looks like a store restart; other
+ * regions on the store are unaffected. A replica that fails repeatedly, because the cause is in its
+ * log, is restarted with exponential backoff.
  */
 final class FailedReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(FailedReplicas.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** The pause doubles so many times. */
+  /** Maximum number of times that the backoff doubles. */
   private static final int DOUBLINGS_MAX = 6;
 
   private static final Duration STALLED_AFTER = Duration.ofMinutes(1);
@@ -34,15 +34,17 @@ final class FailedReplicas {
   private final EventLoop loop;
   private final Runnable recoverMissing;
 
-  /** How often, by region; on the control loop. */
+  /** Number of failures by region id. Confined to the control loop. */
   private final Map<Long, Integer> times = new TreeMap<>();
 
   /** The failure of each replica that is closed and not yet reopened, by region. */
   private final Map<Long, RuntimeException> restarting = new ConcurrentSkipListMap<>();
 
   /**
+   * Creates the failure handler.
+   *
    * @param loop the control loop
-   * @param recoverMissing starts replicas that have data and are not here
+   * @param recoverMissing starts the replicas that are on disk but not running
    */
   FailedReplicas(PeerContext context, EventLoop loop, Runnable recoverMissing) {
     this.context = context;
@@ -59,7 +61,10 @@ final class FailedReplicas {
     }
   }
 
-  /** Returns the replicas that do not apply their log, ordered by region id. Any thread. */
+  /**
+   * Returns the replicas that are not applying their log, ordered by region id. May be called from
+   * any thread.
+   */
   List<UnavailableReplica> unavailable() {
     List<UnavailableReplica> found = new ArrayList<>();
     for (RegionPeer peer : context.directory().all()) {
@@ -92,13 +97,14 @@ final class FailedReplicas {
     loop.schedule(PAUSE, recoverMissing);
   }
 
-  /** Closes the replica, and opens it again after a pause. Any thread. */
+  /** Closes the replica and reopens it after a backoff. May be called from any thread. */
   void startOver(RegionPeer peer, RuntimeException cause) {
     context
         .environment()
         .faults()
         .contained("replica " + peer.peerId() + " of region " + peer.regionId(), cause);
-    // Not by its own loop: if closing fails too, it is not to be closed again.
+    // Bypass the replica's guarded loop, so that a failure while closing does not trigger another
+    // restart.
     context
         .regionLoop(peer.regionId())
         .execute(
@@ -108,7 +114,8 @@ final class FailedReplicas {
               }
               restarting.put(peer.regionId(), cause);
               peer.end().close();
-              // Nothing of it may be on the way to log or engine when the next one looks at them.
+              // Wait for pending log and engine writes, so that the new instance reads the final
+              // state.
               peer.end()
                   .settled()
                   .thenRun(

@@ -13,8 +13,7 @@ import io.arrowraft.server.split.ExpectedChildren;
 import io.arrowraft.server.split.RegionSplitter;
 
 /**
- * The features of a store's regions, wired to each other and to the store: the classes by which
- * their packages are entered.
+ * Creates and connects the entry points of the packages that implement a store's region features.
  */
 record Features(
     RangeMap ranges,

@@ -14,16 +14,16 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Register of the replicas that are awake, and of the stores that are watched because others sleep.
- * A leader watches the stores of all its peers, a follower that of its leader. Each loop sees its
- * own replicas.
+ * Tracks which replicas are awake, and which stores are monitored on behalf of hibernating
+ * replicas. A hibernating leader monitors the stores of all its peers, and a hibernating follower
+ * monitors its leader's store. Each event loop accesses only its own replicas.
  */
 final class HibernatingPeers {
   private final long storeId;
   private final MultiRaft multiRaft;
   private final StoreBeats beats;
 
-  /** By loop name; the names never change. */
+  /** State by loop name. The set of keys is fixed. */
   private final Map<String, OfLoop> loops = new LinkedHashMap<>();
 
   private final AtomicInteger awake = new AtomicInteger();
@@ -42,7 +42,7 @@ final class HibernatingPeers {
     }
   }
 
-  /** A replica begins awake. On its loop. */
+  /** Registers a new replica, which starts awake. Called on the replica's event loop. */
   void opened(RegionPeer peer) {
     wake(of(peer), peer);
   }
@@ -59,7 +59,7 @@ final class HibernatingPeers {
     }
   }
 
-  /** On the replica's loop. */
+  /** Unregisters a closed replica. Called on the replica's event loop. */
   void closed(RegionPeer peer) {
     OfLoop loop = of(peer);
     forget(loop, peer);
@@ -69,7 +69,10 @@ final class HibernatingPeers {
     }
   }
 
-  /** The replica's group has fallen asleep, or is awake. On its loop. */
+  /**
+   * Records that the replica's Raft group has hibernated or woken up. Called on the replica's event
+   * loop.
+   */
   void changed(RegionPeer peer, boolean hibernating) {
     if (peer.isClosed()) {
       return;
@@ -77,7 +80,8 @@ final class HibernatingPeers {
     multiRaft.setHibernating(peer.regionId(), hibernating);
     OfLoop loop = of(peer);
     if (hibernating) {
-      // Nobody measures it in its sleep, and a follower sleeps as soon as it has answered a read.
+      // Flush the load counts now: they are not collected during hibernation, and a follower
+      // hibernates as soon as it has served a read.
       LoadCounts round = peer.traffic().takeRound();
       if (!round.isEmpty()) {
         peer.context().traffic().add(peer.regionId(), round);
@@ -110,12 +114,12 @@ final class HibernatingPeers {
     return List.copyOf(stores);
   }
 
-  /** Any thread. */
+  /** Returns the number of awake replicas. May be called from any thread. */
   int awakeCount() {
     return awake.get();
   }
 
-  /** The replicas of a loop that are awake, by region id. On that loop. */
+  /** Returns the awake replicas of a loop, ordered by region id. Must be called on that loop. */
   List<RegionPeer> awake(EventLoop loop) {
     return new ArrayList<>(loops.get(loop.name()).awake.values());
   }

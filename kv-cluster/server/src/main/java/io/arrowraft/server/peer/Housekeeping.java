@@ -13,15 +13,15 @@ import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Periodic checks within a store: deadlines, sizes, logs, silent replicas. Each round visits the
- * replicas on their own loops.
+ * Runs a store's periodic checks: request deadlines, region sizes, log compaction and stale
+ * replicas. Each replica is checked on its own event loop.
  */
 final class Housekeeping {
   private static final int LOOKS_PER_ENTRY = 6;
 
   /**
-   * A follower that sleeps so many times longer asks its leader: nobody would tell it that it has
-   * been removed, if what it was sent then got lost.
+   * A follower that has hibernated for this multiple of {@code staleAfter} wakes up and contacts
+   * its leader. Otherwise it would never detect its removal if the messages about it were lost.
    */
   private static final int STALE_TIMES_ASLEEP = 10;
 
@@ -32,12 +32,12 @@ final class Housekeeping {
   private final UnfitToLead unfit;
   private final List<Round> rounds = new ArrayList<>();
 
-  /** What was last compacted of each log; on the control loop. */
+  /** Applied index at the last compaction check, by region id. Confined to the control loop. */
   private final Map<Long, Looked> looked = new TreeMap<>();
 
   private record Looked(long applied, int times) {}
 
-  /** One kind of visit, repeated. */
+  /** A periodic task. */
   private static final class Round implements Runnable {
     private final EventLoop loop;
     private final Duration interval;
@@ -82,7 +82,7 @@ final class Housekeeping {
     this.lag = new LogLag(context.regionLoops(), context.environment().meters());
   }
 
-  /** Starts the rounds. */
+  /** Starts the periodic tasks. */
   void start(EventLoop controlLoop) {
     RegionConfig config = context.config();
     for (EventLoop loop : context.regionLoops()) {
@@ -115,7 +115,10 @@ final class Housekeeping {
     }
   }
 
-  /** What the regions of a loop did since the last round goes to the store's sum. */
+  /**
+   * Returns a task that adds the load of a loop's regions since its previous run to the store's
+   * totals.
+   */
   private Runnable measuring(EventLoop loop) {
     long[] lastNanos = {context.environment().time().nanos()};
     return () -> {
@@ -157,7 +160,7 @@ final class Housekeeping {
     void to(RegionPeer peer);
   }
 
-  /** Of a replica that sleeps nothing is due. */
+  /** Visits a loop's awake replicas. Hibernating replicas need no periodic work. */
   private void visitAwake(EventLoop loop, Visit visit) {
     for (RegionPeer peer : groups.rests().awake(loop)) {
       if (peer.group() != null) {
@@ -166,7 +169,10 @@ final class Housekeeping {
     }
   }
 
-  /** Also those that sleep: the target may be led here. */
+  /**
+   * Visits a loop's merging replicas, including hibernating ones, because this store may lead the
+   * target.
+   */
   private void visitMerging(EventLoop loop) {
     for (RegionPeer peer : context.directory().merging()) {
       if (peer.loop().name().equals(loop.name())) {
@@ -201,8 +207,8 @@ final class Housekeeping {
   }
 
   /**
-   * Compacts logs up to applied indexes that were taken before the data engine was synced, and so
-   * are durable (correctness rule 11).
+   * Compacts logs up to applied indexes that were read before the data engine was synced, and are
+   * therefore durable (correctness rule 11).
    */
   private void compactLogs() {
     List<Runnable> compactions = new ArrayList<>();
@@ -211,7 +217,8 @@ final class Housekeeping {
           .filter(view -> isCompactionDue(peer, view.appliedIndex()))
           .ifPresent(
               view -> {
-                // Before the sync, too: by what a reader has released it must be able to go on.
+                // Also read before the sync: an observer must be able to resume from the index that
+                // it has released.
                 long released =
                     context.observers().releasedLog(peer.regionId(), view.appliedIndex());
                 compactions.add(
@@ -238,12 +245,15 @@ final class Housekeeping {
                 compactions.forEach(Runnable::run);
               });
     } catch (RejectedExecutionException full) {
-      // The next round tries again.
+      // Retry in the next round.
       return;
     }
   }
 
-  /** A few times after the last entry: by then the followers have it, or are far behind. */
+  /**
+   * Returns true for the first few checks after the applied index last changed. By then, followers
+   * have either caught up or are far behind.
+   */
   private boolean isCompactionDue(RegionPeer peer, long applied) {
     Looked before = looked.get(peer.regionId());
     int times = before == null || before.applied() != applied ? 1 : before.times() + 1;
@@ -255,14 +265,15 @@ final class Housekeeping {
 
   private void compact(RegionPeer peer, long durableApplied, long released) {
     if (!peer.isServing() || peer.preparedMerge().isPresent()) {
-      // What is not compacted may be all that brings the other replicas to the end of their log.
+      // During a merge, these entries may be the only way for the other replicas to catch up.
       return;
     }
     RaftStatus status = peer.group().status();
     long index = Math.min(released, durableApplied - context.config().logEntriesKept());
     if (peer.isLeader()) {
       for (RaftStatus.PeerStatus other : status.peers()) {
-        // A follower that is down may come back; one that is too far behind gets a snapshot.
+        // Keep entries for a follower that is down and may return. One that is too far behind gets
+        // a snapshot instead.
         if (durableApplied - other.match() <= context.config().logEntriesMax()) {
           index = Math.min(index, other.match());
         }

@@ -15,30 +15,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the leadership of all regions away before the store stops, so that nobody waits for an
- * election. Owned by the control loop.
+ * Transfers the leadership of all regions to other stores before this store stops, so that clients
+ * do not have to wait for elections. Confined to the control loop.
  */
 final class LeaderDrain {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderDrain.class);
   private static final Duration LOOK = Duration.ofMillis(20);
 
-  /** Looks between two attempts with a region: the first may have chosen a peer that just died. */
+  /**
+   * Number of polls between transfer attempts for a region. Retries are needed because the chosen
+   * peer may have just failed.
+   */
   private static final int LOOKS_PER_ATTEMPT = 25;
 
-  /** Looks until somebody able to take over is looked for again. */
+  /** Number of polls before retrying after no successor was found. */
   private static final int LOOKS_WITHOUT_SUCCESSOR = 5;
 
   /**
-   * Attempts without anybody to take over after which a region is kept. Not the first: whether the
-   * others are heard from is judged anew every election time-out.
+   * Number of attempts without a successor after which a region is skipped. One attempt is not
+   * enough, because peer liveness is re-evaluated every election timeout.
    */
   private static final int ATTEMPTS_WITHOUT_SUCCESSOR = 10;
 
   /**
-   * How far the handing over of one region is.
+   * Progress of one region's leader transfer.
    *
-   * @param nextLook when it is tried again
-   * @param inVain attempts for which there was no successor
+   * @param nextLook the poll count at which to retry
+   * @param inVain number of attempts that found no successor
    */
   private record Attempt(int nextLook, int inVain) {
     boolean isHopeless() {
@@ -64,7 +67,10 @@ final class LeaderDrain {
     this.deadline = Deadline.after(patience, time);
   }
 
-  /** Completes when other stores lead, or when the patience is at its end. */
+  /**
+   * Starts the transfers. The future completes when other stores have taken over or the timeout
+   * expires.
+   */
   CompletableFuture<Void> begin() {
     loop.execute(
         () -> {
@@ -78,7 +84,9 @@ final class LeaderDrain {
     return done;
   }
 
-  /** Also what has been elected or given to this store since the last look. */
+  /**
+   * Adds the regions that this store leads, including any that it has gained since the last poll.
+   */
   private void takeUp() {
     for (RegionView view : directory.views()) {
       if (view.isLeader() && view.region().getPeersCount() > 1) {
@@ -112,7 +120,7 @@ final class LeaderDrain {
 
   private boolean isLedElsewhere(long regionId) {
     Optional<RegionView> view = directory.find(regionId).flatMap(Replica::view);
-    // Until the new leader is known this replica's vote may be needed.
+    // This replica's vote may be needed until the new leader is known.
     Optional<Peer> leader = view.flatMap(RegionView::leader);
     return view.isEmpty() || leader.filter(peer -> peer.getStoreId() != storeId).isPresent();
   }

@@ -5,17 +5,23 @@ import io.arrowraft.server.merge.PreparedMerge;
 import java.util.Optional;
 
 /**
- * Obstacles that keep a replica from relying on its lease: a split or a merge on its way, or a
- * merge that is prepared. Other stores may apply it earlier, elect a leader for what comes of it
- * and take writes that this replica does not see (correctness rule 22). Splits of earlier leaders
- * need no such care, since a lease begins with an applied entry of the own term. Owned by the
- * region's loop.
+ * Tracks the conditions under which a replica must not use its leader lease: a proposed split, or a
+ * proposed or prepared merge. Other stores may apply the entry first, elect a leader for the
+ * resulting region and accept writes that this replica does not see (correctness rule 22). Splits
+ * proposed by earlier leaders are safe, because a lease starts only after an entry of the current
+ * term is applied. Confined to the region's event loop.
  */
 final class LeaseBlockers {
-  /** The last split proposed here; 0 once it is applied, or another entry in its place. */
+  /**
+   * Log index of the last split proposed by this replica; 0 once the entry at that index is
+   * applied.
+   */
   private long splitIndex;
 
-  /** The same for the last merge. */
+  /**
+   * Log index of the last merge proposed by this replica; 0 once the entry at that index is
+   * applied.
+   */
   private long mergeIndex;
 
   private Optional<PreparedMerge> merging = Optional.empty();
@@ -28,7 +34,7 @@ final class LeaseBlockers {
     mergeIndex = index;
   }
 
-  /** Whether that changes anything. */
+  /** Records the applied index and merge state, and returns whether any blocker changed. */
   boolean applied(long index, Optional<MergeState> mergingNow) {
     boolean merges = !merging.map(PreparedMerge::state).equals(mergingNow);
     boolean passed =
@@ -44,12 +50,12 @@ final class LeaseBlockers {
     return true;
   }
 
-  /** The merge that is prepared here. */
+  /** Returns the merge that this replica has prepared, if any. */
   Optional<PreparedMerge> merging() {
     return merging;
   }
 
-  /** Whether requests are to be refused. */
+  /** Returns whether a merge is proposed or prepared, in which case requests must be rejected. */
   boolean isMerging() {
     return mergeIndex != 0 || merging.isPresent();
   }

@@ -31,12 +31,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The seam of {@code io.arrowraft.server.region} over the replicas of this store. */
+/** Implements the {@code io.arrowraft.server.region} interface on top of this store's replicas. */
 final class LocalRegions implements RegionStore {
   private final PeerContext context;
   private final RegionSplitter splits;
 
-  /** Ids of 0 where the store belongs to no cluster yet, as in tests. */
+  /** The ids are 0 if the store has not joined a cluster yet, as in tests. */
   private final StoreIdent ident;
 
   LocalRegions(PeerContext context, RegionSplitter splits) {
@@ -201,7 +201,7 @@ final class LocalRegions implements RegionStore {
         : CompletableFuture.failedFuture(RegionErrors.regionNotFound(request.regionId()));
   }
 
-  /** Opens no view of the engine for those who have to look for the region's range again. */
+  /** Rejects a request with a stale epoch early, to avoid opening an engine snapshot for it. */
   private <T> CompletionStage<T> withCurrent(
       RegionContext request, Function<RegionPeer, CompletionStage<T>> action) {
     return with(

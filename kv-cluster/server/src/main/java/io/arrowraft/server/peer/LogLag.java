@@ -12,18 +12,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
 
 /**
- * Lag of appliers and followers behind the logs, over the replicas of a store that are awake; one
- * that sleeps lags behind in nothing. Each loop looks at its own replicas and leaves what it found
- * to gauges, which any thread may read.
+ * Measures apply lag and follower lag across a store's awake replicas; hibernating replicas have no
+ * lag. Each event loop measures its own replicas and publishes the result to gauges, which any
+ * thread may read.
  */
 final class LogLag {
   /**
-   * Entries, over the replicas of one loop.
+   * Lag of one loop's replicas, in log entries.
    *
-   * @param applySum entries of the log that are not applied here
-   * @param applyMax the same of the region that has most of them
-   * @param followerSum entries that the slowest follower of a region led here does not have
-   * @param followerMax the same of the region where it lacks most
+   * @param applySum total number of entries that are not yet applied locally
+   * @param applyMax largest number of unapplied entries in one region
+   * @param followerSum entries missing on the slowest follower, summed over the regions led by this
+   *     store
+   * @param followerMax largest number of entries missing on a follower in one region
    */
   record Entries(long applySum, long applyMax, long followerSum, long followerMax) {
     static final Entries NONE = new Entries(0, 0, 0, 0);
@@ -47,7 +48,7 @@ final class LogLag {
     }
   }
 
-  /** By loop name; the names never change. */
+  /** Lag by loop name. The set of keys is fixed. */
   private final Map<String, AtomicReference<Entries>> loops = new LinkedHashMap<>();
 
   LogLag(List<EventLoop> regionLoops, MeterRegistry meters) {
@@ -81,7 +82,7 @@ final class LogLag {
         .register(meters);
   }
 
-  /** Looks at the replicas of a loop that are awake. On that loop. */
+  /** Measures the awake replicas of a loop. Must be called on that loop. */
   void look(EventLoop loop, List<? extends Replica> awake) {
     Entries found = Entries.NONE;
     for (Replica peer : awake) {
@@ -92,7 +93,7 @@ final class LogLag {
     loops.get(loop.name()).set(found);
   }
 
-  /** As of the last looks. Any thread. */
+  /** Returns the latest measurements, combined across loops. May be called from any thread. */
   Entries now() {
     return loops.values().stream()
         .map(AtomicReference::get)

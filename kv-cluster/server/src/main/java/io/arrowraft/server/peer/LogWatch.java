@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A log store that counts how many of its synced writes took too long. A disk that stands still
- * completes nothing, so what waits counts too. Safe for use by any thread.
+ * A log store wrapper that counts slow synced writes. Pending writes are counted too, because a
+ * stalled disk completes none. Thread-safe.
  */
 final class LogWatch implements LogStore {
   private final LogStore logs;
@@ -25,7 +25,7 @@ final class LogWatch implements LogStore {
   private final AtomicLong slow = new AtomicLong();
   private final AtomicLong pending = new AtomicLong();
 
-  /** When the disk last made progress, or was last given something while it had nothing to do. */
+  /** When a synced write last completed, or was submitted while none was pending. */
   private volatile long progressNanos;
 
   LogWatch(LogStore logs, TimeSource time, Duration bound) {
@@ -36,13 +36,15 @@ final class LogWatch implements LogStore {
   }
 
   /**
-   * @param writes synced writes that completed, or should have
-   * @param slow those among them that took longer than the bound
-   * @param stalled nothing at all has completed for that long
+   * Latency statistics for an interval.
+   *
+   * @param writes synced writes that completed or are overdue
+   * @param slow writes that exceeded the latency threshold
+   * @param stalled whether writes are pending and none has completed within the threshold
    */
   record Latency(long writes, long slow, boolean stalled) {}
 
-  /** What happened since the last call. */
+  /** Returns the statistics since the previous call. */
   Latency take() {
     long waiting = pending.get();
     boolean stalled = waiting > 0 && time.nanos() - progressNanos > boundNanos;
@@ -50,7 +52,10 @@ final class LogWatch implements LogStore {
     return new Latency(completed.getAndSet(0) + overdue, slow.getAndSet(0) + overdue, stalled);
   }
 
-  /** Whether nothing has become durable for so long, though something waits. Any thread. */
+  /**
+   * Returns whether writes are pending and none has completed for the given time. May be called
+   * from any thread.
+   */
   boolean isStalledFor(Duration atLeast) {
     return pending.get() > 0 && time.nanos() - progressNanos > atLeast.toNanos();
   }

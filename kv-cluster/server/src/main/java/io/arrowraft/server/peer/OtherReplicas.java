@@ -3,5 +3,5 @@ package io.arrowraft.server.peer;
 import io.arrowraft.server.consistency.ConsistencyChecks;
 import io.arrowraft.server.merge.RegionMerges;
 
-/** Port through which replicas of a region ask each other's stores. Safe for use by any thread. */
+/** Sends requests to the stores of a region's other replicas. Thread-safe. */
 public interface OtherReplicas extends ConsistencyChecks.Remote, RegionMerges.Remote {}

@@ -15,16 +15,16 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Context that all replicas of a store share.
+ * Context shared by all replicas of a store.
  *
- * @param configs the configuration that holds now
- * @param regionLoops each owns the replicas whose place it is ({@link MultiRaft#placeOf})
- * @param applyLoops the same for applying
- * @param workers for scans
- * @param traffic what the regions do in sum
- * @param damaged replicas that must not be used
- * @param safePoint what garbage collection has passed
- * @param readGuard asked before other replicas of regions led here are read
+ * @param configs the current configuration
+ * @param regionLoops event loops that own the replicas, assigned by {@link MultiRaft#placeOf}
+ * @param applyLoops event loops that apply entries, assigned in the same way
+ * @param workers pool for scans
+ * @param traffic total load of all regions
+ * @param damaged corrupt replicas, which must not be used
+ * @param safePoint the store's GC safe point
+ * @param readGuard consulted before a replica read is allowed in a region led by this store
  */
 record PeerContext(
     Environment environment,

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ways in which a replica ends: it closes with its store, leaves its region, becomes part of
- * another region, or is damaged. On the region's loop, but for what is marked otherwise.
+ * Stops a replica when its store shuts down, it is removed from its region, its region is merged,
+ * or it is corrupt. Methods run on the region's event loop unless noted otherwise.
  */
 final class PeerEnd implements Replica.End {
   private static final Logger LOG = LoggerFactory.getLogger(PeerEnd.class);
@@ -21,13 +21,16 @@ final class PeerEnd implements Replica.End {
   private final RegionPeer peer;
   private final PeerEvents events;
 
-  /** It is going to be destroyed. */
+  /** Whether the replica is about to be destroyed. */
   private boolean leaving;
 
   private boolean closed;
   private boolean damaged;
 
-  /** Its log is going, or gone: a later replica of the region may have another by now. */
+  /**
+   * Whether deletion of the log has started. From then on, the region's log may belong to a newer
+   * replica.
+   */
   private boolean finished;
 
   PeerEnd(RegionPeer peer, PeerEvents events) {
@@ -142,8 +145,9 @@ final class PeerEnd implements Replica.End {
   }
 
   /**
-   * What is here cannot be trusted: serves, votes and acknowledges nothing any more, and waits to
-   * be destroyed. Marked durably before, or at once afterwards.
+   * Stops a corrupt replica. It no longer serves requests, votes or acknowledges entries, and waits
+   * to be destroyed. The durable corruption marker is written before or immediately after this
+   * call.
    */
   void onDamaged() {
     if (closed || damaged) {
@@ -158,8 +162,9 @@ final class PeerEnd implements Replica.End {
   }
 
   /**
-   * A task on the region's loop failed. After damage, as of the log, no promise may follow; after
-   * anything else the replica starts over from what it has on disk.
+   * Handles a failed task on the region's event loop. After corruption, for example of the log, the
+   * replica must not vote or acknowledge entries again. After any other failure, it restarts from
+   * its on-disk state.
    */
   void onFailure(RuntimeException failure) {
     if (failure instanceof CorruptDataException met && DamagedReplicas.isOfOneReplica(met)) {
@@ -170,7 +175,10 @@ final class PeerEnd implements Replica.End {
     }
   }
 
-  /** The same on the apply loop: what was begun is not to be gone on with. */
+  /**
+   * Handles a failed task on the apply loop. Also closes the pipeline, so that partially applied
+   * work is not continued.
+   */
   void onApplyFailure(RuntimeException failure) {
     if (failure instanceof CorruptDataException met && DamagedReplicas.isOfOneReplica(met)) {
       peer.pipeline().close();
@@ -181,7 +189,10 @@ final class PeerEnd implements Replica.End {
     }
   }
 
-  /** What the engine refuses is the whole store's affair. */
+  /**
+   * Restarts the replica. An engine failure is rethrown instead, because it affects the whole
+   * store.
+   */
   private void startOver(RuntimeException failure) {
     if (failure instanceof EngineException refusal) {
       throw refusal;

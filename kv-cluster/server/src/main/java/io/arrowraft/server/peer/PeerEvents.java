@@ -6,40 +6,54 @@ import io.arrowraft.server.split.SplitApply;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Receiver of what a replica tells its store. Callable from any loop. */
+/**
+ * Receives a replica's lifecycle events on behalf of its store. May be called from any event loop.
+ */
 interface PeerEvents {
   /**
-   * A split has made replicas here.
+   * Starts the local replicas that a split has created.
    *
-   * @param campaign this store led the old region, so the new ones find their leader here at once
-   * @return completes when they are started
+   * @param campaign whether this store led the parent region, in which case the new replicas
+   *     campaign immediately
+   * @return a stage that completes when they have started
    */
   CompletionStage<Void> replicasCreated(List<SplitApply.NewReplica> replicas, boolean campaign);
 
-  /** Range, epoch or peers of a region are now these, in engine and log. */
+  /**
+   * Called when a change to a region's range, epoch or peers has been written to the log and the
+   * engine.
+   */
   void regionChanged(Region region);
 
-  /** The same after a snapshot, whose range need not be reserved any longer. */
+  /**
+   * Like {@link #regionChanged}, after a snapshot is installed. Also releases the snapshot's range
+   * reservation.
+   */
   void snapshotInstalled(Region region);
 
-  /** The replica stops: its group gets no more messages. On its loop. */
+  /**
+   * Called on the replica's event loop when it closes. Its Raft group receives no further messages.
+   */
   void closing(RegionPeer peer);
 
   /**
-   * A task of the replica failed, so that what it has in memory is in doubt: it is to start over
-   * from what it has on disk, as after a restart of the store. Any thread.
+   * Called when a task of the replica has failed, leaving its in-memory state unreliable. The
+   * replica must be restarted from its on-disk state. May be called from any thread.
    */
   void failed(RegionPeer peer, RuntimeException cause);
 
-  /** The replica's data is gone, and its log. Any thread. */
+  /** Called when the replica's data and log have been deleted. May be called from any thread. */
   void destroyed(RegionPeer peer);
 
-  /** These regions have become part of {@code region}; their tombstones here are durable. */
+  /**
+   * Called when {@code sources} have been merged into {@code region} and their local tombstones are
+   * durable.
+   */
   void absorbed(Region region, List<RegionState> sources);
 
-  /** This replica leads and something worth telling has changed. */
+  /** Requests an immediate heartbeat because this leader's state has changed. */
   void reportNow(RegionPeer peer);
 
-  /** The replica leads its region from now on. On its loop. */
+  /** Called on the replica's event loop when it becomes leader. */
   void leads(RegionPeer peer);
 }

@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The Raft groups of a store's replicas, and the door through which messages come in. */
+/** Owns the Raft groups of a store's replicas and routes incoming Raft messages to them. */
 final class PeerGroups implements RaftReceiver {
   private final PeerContext context;
   private final Consumer<RaftEnvelope> unknownReplica;
@@ -45,15 +45,18 @@ final class PeerGroups implements RaftReceiver {
   private final StoreBeats beats;
   private final HibernatingPeers rests;
 
-  /** By loop name. */
+  /** Snapshot transfers by loop name. */
   private final Map<String, SnapshotTraffic> traffic = new LinkedHashMap<>();
 
-  /** By loop name. */
+  /** Transports by loop name. */
   private final Map<String, PeerTransport> transports = new LinkedHashMap<>();
 
   /**
-   * @param unknownReplica takes messages for replicas that are not here
-   * @param connect makes the way to other stores, given whom to tell of lost messages
+   * Creates an empty set of groups.
+   *
+   * @param unknownReplica handles messages for replicas that are not on this store
+   * @param connect creates the transport to other stores, given the callback for undeliverable
+   *     messages
    */
   PeerGroups(
       PeerContext context,
@@ -94,10 +97,11 @@ final class PeerGroups implements RaftReceiver {
   }
 
   /**
-   * Opens the group of a replica, creating its log if there is none: at the replica's applied
-   * index, keeping a term and vote that are there. On the region's loop.
+   * Opens the Raft group of a replica. If the replica has no log, one is created at its applied
+   * index, preserving any existing term and vote. Must be called on the region's event loop.
    *
-   * @param ranBefore the replica may have promised something to a leader before a restart
+   * @param ranBefore whether the replica ran before a restart, and may therefore have acknowledged
+   *     a leader
    */
   void open(RegionPeer peer, ApplyState applied, boolean ranBefore) {
     Region region = peer.region();
@@ -138,8 +142,8 @@ final class PeerGroups implements RaftReceiver {
   }
 
   /**
-   * The group, if the replica is sound. One whose log cannot be read may have forgotten a vote or
-   * an entry that it has acknowledged, and must never answer again under its id.
+   * Opens the group, or returns empty if the replica is corrupt. A replica with an unreadable log
+   * may have lost a vote or an acknowledged entry, and must never respond under its peer id again.
    */
   private Optional<RaftGroup<Proposal>> openSound(
       RegionPeer peer, GroupStart start, GroupServices services, RegionStateMachine owner) {
@@ -157,7 +161,7 @@ final class PeerGroups implements RaftReceiver {
     }
   }
 
-  /** Takes the group from its loop; on that loop. */
+  /** Removes a replica's group from its event loop. Must be called on that loop. */
   void remove(RegionPeer peer) {
     multiRaft.remove(peer.regionId());
     rests.closed(peer);
@@ -173,7 +177,7 @@ final class PeerGroups implements RaftReceiver {
     }
   }
 
-  /** Begins to tick, and to watch over the stores of sleeping groups. */
+  /** Starts the Raft ticks and the monitoring of stores for hibernating groups. */
   void start() {
     multiRaft.start();
     beats.start();
@@ -197,8 +201,9 @@ final class PeerGroups implements RaftReceiver {
   }
 
   /**
-   * A replica that has gone is asked for its vote: it may have been the only one to know that its
-   * removal is committed, and without that its vote would be waited for in vain. Any thread.
+   * Responds to a vote request for a removed replica with the index and term of its removal. That
+   * replica may have been the only one to learn that the removal was committed, and the candidate
+   * would otherwise wait for its vote forever. May be called from any thread.
    */
   void answerForRemoved(RaftEnvelope envelope, RegionState end) {
     Message asked = envelope.message();
@@ -206,7 +211,8 @@ final class PeerGroups implements RaftReceiver {
       return;
     }
     if (asked instanceof Message.PreVoteRequest) {
-      // In the term that the asking replica is in, so that it neither ignores nor fears it.
+      // Respond in the candidate's current term, so that it neither ignores the response nor steps
+      // down.
       answer(
           envelope,
           new Message.PreVoteResponse(
@@ -235,12 +241,12 @@ final class PeerGroups implements RaftReceiver {
             asked.groupId(), context.storeId(), asked.fromStore(), answer, Bytes.EMPTY));
   }
 
-  /** On the given region loop. */
+  /** Runs the periodic check of a region loop's snapshot transfers. Must be called on that loop. */
   void sweepSnapshots(EventLoop loop) {
     traffic.get(loop.name()).sweep();
   }
 
-  /** On the given region loop. */
+  /** Closes a region loop's snapshot transfers. Must be called on that loop. */
   void closeSnapshots(EventLoop loop) {
     traffic.get(loop.name()).close();
   }

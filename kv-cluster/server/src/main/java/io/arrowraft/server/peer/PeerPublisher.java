@@ -8,14 +8,15 @@ import io.arrowraft.server.state.Counts;
 import java.util.Optional;
 
 /**
- * Publisher of what others may know of a replica: its view, which any thread reads, and the events
- * of its leadership, which observers get in order with what is applied. Owned by the region's loop.
+ * Publishes a replica's externally visible state: its view, which any thread may read, and its
+ * leadership events, which observers receive in order with applied entries. Confined to the
+ * region's event loop.
  */
 final class PeerPublisher {
   private final PeerContext context;
   private final Replica peer;
 
-  /** In which observers know this replica to lead; 0 if they do not. */
+  /** Term of the leadership announced to observers; 0 if none is announced. */
   private long announcedTerm;
 
   private volatile Optional<RegionView> view = Optional.empty();
@@ -25,12 +26,12 @@ final class PeerPublisher {
     this.peer = peer;
   }
 
-  /** Any thread. */
+  /** Returns the published view. May be called from any thread. */
   Optional<RegionView> view() {
     return view;
   }
 
-  /** Shows the replica as it is now. */
+  /** Publishes the replica's current state. */
   void publish() {
     if (peer.region() == null || peer.isDamaged()) {
       withdrawView();
@@ -51,7 +52,7 @@ final class PeerPublisher {
                 counts.garbage())));
   }
 
-  /** Nobody is told of this replica any more. */
+  /** Withdraws the view, which hides the replica from readers. */
   void withdrawView() {
     show(Optional.empty());
   }
@@ -67,12 +68,15 @@ final class PeerPublisher {
     }
   }
 
-  /** Tells observers of a replica that was here before the store started. */
+  /** Notifies observers of a replica that was recovered from disk. */
   void announceCreated() {
     tell(new RegionEvent.Created(peer.region(), peer.self(), peer.appliedIndex()));
   }
 
-  /** Tells of a leadership once an entry of its term is applied; says whether that is now. */
+  /**
+   * Announces leadership once an entry of the leader's term has been applied. Returns whether this
+   * call announced it.
+   */
   boolean announceLeadership() {
     GroupRole role = peer.group().role();
     boolean gained = role.isLeader() && peer.hasAppliedInTerm() && announcedTerm != role.term();
@@ -83,14 +87,14 @@ final class PeerPublisher {
     return gained;
   }
 
-  /** Tells of the leadership that is announced, if one is, with the range of now. */
+  /** Repeats the current leadership announcement, if any, with the region's current range. */
   void repeatLeadership() {
     if (announcedTerm != 0) {
       tell(new RegionEvent.LeaderGained(peer.region(), announcedTerm));
     }
   }
 
-  /** Tells of the end of a leadership that the new role does not go on with. */
+  /** Announces the loss of leadership unless the new role is leader in the announced term. */
   void onRole(GroupRole role) {
     if (!role.isLeader() || role.term() != announcedTerm) {
       giveUpLeadership();

@@ -11,22 +11,24 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Limits and intervals of a store's regions.
+ * Limits and intervals for a store's regions.
  *
- * @param splitBytes the size that regions are cut to; one grows to half as much again before
- * @param splitKeys the number of keys that regions are cut to, likewise
- * @param loadSplit when a region is split because it is busy
- * @param splitCheckInterval how often regions that were written to are looked at
- * @param entryBytesMax the largest write
- * @param requestsPerRegionMax requests to one region that may be under way on this store
- * @param snapshots what snapshots may take
- * @param sweepInterval how often waiting requests are checked for their deadlines
- * @param logCheckInterval how often logs are looked at for what can be compacted
- * @param logEntriesKept applied entries that stay in a log for followers that lag
- * @param logEntriesMax a follower that lags further gets a snapshot
- * @param staleAfter a replica that has known no leader for so long asks the placement driver
- *     whether it still belongs to its region
- * @param supervision what is watched of replicas and disk
+ * @param splitBytes target region size after a split; a region is split when it reaches 1.5 times
+ *     this size
+ * @param splitKeys target number of keys after a split, with the same 1.5 times threshold
+ * @param loadSplit thresholds for load-based splits
+ * @param splitCheckInterval how often regions with new writes are checked for splitting
+ * @param entryBytesMax maximum size of a write
+ * @param requestsPerRegionMax maximum number of in-flight requests per region on this store
+ * @param snapshots resource limits for snapshots
+ * @param sweepInterval how often waiting requests are checked for expired deadlines
+ * @param logCheckInterval how often logs are checked for compaction
+ * @param logEntriesKept number of applied entries retained in a log for lagging followers
+ * @param logEntriesMax maximum follower lag in entries; a follower that is further behind gets a
+ *     snapshot
+ * @param staleAfter time without a known leader after which a replica checks with the placement
+ *     driver whether it is still a member of its region
+ * @param supervision health monitoring settings for replicas and the disk
  */
 @RecordBuilder
 public record RegionConfig(
@@ -88,12 +90,12 @@ public record RegionConfig(
         Supervision.from(settings));
   }
 
-  /** The same with other reasons to split. */
+  /** Returns a copy with different split thresholds. */
   public RegionConfig withSplits(long bytes, long keys, LoadSplitConfig load) {
     return with().splitBytes(bytes).splitKeys(keys).loadSplit(load).build();
   }
 
-  /** The same with other bounds of the log and of the time before a silent replica asks. */
+  /** Returns a copy with different log compaction settings and stale replica timeout. */
   public RegionConfig withLog(Duration checkInterval, long kept, long max, Duration stale) {
     return with()
         .logCheckInterval(checkInterval)

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and removes the replicas of a store. Whatever concerns more than one region is decided
+ * Creates and removes a store's replicas. All decisions that involve more than one region are made
  * here, on the store's control loop.
  */
 final class RegionControl implements PeerEvents {
@@ -41,14 +41,18 @@ final class RegionControl implements PeerEvents {
   private final FailedReplicas failed;
   private final PeerGroups groups;
 
-  /** Before, ranges of replicas that are not recovered yet would look free. */
+  /**
+   * Whether recovery is complete. Until then, the ranges of unrecovered replicas would appear free.
+   */
   private boolean recovered;
 
   private boolean stopped;
 
   /**
+   * Creates the controller.
+   *
    * @param loop the control loop
-   * @param newGroups makes the Raft groups, given who takes messages for replicas that are not here
+   * @param newGroups creates the Raft groups, given the handler for messages to unknown replicas
    */
   RegionControl(
       PeerContext context,
@@ -74,7 +78,7 @@ final class RegionControl implements PeerEvents {
     return groups;
   }
 
-  // At start, on the control loop.
+  // Startup. These methods run on the control loop.
 
   /** Starts the replica that {@code state} describes. */
   void recover(RegionState state) {
@@ -83,15 +87,19 @@ final class RegionControl implements PeerEvents {
   }
 
   /**
-   * All replicas that the engine knows have been started. Before that a message creates none: what
-   * it leaves in the engine could be taken for a replica to recover, which would then start twice.
+   * Signals that all replicas stored in the engine have been started. Until then, messages do not
+   * create replicas: the records of such a replica could be mistaken for one to recover, and it
+   * would start twice.
    */
   void recoveryDone() {
     loop.requireInLoop();
     recovered = true;
   }
 
-  /** Starts the replicas that the engine knows and that are not here; a split may make some now. */
+  /**
+   * Starts the replicas that are stored in the engine but not running, except any that a split is
+   * currently creating.
+   */
   private void recoverMissing() {
     if (!recovered || stopped) {
       return;
@@ -106,7 +114,7 @@ final class RegionControl implements PeerEvents {
     }
   }
 
-  /** How far a replica has applied; one that cannot tell is damaged. */
+  /** Reads a replica's apply state, and marks the replica as corrupt if the state is unreadable. */
   private ApplyState appliedOf(long regionId, long peerId) {
     try {
       return RegionRecords.applyState(context.engine(), regionId)
@@ -120,7 +128,7 @@ final class RegionControl implements PeerEvents {
     }
   }
 
-  // From replicas, on their loops.
+  // Events from replicas, called on their event loops.
 
   @Override
   public CompletionStage<Void> replicasCreated(
@@ -147,8 +155,8 @@ final class RegionControl implements PeerEvents {
     if (waiting.isEmpty()) {
       return start(region, replica.peerId(), false, campaign);
     }
-    // A message was quicker than the split (correctness rule 17): the replica starts over with
-    // data, and finds in its log the term and vote that it may have given away.
+    // A message created the replica before the split was applied (correctness rule 17). Restart it
+    // with data; its log preserves its term and any vote that it has cast.
     RegionPeer uninitialised = waiting.get();
     CompletableFuture<Void> started = new CompletableFuture<>();
     uninitialised
@@ -219,11 +227,11 @@ final class RegionControl implements PeerEvents {
     features.merges().onLeading(peer);
   }
 
-  // From other stores.
+  // Messages from other stores.
 
   /**
-   * A message came for a replica that is not here. It is created without data, unless it is known
-   * to be of the past. Any thread.
+   * Handles a message for a replica that is not on this store. Creates an uninitialized replica,
+   * unless the addressed peer is known to have been removed. May be called from any thread.
    */
   private void onUnknownReplica(RaftEnvelope envelope) {
     if (isRequest(envelope.message())) {
@@ -236,7 +244,10 @@ final class RegionControl implements PeerEvents {
     }
   }
 
-  /** Answers are for replicas that have asked, and those know themselves. */
+  /**
+   * Only requests create replicas. A response is addressed to a replica that already existed when
+   * it sent the request.
+   */
   private static boolean isRequest(Message message) {
     return message instanceof Message.AppendRequest
         || message instanceof Message.HeartbeatRequest
@@ -256,7 +267,8 @@ final class RegionControl implements PeerEvents {
     if (present.isPresent()) {
       RegionPeer older = present.get();
       if (older.peerId() < peerId) {
-        // Ids grow: the present replica was removed and has not heard of it (correctness rule 18).
+        // Peer ids only increase, so the local replica was removed without being notified
+        // (correctness rule 18).
         LOG.atInfo()
             .addKeyValue("region", regionId)
             .addKeyValue("old", older.peerId())
@@ -270,7 +282,8 @@ final class RegionControl implements PeerEvents {
     try {
       state = RegionRecords.regionState(context.engine(), regionId);
     } catch (CorruptDataException unreadable) {
-      // Which replicas were here before is not known, so none may be made that could be one.
+      // Without the record, a new replica could reuse the id of one that was removed from this
+      // store.
       LOG.atError()
           .addKeyValue("region", regionId)
           .setCause(unreadable)
@@ -306,9 +319,9 @@ final class RegionControl implements PeerEvents {
   }
 
   /**
-   * Anybody can send a message for a later replica. A peer of the region is believed; after a
-   * stranger's message, what has data goes only on the placement driver's word, and the message
-   * comes again.
+   * Handles a message for a newer peer id, which any sender could claim. The older replica is
+   * destroyed immediately if it has no data or the sender is a peer of the region. Otherwise the
+   * placement driver must confirm the removal, and the sender retries its message.
    */
   private void replace(RegionPeer older, RaftEnvelope envelope) {
     boolean believed =
@@ -352,7 +365,7 @@ final class RegionControl implements PeerEvents {
     return started;
   }
 
-  /** Stops all replicas; completes when their groups are closed. */
+  /** Stops all replicas. The future completes when their Raft groups are closed. */
   CompletableFuture<Void> stop() {
     CompletableFuture<Void> done = new CompletableFuture<>();
     loop.execute(
@@ -370,7 +383,10 @@ final class RegionControl implements PeerEvents {
     return done;
   }
 
-  /** Completes when the apply loop has finished what the replica had given it. */
+  /**
+   * Closes a replica. The future completes when the apply loop has finished the replica's pending
+   * work.
+   */
   private static CompletableFuture<Void> close(RegionPeer peer) {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     peer.loop()

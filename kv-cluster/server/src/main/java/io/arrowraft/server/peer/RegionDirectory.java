@@ -15,21 +15,21 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Finds the replicas of this store by region id: where requests and messages find their mailboxes.
- * Read by any thread, changed on the store's control loop only.
+ * Maps region ids to this store's replicas, for routing requests and messages. May be read from any
+ * thread, but is modified only on the store's control loop.
  */
 final class RegionDirectory implements ReplicaHost.Directory<RegionPeer> {
-  /** How many neighbours an epoch error carries. */
+  /** Maximum number of neighboring regions in an epoch error. */
   private static final int NEIGHBOURS_MAX = 16;
 
   private final ConcurrentMap<Long, RegionPeer> peers = new ConcurrentSkipListMap<>();
 
-  /** Replicas whose merge is prepared; changed on their loops. */
+  /** Replicas with a prepared merge. Updated on each replica's event loop. */
   private final ConcurrentMap<Long, RegionPeer> merging = new ConcurrentSkipListMap<>();
 
   /**
-   * What callers with an old epoch were told since a region last changed. After a split they come
-   * by the thousand, and a store has thousands of regions to look through.
+   * Cache of the region lists returned in epoch errors, cleared whenever a region changes. A split
+   * causes thousands of such errors, and each would otherwise search thousands of regions.
    */
   private volatile ConcurrentMap<Region, List<Region>> told = new ConcurrentHashMap<>();
 
@@ -49,7 +49,7 @@ final class RegionDirectory implements ReplicaHost.Directory<RegionPeer> {
     regionsChanged();
   }
 
-  /** A region's range, peers or leader are others than before. Safe for use by any thread. */
+  /** Invalidates the cache after a region's range, peers or leader has changed. Thread-safe. */
   void regionsChanged() {
     told = new ConcurrentHashMap<>();
   }
@@ -76,7 +76,7 @@ final class RegionDirectory implements ReplicaHost.Directory<RegionPeer> {
     return new ArrayList<>(peers.values());
   }
 
-  /** Initialised regions in key order. */
+  /** Returns the initialized regions in key order. */
   List<RegionView> views() {
     List<RegionView> views = new ArrayList<>();
     for (RegionPeer peer : peers.values()) {
@@ -91,7 +91,8 @@ final class RegionDirectory implements ReplicaHost.Directory<RegionPeer> {
 
   @Override
   public List<Region> withNeighbours(Region region) {
-    // Taken before the views are read: what changes meanwhile begins another map.
+    // The cache is read before the views, so a concurrent change replaces it and a stale result is
+    // not kept.
     return told.computeIfAbsent(region, this::findNeighbours);
   }
 

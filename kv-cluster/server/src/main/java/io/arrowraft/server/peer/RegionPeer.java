@@ -34,9 +34,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
 
 /**
- * The replica of one region on this store, as far as the region's loop owns it: dispatches Raft's
- * events and the results of applying. What the apply loop owns is in {@link ApplyPipeline}. Other
- * packages see it through their ports.
+ * The part of a region's local replica that runs on the region's event loop. It dispatches Raft
+ * events and apply results. The part that runs on the apply loop is {@link ApplyPipeline}. Other
+ * packages access the replica through the interfaces that they define.
  */
 final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Restorable {
   private final PeerContext context;
@@ -52,7 +52,10 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Re
 
   private Region region;
 
-  /** Of senders' memberships, while the replica has no region; 0 if none has said it. */
+  /**
+   * Highest configuration version received in a message, used while the replica has no region; 0 if
+   * none.
+   */
   private long invitedConfVersion;
 
   private long appliedIndex;
@@ -68,7 +71,9 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Re
   private volatile RaftGroup<Proposal> group;
 
   /**
-   * @param start the replica's region, or empty while it waits for its first snapshot
+   * Creates a replica.
+   *
+   * @param start the replica's region, or empty if the replica is waiting for its first snapshot
    */
   RegionPeer(
       PeerContext context,
@@ -101,14 +106,14 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Re
     leaseBlockers.applied(appliedIndex, pipeline.merging());
   }
 
-  /** Gives the replica its Raft group; before anything else. */
+  /** Attaches the replica's Raft group. Must be called first. */
   void start(RaftGroup<Proposal> opened) {
     group = opened;
     followLeaseBlockers();
     publisher.publish();
   }
 
-  // Any thread.
+  // Methods that may be called from any thread.
 
   @Override
   public long regionId() {
@@ -135,9 +140,9 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Re
     return requests;
   }
 
-  // Raft's events.
+  // Raft events.
 
-  /** A message came, from a replica by whose membership this one belongs to the region. */
+  /** Records the configuration version of a sender whose membership includes this replica. */
   void onInvited(long confVersion) {
     invitedConfVersion = Math.max(invitedConfVersion, confVersion);
   }
@@ -162,18 +167,22 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Re
 
   private void announceLeadership() {
     if (publisher.announceLeadership()) {
-      // Now it can carry out orders, which it had to refuse before.
+      // The leader can now execute the operator steps that it previously had to reject.
       events.reportNow(this);
     }
   }
 
   /**
-   * @param committed whose proposals wait for their outcomes; empty if they have been told
+   * Handles the result of applying a run of entries.
+   *
+   * @param committed entries whose proposals still await their outcomes; empty if the proposals are
+   *     already completed
    */
   private void onApplied(ApplyResult result, List<CommittedEntry<Proposal>> committed) {
     CompletionStage<Void> ready = CompletableFuture.completedFuture(null);
     if (!result.children().isEmpty()) {
-      // Also when this replica has closed meanwhile, since the new ones live on without it.
+      // Start the new replicas even if this one has closed in the meantime; they are independent of
+      // it.
       context.meters().onSplit();
       ready = events.replicasCreated(result.children(), !isStopped() && isLeader());
     }
@@ -195,7 +204,8 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Re
       events.regionChanged(region);
     }
     if (!committed.isEmpty()) {
-      // Who hears of a split finds the new regions here.
+      // Respond only after the new regions have started, so that a client that learns of the split
+      // finds them.
       ready.thenRun(() -> requests.settle(result.outcomes(), committed));
     }
     if (result.removed()) {
@@ -210,7 +220,7 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Re
     publisher.publish();
     announceLeadership();
     if (!result.absorbed().isEmpty()) {
-      // Of a larger range than before.
+      // Announce leadership of the enlarged range.
       publisher.repeatLeadership();
     }
     if (epochMoved && isLeader()) {
@@ -236,7 +246,7 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Re
   public void onSplitProposed(long index) {
     leaseBlockers.splitProposed(index);
     followLeaseBlockers();
-    // The new regions' leaders want voters that have made the split too.
+    // The new regions can elect leaders only after the other voters have applied the split too.
     group.announceCommit(index);
   }
 
@@ -244,7 +254,7 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Re
   public void onMergeProposed(long index) {
     leaseBlockers.mergeProposed(index);
     followLeaseBlockers();
-    // The target's leader may be on any store.
+    // The target's leader may be on any store, so every replica must apply the entry promptly.
     group.announceCommit(index);
   }
 
@@ -274,7 +284,10 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Re
 
   // Housekeeping.
 
-  /** Looks after requests whose deadlines pass. */
+  /**
+   * Expires requests that are past their deadlines, and sends a heartbeat if unhealthy peers have
+   * changed state.
+   */
   void sweep() {
     requests.sweep();
     if (reports.isDueAfterTrouble()) {
@@ -289,7 +302,7 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Re
     applyLoop.execute(() -> pipeline.correctCounts(scanned));
   }
 
-  /** How long no leader has been known, in nanoseconds; 0 if one is. */
+  /** Returns how long the replica has had no known leader, in nanoseconds, or 0 if it has one. */
   long leaderlessNanos() {
     return leaderlessSinceNanos == 0
         ? 0
@@ -306,7 +319,7 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Re
     loop.guard(task);
   }
 
-  // For the classes that do one kind of work for this replica, on its loop.
+  // Accessors for this replica's helper classes, used on its event loop.
 
   PeerContext context() {
     return context;
@@ -339,8 +352,8 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTraffic.Re
   }
 
   /**
-   * The version of the latest membership that this replica is known to belong to; empty if it has
-   * no data and was not told.
+   * Returns the latest configuration version that is known to include this replica, or empty if the
+   * replica has no data and has not received one.
    */
   OptionalLong confVersion() {
     if (region != null) {

@@ -23,11 +23,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A replica as its Raft group sees it. Messages pass here first: those for another generation of
- * the replica never reach the group.
+ * Adapts a replica to the state machine interface of its Raft group. It also filters incoming
+ * messages, so that messages for a different peer id never reach the group.
  */
 final class RegionStateMachine implements StateMachine<Proposal>, GroupMember {
-  /** Senders remembered while the region's own list of peers is not known. */
+  /** Maximum number of remembered senders that are not in the replica's known peer list. */
   private static final int SENDERS_MAX = 16;
 
   private final RegionPeer peer;
@@ -36,7 +36,7 @@ final class RegionStateMachine implements StateMachine<Proposal>, GroupMember {
   private final HibernatingPeers rests;
   private final Map<Long, Long> storeOfSender = new LinkedHashMap<>();
 
-  /** What {@link #envelope} says, and of which membership. */
+  /** Cached result of {@link #envelope}, followed by the configuration version that it encodes. */
   private Bytes mark = Bytes.EMPTY;
 
   private long markedConfVersion;
@@ -96,7 +96,8 @@ final class RegionStateMachine implements StateMachine<Proposal>, GroupMember {
     }
     if (message instanceof Message.InstallSnapshot install
         && !snapshots.admits(peer, install.snapshot())) {
-      // Without its content the message would leave the replica with nothing.
+      // Drop a snapshot message whose content is unavailable; it would leave the replica without
+      // data.
       return;
     }
     peer.guard(() -> peer.group().receive(envelope));
@@ -117,8 +118,8 @@ final class RegionStateMachine implements StateMachine<Proposal>, GroupMember {
   }
 
   /**
-   * The version of the membership by which this replica sends: whoever gets the message belongs to
-   * it, and may know no other yet.
+   * Returns the configuration version to attach to outgoing messages. The recipient is a member of
+   * that configuration, and may not know any configuration yet.
    */
   @Override
   public Bytes envelope() {
@@ -130,7 +131,7 @@ final class RegionStateMachine implements StateMachine<Proposal>, GroupMember {
     return mark;
   }
 
-  // What the group asks for.
+  // Callbacks from the Raft group.
 
   @Override
   public void apply(List<CommittedEntry<Proposal>> entries) {

@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicas that may have been removed, or whose region may have become part of another, without
- * hearing of it. They destroy themselves only on the placement driver's word (correctness rule 24).
- * Where it knows the region no longer, {@link RegionMerges#checkMissed} decides.
+ * Detects replicas that were removed, or whose region was merged, without being notified. Such a
+ * replica is destroyed only after confirmation from the placement driver (correctness rule 24). If
+ * the placement driver no longer lists the region, {@link RegionMerges#checkMissed} handles it.
  */
 final class StaleReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(StaleReplicas.class);
@@ -24,7 +24,10 @@ final class StaleReplicas {
     this.merges = merges;
   }
 
-  /** Asks whether a replica still belongs to its region, and destroys it if not. Any thread. */
+  /**
+   * Checks with the placement driver whether a replica is still a member of its region, and
+   * destroys it if not. May be called from any thread.
+   */
   void check(RegionPeer peer) {
     Async.on(peer.loop(), context.pd().regionById(peer.regionId()))
         .whenComplete(
@@ -48,7 +51,10 @@ final class StaleReplicas {
         Async.cause(failure).getMessage());
   }
 
-  /** The placement driver's word counts only if it is newer than the replica's membership. */
+  /**
+   * Destroys the replica if the placement driver's membership excludes it and is newer than the
+   * replica's own.
+   */
   private static void judge(RegionPeer peer, Region current) {
     OptionalLong known = peer.confVersion();
     boolean newer = known.isPresent() && current.getRegionEpoch().getConfVer() > known.getAsLong();

@@ -50,8 +50,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All replicas of one store, wired to their loops, their logs, other stores and the placement
- * driver.
+ * Manages all replicas of a store and connects them to their event loops, logs, other stores and
+ * the placement driver.
  */
 public final class StoreRegions {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRegions.class);
@@ -68,11 +68,11 @@ public final class StoreRegions {
   private final LocalRegions local;
 
   /**
-   * How many threads a store's regions share.
+   * Sizes of the thread pools shared by a store's regions.
    *
-   * @param regionLoops loops that run Raft and dispatch
-   * @param applyLoops loops that write to the data engine
-   * @param workers tasks that scan or hash at a time
+   * @param regionLoops number of event loops that run Raft and dispatch requests
+   * @param applyLoops number of event loops that write to the data engine
+   * @param workers number of workers for scans and hashing
    */
   public record Threads(int regionLoops, int applyLoops, int workers) {
 
@@ -92,7 +92,7 @@ public final class StoreRegions {
   }
 
   /**
-   * Where a store's data is.
+   * A store's storage components.
    *
    * @param data the data engine
    * @param logs the Raft logs of all regions
@@ -106,13 +106,14 @@ public final class StoreRegions {
   }
 
   /**
-   * The ways out of a store's regions.
+   * External dependencies of a store's regions.
    *
-   * @param transport makes the way to other stores, given whom to tell of lost messages
-   * @param others asks the replicas of other stores
-   * @param snapshotMemory opens a claim for a snapshot that is sent; empty if nobody counts memory.
-   *     Not asked before the start
-   * @param readGuard asked before other replicas of regions led here are read
+   * @param transport creates the transport to other stores, given the callback for undeliverable
+   *     messages
+   * @param others sends requests to replicas on other stores
+   * @param snapshotMemory opens a memory reservation for an outgoing snapshot, or returns empty if
+   *     memory is not tracked; not called before startup
+   * @param readGuard consulted before a replica read is allowed in a region led by this store
    */
   public record Links(
       PdClient pd,
@@ -173,7 +174,10 @@ public final class StoreRegions {
     control.failed().onControlFailure(failure);
   }
 
-  /** Returns the replicas that do not apply their log, ordered by region id. Any thread. */
+  /**
+   * Returns the replicas that are not applying their log, ordered by region id. May be called from
+   * any thread.
+   */
   public List<UnavailableReplica> unavailable() {
     return control.failed().unavailable();
   }
@@ -186,17 +190,22 @@ public final class StoreRegions {
     return made;
   }
 
-  /** The seam for services. Before the start it finds no region, and observers may register. */
+  /**
+   * Returns the interface through which services access regions. Before {@link #start}, it has no
+   * regions, but observers can already register.
+   */
   public RegionStore regions() {
     return local;
   }
 
-  /** Where messages of other stores go. */
+  /** Returns the receiver for Raft messages from other stores. */
   public RaftReceiver receiver() {
     return groups;
   }
 
-  /** Starts the replicas that the engine knows, finishing what a crash has left half done. */
+  /**
+   * Completes any operations interrupted by a crash and starts the replicas stored in the engine.
+   */
   public CompletableFuture<Void> start() {
     CompletableFuture<Void> done = new CompletableFuture<>();
     context
@@ -207,7 +216,8 @@ public final class StoreRegions {
                 () -> {
                   List<CompletableFuture<Void>> logsRemoved = new ArrayList<>();
                   List<RegionState> recovered = finishHalfDone(logsRemoved);
-                  // A new replica must not find the log of one that is gone.
+                  // Wait for log deletion, so that a new replica cannot pick up the log of a
+                  // destroyed one.
                   CompletableFuture.allOf(logsRemoved.toArray(new CompletableFuture<?>[0]))
                       .thenRun(
                           () ->
@@ -225,7 +235,10 @@ public final class StoreRegions {
     done.complete(null);
   }
 
-  /** What the crash tables ask for at start; returns the regions with data. */
+  /**
+   * Performs the crash recovery described in the package documentation of each feature, and returns
+   * the regions that have data.
+   */
   private List<RegionState> finishHalfDone(List<CompletableFuture<Void>> logsRemoved) {
     Engine engine = context.engine();
     Map<Long, RegionState> states = new LinkedHashMap<>();
@@ -252,7 +265,10 @@ public final class StoreRegions {
     return recovered;
   }
 
-  /** Unless what was staged cannot be read: then the replica has nothing, and is replaced. */
+  /**
+   * Finishes installing a snapshot. If the staged data is unreadable, the replica has no data and
+   * is marked for replacement.
+   */
   private void finish(SnapshotInstaller installer, RegionState applying) {
     long regionId = applying.getRegion().getId();
     if (context.damaged().recall(regionId, applying.getPeerId())) {
@@ -268,7 +284,10 @@ public final class StoreRegions {
     }
   }
 
-  /** The tombstone was durable before its log was to go. */
+  /**
+   * Deletes any log left behind by a crash between writing a replica's tombstone and deleting its
+   * log.
+   */
   private void removeLog(Region region, List<CompletableFuture<Void>> removed) {
     if (hasLog(region.getId())) {
       CompletableFuture<Void> durable = new CompletableFuture<>();
@@ -298,53 +317,57 @@ public final class StoreRegions {
     }
   }
 
-  /** The configuration that holds now. */
+  /** Returns the current configuration. */
   public RegionConfig config() {
     return context.config();
   }
 
-  /** Changes the sizes at which regions split; other settings hold from the next start. */
+  /** Updates the region split thresholds. Other settings take effect after a restart. */
   public void reconfigure(RegionConfig changed) {
     context.configs().set(changed);
   }
 
-  /** Takes note of how many bytes new data may still take up here; 0: it is refused. Any thread. */
+  /**
+   * Updates the disk space available for new data; 0 means that new data is rejected. May be called
+   * from any thread.
+   */
   public void observeRoom(long bytes) {
     features.snapshotBudget().observeRoom(bytes);
     unfit.setFull(bytes == 0);
   }
 
-  /** What all snapshots of this store share. */
+  /** Returns the resource budget shared by all snapshots of this store. */
   public SnapshotBudget snapshots() {
     return features.snapshotBudget();
   }
 
   /**
-   * Makes a region that is led here a part of its neighbour.
+   * Starts merging a region led by this store into its neighbor.
    *
-   * @param target as the caller knows it
-   * @return why not; empty if the merge has begun, which ends it or is rolled back
+   * @param target the target region, at the epoch known to the caller
+   * @return the reason for rejection, or empty if the merge has started; it then either completes
+   *     or is rolled back
    */
   public CompletableFuture<Optional<String>> merge(long regionId, Region target) {
     return features.merges().order(regionId, target);
   }
 
-  /** Opens the line to the placement driver, on which every region led here is reported. */
+  /** Opens the region heartbeat stream to the placement driver. */
   public void openPlacementLine() {
     features.heartbeater().open(context.pd());
   }
 
   /**
-   * Reports the regions led here whose turn it is: each has one in every {@code parts}, so that the
-   * reports of many regions do not come at once.
+   * Sends heartbeats for one of {@code parts} groups of the regions led by this store. Cycling
+   * through the groups spreads the heartbeats over time.
    */
   public void reportPart(int part, int parts) {
     features.heartbeater().reportPart(part, parts);
   }
 
   /**
-   * Whether a region is known here to have become part of another one: by the end of its replica
-   * here, or by the region that it is part of. Any thread.
+   * Returns whether this store has a record that a region was merged into another, either in its
+   * tombstone or in the target's merge history. May be called from any thread.
    */
   public CompletableFuture<Boolean> hasMerged(long regionId) {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
@@ -352,37 +375,41 @@ public final class StoreRegions {
     return answer;
   }
 
-  /** The hash that the replica here has computed for a consistency check. Any thread. */
+  /**
+   * Returns the hash that the local replica computed for a consistency check. May be called from
+   * any thread.
+   */
   public ReplicaHash hashAt(long regionId, long peerId, long index) {
     return features.checks().hashAt(regionId, peerId, index);
   }
 
   /**
-   * Hands a region that is led here over to another of its voters. Any thread.
+   * Transfers the leadership of a region from this store to another voter. May be called from any
+   * thread.
    *
-   * @return whether that has begun
+   * @return whether the transfer has started
    */
   public CompletableFuture<Boolean> handOver(long regionId, long successor) {
     return TransferLeadership.order(context.directory(), regionId, successor);
   }
 
   /**
-   * Compares the replicas of a region that is led here, and has those taken out that differ from
-   * the majority. Any thread.
+   * Compares the replicas of a region led by this store, and removes any that differ from the
+   * majority. May be called from any thread.
    *
-   * @return fails with {@link io.arrowraft.server.region.RegionErrorException} if it is not led
-   *     here
+   * @return the report; fails with {@link io.arrowraft.server.region.RegionErrorException} if this
+   *     store does not lead the region
    */
   public CompletableFuture<ConsistencyReport> checkConsistency(long regionId) {
     return features.checks().check(regionId);
   }
 
-  /** Replicas that are not asleep. Any thread. */
+  /** Returns the number of replicas that are not hibernating. May be called from any thread. */
   public int awakeReplicas() {
     return groups.rests().awakeCount();
   }
 
-  /** What the store did since the last call. Any thread. */
+  /** Returns the store's statistics since the previous call. May be called from any thread. */
   public StoreStatistics takeStatistics() {
     StoreTraffic.Report traffic = context.traffic().take();
     LogWatch.Latency latency = logWatch.take();
@@ -399,10 +426,10 @@ public final class StoreRegions {
   }
 
   /**
-   * Gives leadership of all regions away where another replica can take over; then {@link #stop}
-   * interrupts nobody.
+   * Transfers the leadership of every region that another replica can take over, so that {@link
+   * #stop} does not interrupt clients.
    *
-   * @return completes when it is done or {@code patience} is over, whichever comes first
+   * @return a future that completes when the transfers finish or {@code patience} elapses
    */
   public CompletableFuture<Void> leave(Duration patience) {
     return new LeaderDrain(
@@ -414,7 +441,7 @@ public final class StoreRegions {
         .begin();
   }
 
-  /** Stops all replicas; completes when nothing of theirs is under way in the data engine. */
+  /** Stops all replicas. The future completes when they have no pending work in the data engine. */
   public CompletableFuture<Void> stop() {
     features.heartbeater().close();
     housekeeping.stop();

@@ -11,15 +11,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
-/** Traffic of all regions of a store since the last report. Safe for use by any thread. */
+/** Accumulates the load of all regions of a store between reports. Thread-safe. */
 final class StoreTraffic {
-  /** Regions named by each measure. */
+  /** Maximum number of hot regions reported for each metric. */
   private static final int HOT_MAX = 32;
 
   private LoadCounts total = new LoadCounts();
   private TreeMap<Long, LoadCounts> byRegion = new TreeMap<>();
 
   /**
+   * Load since the previous report.
+   *
    * @param hot the busiest regions
    */
   record Report(LoadCounts total, List<PeerStat> hot) {}

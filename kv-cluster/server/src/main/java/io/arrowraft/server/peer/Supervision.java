@@ -8,13 +8,13 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
 /**
- * Settings of what a store watches of its replicas and its disk.
+ * Health monitoring settings for a store's replicas and disk.
  *
- * @param peerDownAfter silence after which a peer is reported as down; before it is reported as
- *     pending, one that cannot be relied upon
- * @param logSyncSlow a synced write of the Raft log that takes longer makes the store count as slow
- * @param logStallMax a log that has stood still for longer costs the store its leaderships
- * @param consistency how fast the replicas of the regions led here are compared
+ * @param peerDownAfter time after which an unresponsive peer is reported as down; until then it is
+ *     reported as pending
+ * @param logSyncSlow latency above which a synced Raft log write counts as slow
+ * @param logStallMax how long the Raft log may stall before the store transfers its leaderships
+ * @param consistency rate of consistency checks for the regions led by this store
  */
 @RecordBuilder
 public record Supervision(
@@ -48,7 +48,9 @@ public record Supervision(
         ConsistencyPace.from(settings));
   }
 
-  /** The same with another time after which a region is compared again; zero: never. */
+  /**
+   * Returns a copy with a different consistency check interval. Zero disables background checks.
+   */
   public Supervision withConsistencyInterval(Duration interval) {
     return withConsistency(ConsistencyPace.within(interval));
   }

@@ -7,20 +7,22 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 
-/** Giving leadership away before this replica goes. */
+/** Transfers a region's leadership from the local replica to another voter. */
 final class TransferLeadership {
   private TransferLeadership() {}
 
   /**
-   * Begins to give leadership to the voter that is best prepared for it. On the region's loop.
+   * Starts a leader transfer to the most up-to-date active voter. Must be called on the region's
+   * event loop.
    *
-   * @return its peer id; 0 if this replica does not lead or nobody can take over
+   * @return the successor's peer id, or 0 if this replica is not the leader or no voter can take
+   *     over
    */
   static long begin(Replica peer) {
     return begin(peer, anyone -> true);
   }
 
-  /** The same, among those that {@code wanted} lets pass. */
+  /** Like {@link #begin(Replica)}, but considers only the peer ids that {@code wanted} accepts. */
   static long begin(Replica peer, LongPredicate wanted) {
     if (!peer.isServing() || !peer.isLeader()) {
       return 0;
@@ -44,15 +46,16 @@ final class TransferLeadership {
     return started ? successor : 0;
   }
 
-  /** The same, to one voter; says whether it has begun. */
+  /** Starts a leader transfer to a specific voter and returns whether it started. */
   static boolean beginTo(Replica peer, long successor) {
     return begin(peer, id -> id == successor) != 0;
   }
 
   /**
-   * The same of a region by its id, to one of its voters. Any thread.
+   * Starts a leader transfer to a specific voter of the region with the given id. May be called
+   * from any thread.
    *
-   * @return whether it has begun
+   * @return whether the transfer has started
    */
   static CompletableFuture<Boolean> order(
       RegionDirectory directory, long regionId, long successor) {

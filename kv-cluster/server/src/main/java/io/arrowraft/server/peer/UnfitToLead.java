@@ -13,21 +13,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives leaderships away that the disk of this store does not allow it to use.
+ * Transfers leaderships away when this store's disk prevents it from serving as leader. There are
+ * two cases:
  *
  * <ul>
- *   <li>The log stands still. A leader needs no disk of its own to be heard, so its followers would
- *       not elect another, while nothing is applied here and nobody is answered. Only a voter takes
- *       over that has on disk what this replica waits for: where all disks stand still, changing
- *       leaders helps nobody.
- *   <li>There is no room for new data, which is refused. Whether others have room is not known
- *       here, so the next attempt comes only after a while.
+ *   <li>The Raft log is stalled. A leader can send heartbeats without disk I/O, so its followers
+ *       would not elect another leader, even though it applies no entries and completes no
+ *       requests. The successor must have persisted entries that this replica is still waiting to
+ *       persist, because a transfer does not help if all disks are stalled.
+ *   <li>The disk is full and new data is rejected. This store cannot see whether other stores have
+ *       space, so attempts are rate-limited.
  * </ul>
  */
 final class UnfitToLead {
   private static final Logger LOG = LoggerFactory.getLogger(UnfitToLead.class);
 
-  /** Between two times that the regions of a full store are offered to others. */
+  /** Minimum interval between transfer attempts while the disk is full. */
   private static final Duration FULL_INTERVAL = Duration.ofSeconds(10);
 
   private final long storeId;
@@ -35,7 +36,10 @@ final class UnfitToLead {
   private final Duration stallMax;
   private final TimeSource time;
 
-  /** By loop name, each for its loop alone: when regions were last offered for want of room. */
+  /**
+   * Time of the last transfer attempt due to a full disk, by loop name. Each value is used only by
+   * its loop.
+   */
   private final Map<String, AtomicLong> offeredNanos = new LinkedHashMap<>();
 
   private volatile boolean full;
@@ -49,17 +53,22 @@ final class UnfitToLead {
     context.regionLoops().forEach(loop -> offeredNanos.put(loop.name(), new AtomicLong(past)));
   }
 
-  /** Takes note of whether new data is refused for want of room. Any thread. */
+  /**
+   * Records whether new data is being rejected because the disk is full. May be called from any
+   * thread.
+   */
   void setFull(boolean refusesData) {
     full = refusesData;
   }
 
-  /** Any thread. */
+  /** Returns whether the disk is full. May be called from any thread. */
   boolean isFull() {
     return full;
   }
 
-  /** Looks after the replicas of a loop that are awake. On that loop. */
+  /**
+   * Transfers the leaderships of a loop's awake replicas if necessary. Must be called on that loop.
+   */
   void look(EventLoop loop, List<? extends Replica> awake) {
     if (log.isStalledFor(stallMax)) {
       handOver(awake, "the log is not written", true);

@@ -1,43 +1,44 @@
 /**
- * The replicas of a store: their Raft groups, their peers and leaders, their beginning and end, and
- * the housekeeping around them. This package implements the ports of {@code replica} and wires
- * {@code split}, {@code merge}, {@code snapshot}, {@code consistency} and {@code heartbeat} to
- * them; none of those knows it.
+ * Manages a store's replicas: their Raft groups, membership, leadership, creation, destruction and
+ * housekeeping. This package implements the interfaces of {@code replica} and connects {@code
+ * split}, {@code merge}, {@code snapshot}, {@code consistency} and {@code heartbeat} to them. None
+ * of those packages depends on this one.
  *
  * <ol>
- *   <li>A replica belongs to one region loop; what it applies is written by one apply loop, in
- *       order. Which loops is fixed by the region's id, so the number of threads does not depend on
- *       the number of regions.
- *   <li>What concerns more than one region (creation, removal, ranges) is decided on the control
- *       loop. A range is free only when its data is gone, so a snapshot never lands on another
- *       region. Before the replicas of an earlier run are recovered no message makes a new one.
- *   <li>A replica made for a message has no range and no membership until its snapshot or its split
- *       arrives: it votes and overlaps nobody (rule 17). Messages for an older peer id are dropped;
- *       a newer one has the older replica destroyed first (rule 18).
- *   <li>A replica destroys itself only after it has applied its own removal, or after the placement
- *       driver has said that it was removed (rule 24).
- *   <li>What requests do is counted where they are served, by any thread; each round takes the
- *       counts on the region's loop, for splits by load and for the reports to the placement
- *       driver.
- *   <li>Damage that is met on behalf of a replica, in its log, its records or its data, is the end
- *       of that replica and of no other: its tasks run behind {@code OwnedLoop}, and readers tell
- *       {@code DamagedReplicas}. One whose log cannot be read is closed before it answers anything;
- *       what it has promised may be lost, so it never answers again under its id (rule 55). Damage
- *       that is nobody's in particular (opening, writing, records of many regions at once) stops
- *       the node. What the engine's compaction could not read is given up at the next start, with
- *       all replicas that had data there.
- *   <li>A replica in which a task fails for any other reason starts over from what it has on disk
- *       ({@code FailedReplicas}); to the others of its region the store has been restarted.
- *   <li>Logs are compacted by each replica for itself, up to applied indexes noted before a sync of
- *       the data engine (rule 11).
+ *   <li>A replica is confined to one region loop, and its entries are applied in order by one apply
+ *       loop. The region id determines both loops, so the number of threads is independent of the
+ *       number of regions.
+ *   <li>Decisions that involve more than one region (creation, removal, range ownership) are made
+ *       on the control loop. A range is released only after its data is deleted, so a snapshot
+ *       never overwrites another region. Messages cannot create replicas until the existing
+ *       replicas have been recovered.
+ *   <li>A replica created by a message has no range or membership until it receives a snapshot or
+ *       its split is applied. It can vote, and it overlaps no other replica (rule 17). Messages for
+ *       an older peer id are dropped; a message for a newer peer id first destroys the older
+ *       replica (rule 18).
+ *   <li>A replica destroys itself only after it has applied its own removal, or the placement
+ *       driver has confirmed that it was removed (rule 24).
+ *   <li>Request load is counted by the thread that serves the request. Each housekeeping round
+ *       collects the counts on the region's event loop, for load-based splits and for heartbeats.
+ *   <li>Corruption in a replica's log, records or data affects only that replica: its tasks run
+ *       inside {@code OwnedLoop}, and readers report corruption to {@code DamagedReplicas}. A
+ *       replica with an unreadable log is closed before it responds to any message. Its votes and
+ *       acknowledgements may be lost, so it never responds under its peer id again (rule 55).
+ *       Corruption that cannot be attributed to one replica (while opening, writing, or reading the
+ *       records of many regions) stops the node. Data that engine compaction could not read is
+ *       discarded at the next startup, together with all replicas that had data there.
+ *   <li>If a replica's task fails for any other reason, the replica is restarted from its on-disk
+ *       state ({@code FailedReplicas}). To its peers, this looks like a store restart.
+ *   <li>Each replica compacts its log independently, up to an applied index that was recorded
+ *       before a sync of the data engine (rule 11).
  * </ol>
  *
- * <p>Reading order: {@code StoreRegions} and {@code Features} (wiring), {@code RegionPeer}
- * (dispatch), {@code RegionStateMachine}, {@code RegionControl}; then one class for each concern:
- * {@code PeerEnd}, {@code ConfChangeHandler}, {@code Housekeeping}, {@code StaleReplicas}, {@code
- * LeaderDrain}.
+ * <p>Suggested reading order: {@code StoreRegions} and {@code Features} (wiring), {@code
+ * RegionPeer} (dispatch), {@code RegionStateMachine} and {@code RegionControl}; then the classes
+ * for individual concerns: {@code PeerEnd}, {@code ConfChangeHandler}, {@code Housekeeping}, {@code
+ * StaleReplicas} and {@code LeaderDrain}.
  *
- * <p>Threading: classes say which loop owns them. {@link io.arrowraft.server.peer.StoreRegions} may
- * be used from any thread.
+ * <p>Threading: each class documents the event loop that owns it. {@link
+ * io.arrowraft.server.peer.StoreRegions} may be used from any thread.
  */
 package io.arrowraft.server.peer;

@@ -4,20 +4,20 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Memcomparable;
 
 /**
- * Version of TiKV's API that a cluster speaks: {@code storage.api-version}. It decides how raw keys
- * are stored, and therefore never changes.
+ * The version of TiKV's API that a cluster uses, set by {@code storage.api-version}. It determines
+ * how raw keys are stored, and therefore cannot be changed.
  *
  * <pre>
- * V1  raw key "a"                    61
- * V2  raw key "a" of keyspace 0      r 00 00 00 61, encoded: 72 00 00 00 61 00 00 00 FC
+ * V1  raw key "a"                61
+ * V2  raw key "a" of keyspace 0  r 00 00 00 61, encoded: 72 00 00 00 61 00 00 00 FC
  * </pre>
  */
 public enum ApiVersion {
-  /** Raw keys as they are, in one space with encoded ones; they outlive their TTL alone. */
+  /** Raw keys are stored unencoded and share the key space with encoded transactional keys. */
   V1(1),
   /**
-   * Every key begins with its kind and its keyspace, and all are encoded, so that regions have
-   * bounds that everybody can read.
+   * Every key starts with its mode and keyspace, and all keys are encoded, so every client can
+   * decode region boundaries.
    */
   V2(2);
 
@@ -28,9 +28,9 @@ public enum ApiVersion {
   }
 
   /**
-   * The version with a number.
+   * Returns the version with the given number.
    *
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if there is no such version
    */
   public static ApiVersion of(int number) {
     return switch (number) {
@@ -44,17 +44,17 @@ public enum ApiVersion {
     return number;
   }
 
-  /** A raw key as it is stored. */
+  /** Converts a raw key to its stored form. */
   public byte[] stored(byte[] key) {
     return this == V1 ? key : Memcomparable.encode(Bytes.wrap(key));
   }
 
-  /** A bound of raw keys as it is stored; empty stays empty. */
+  /** Converts a raw range bound to its stored form. An empty bound stays empty. */
   public byte[] storedBound(byte[] bound) {
     return this == V1 ? bound : Memcomparable.encodeBound(Bytes.wrap(bound));
   }
 
-  /** The raw key that is stored like this. */
+  /** Converts a stored key back to the raw key. */
   public Bytes plain(Bytes stored) {
     return this == V1 ? stored : Memcomparable.decode(stored.unsafeArray(), stored.length());
   }

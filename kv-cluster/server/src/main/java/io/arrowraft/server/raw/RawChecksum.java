@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * A checksum of raw pairs that does not depend on how they are divided: the CRC-64 (ECMA-182,
- * reflected, as in xz) of key and value, exclusive-or over all pairs.
+ * A checksum of raw key-value pairs that is independent of how they are partitioned. It is the XOR,
+ * over all pairs, of the CRC-64 (ECMA-182, reflected, as in xz) of key and value.
  *
- * @param pairs that live
- * @param bytes of their keys and values
+ * @param pairs number of unexpired pairs
+ * @param bytes total size of their keys and values
  */
 public record RawChecksum(long checksum, long pairs, long bytes) {
   private static final long POLYNOMIAL = 0xC96C5795D7870F42L;
@@ -26,9 +26,10 @@ public record RawChecksum(long checksum, long pairs, long bytes) {
   private static final int PAIRS_PER_LOOK = 1024;
 
   /**
-   * Sums up ranges inside one region, of keys as clients know them.
+   * Computes the checksum of ranges within one region. Keys are checksummed in their client-visible
+   * form.
    *
-   * @throws ReadCancelledException if nobody waits for the answer any more
+   * @throws ReadCancelledException if the request was cancelled
    */
   public static RawChecksum of(
       RegionSnapshot snapshot,
@@ -72,7 +73,7 @@ public record RawChecksum(long checksum, long pairs, long bytes) {
     return new RawChecksum(checksum, pairs, bytes);
   }
 
-  /** The CRC-64 of some bytes. */
+  /** Returns the CRC-64 of {@code content}. */
   static long crc64(byte[] content) {
     return ~update(-1L, content);
   }

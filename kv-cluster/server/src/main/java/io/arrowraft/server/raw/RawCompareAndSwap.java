@@ -12,18 +12,20 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Changes a raw key if it holds what the caller expects.
+ * Changes a raw key if its current value matches the expected one.
  *
- * @param expected empty if the key must be absent
- * @param change what to do if so
- * @param nowSeconds decides which values have expired
+ * @param expected the expected value, or empty if the key must be absent
+ * @param change the change to apply on a match
+ * @param nowSeconds current time, used to determine whether a value has expired
  */
 public record RawCompareAndSwap(Optional<Bytes> expected, RawWrite.Change change, long nowSeconds)
     implements WriteCommand<RawCompareAndSwap.Answer> {
 
   /**
-   * @param swapped whether the change was made
-   * @param previous the value found; empty if there was none
+   * Result of a compare-and-swap.
+   *
+   * @param swapped whether the change was applied
+   * @param previous the previous value, or empty if there was none
    */
   public record Answer(boolean swapped, Optional<Bytes> previous) {}
 

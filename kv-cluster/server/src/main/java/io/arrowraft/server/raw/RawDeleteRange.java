@@ -13,10 +13,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Deletes the raw keys of a range inside one region; transactional data under the same keys stays.
+ * Deletes the raw keys in a range within one region. Transactional data in the same range is not
+ * affected.
  *
- * @param start inclusive
- * @param end exclusive; empty for the region's end
+ * @param start inclusive start key
+ * @param end exclusive end key; empty for the end of the region
  */
 public record RawDeleteRange(ColumnFamily family, byte[] start, byte[] end)
     implements WriteCommand<Void> {

@@ -5,7 +5,8 @@ import io.arrowraft.keys.Bytes;
 /** A raw key with its value. */
 public record RawPair(Bytes key, Bytes value) {
   /**
-   * About what a pair takes in an answer beside its value: the key, and the objects around both.
+   * Approximate memory per pair in a response, excluding the value: the key and the object
+   * overhead.
    */
   static final int OVERHEAD_BYTES = 160;
 }

@@ -17,7 +17,9 @@ import java.util.Optional;
 public final class RawReads {
   private RawReads() {}
 
-  /** The value that lives at {@code nowSeconds}; empty if the key is absent or has expired. */
+  /**
+   * Returns the value of a key, or empty if the key is absent or has expired by {@code nowSeconds}.
+   */
   public static Optional<RawValue> get(
       RegionSnapshot snapshot, ColumnFamily family, byte[] key, long nowSeconds) {
     RegionBounds.of(snapshot.region()).requireContains(key);
@@ -32,9 +34,9 @@ public final class RawReads {
   }
 
   /**
-   * The pairs that live, in the order of {@code keys}.
+   * Returns the pairs that exist and have not expired, in the order of {@code keys}.
    *
-   * @throws ResponseTooLargeException past {@code bytesMax}
+   * @throws ResponseTooLargeException if their size exceeds {@code bytesMax}
    */
   public static List<RawPair> batchGet(
       RegionSnapshot snapshot,

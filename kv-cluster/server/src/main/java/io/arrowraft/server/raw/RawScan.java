@@ -16,14 +16,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A scan of raw pairs in one region.
+ * A scan of raw key-value pairs in one region.
  *
- * @param lower first key that may come, inclusive; empty for none
- * @param upper first key that may not come, exclusive; empty for none
- * @param descending from the upper bound down
- * @param limit most pairs
- * @param keysOnly leave out the values
- * @param bytesMax most bytes of keys and values; more is an error, never a shorter answer
+ * @param lower inclusive lower bound; empty if unbounded
+ * @param upper exclusive upper bound; empty if unbounded
+ * @param descending whether to scan downwards from the upper bound
+ * @param limit maximum number of pairs
+ * @param keysOnly whether to omit the values
+ * @param bytesMax maximum total size of keys and values; a larger result fails instead of being
+ *     truncated
  */
 public record RawScan(
     ColumnFamily family,
@@ -34,14 +35,14 @@ public record RawScan(
     boolean keysOnly,
     long bytesMax) {
   /**
-   * The pairs that live at {@code nowSeconds}; fewer than the limit means that the range is
-   * exhausted in this region.
+   * Returns the pairs that have not expired by {@code nowSeconds}. Fewer pairs than the limit means
+   * that the range is exhausted within this region.
    *
-   * @throws ResponseTooLargeException past {@code bytesMax}
+   * @throws ResponseTooLargeException if their size exceeds {@code bytesMax}
    */
   public List<RawPair> run(RegionSnapshot snapshot, long nowSeconds) {
     RegionBounds bounds = RegionBounds.of(snapshot.region());
-    // The bound that the scan starts from names the region that the caller meant.
+    // Only the starting bound must be in this region, because the client routes the request by it.
     if (descending) {
       if (upper.length > 0) {
         bounds.requireContainsAsEnd(upper);
@@ -84,7 +85,10 @@ public record RawScan(
     return pairs;
   }
 
-  /** What was read: a scan that its limit cut short did not touch the rest of its range. */
+  /**
+   * Returns the range that was actually read, which is smaller than the requested one if the scan
+   * reached its limit.
+   */
   private KeyRange covered(List<RawPair> pairs, byte[] first, byte[] last) {
     if (pairs.isEmpty() || pairs.size() < limit) {
       return KeyRange.of(first, last);

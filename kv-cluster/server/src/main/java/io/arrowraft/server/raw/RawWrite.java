@@ -16,20 +16,20 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Puts and deletes of raw keys that look at nothing.
+ * Blind puts and deletes of raw keys, which read no existing data.
  *
- * @param changes in order
- * @param besideCompareAndSwap whether they take turns with compare-and-swap on the same keys;
- *     others cost less
+ * @param changes the changes, in order
+ * @param besideCompareAndSwap whether to serialize the write with compare-and-swap operations on
+ *     the same keys, at extra cost
  */
 public record RawWrite(List<Change> changes, boolean besideCompareAndSwap)
     implements WriteCommand<Void> {
   private static final int INLINE_BYTES_MAX = 64 << 10;
 
   /**
-   * One key's change.
+   * A put or delete of one key.
    *
-   * @param value null to delete
+   * @param value the new value, or null to delete the key
    */
   public record Change(ColumnFamily family, byte[] key, RawValue value) {
     public Change {

@@ -1,17 +1,18 @@
 /**
- * Raw keys: one version each, no transactions, a column family of their own.
+ * The raw key-value API: one version per key, no transactions, and a dedicated column family.
  *
  * <ol>
- *   <li>Everything here touches {@link io.arrowraft.storage.engine.ColumnFamily#isRaw raw families}
- *       alone, so raw and transactional data never meet.
- *   <li>A stored value always carries its expiry; an expired value is as good as absent to every
- *       read, and to compare-and-swap.
- *   <li>Empty keys and empty values are data.
- *   <li>A scan returns fewer pairs than its limit only if the range is exhausted in the region.
- *   <li>Blind writes are ordered by the Raft log alone; those that ask for it take turns with
- *       compare-and-swap on the same key.
+ *   <li>This package accesses only {@link io.arrowraft.storage.engine.ColumnFamily#isRaw raw column
+ *       families}, so raw and transactional data never mix.
+ *   <li>Every stored value includes its expiry time. Reads and compare-and-swap treat an expired
+ *       value as absent.
+ *   <li>Empty keys and empty values are valid.
+ *   <li>A scan returns fewer pairs than its limit only if it has exhausted the range within the
+ *       region.
+ *   <li>Blind writes are ordered only by the Raft log. On request, they are also serialized with
+ *       compare-and-swap operations on the same key.
  * </ol>
  *
- * <p>Threading: values and functions of a snapshot, callable from any thread.
+ * <p>Threading: the classes are values or functions of a snapshot, and may be used from any thread.
  */
 package io.arrowraft.server.raw;

@@ -4,12 +4,12 @@ import io.arrowraft.storage.engine.WriteBatch;
 import java.util.List;
 
 /**
- * Versions of a region to be removed together.
+ * A batch of versions that garbage collection removes from a region in one command.
  *
- * @param safePoint nobody reads below it once this is applied
- * @param viewIndex the region's last entry in the view that the removals were computed from
- * @param removals keys as stored, all inside the region
- * @param garbageChange added to the region's count of garbage
+ * @param safePoint the GC safe point; reads below it are rejected once this step is applied
+ * @param viewIndex applied index of the snapshot from which the removals were computed
+ * @param removals deletions of stored keys, all within the region
+ * @param garbageChange amount to add to the region's garbage count
  */
 public record CollectStep(
     long safePoint, long viewIndex, List<WriteBatch.Operation> removals, long garbageChange) {

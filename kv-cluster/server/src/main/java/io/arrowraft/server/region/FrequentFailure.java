@@ -3,9 +3,10 @@ package io.arrowraft.server.region;
 import java.util.concurrent.CompletionException;
 
 /**
- * A way for a request to end that is as common as success. Futures put a {@link
- * CompletionException} around every other failure, a new one at each fork, and its stack trace
- * costs more than the refusal of a write; this one they pass on as it is.
+ * Base class for request failures that are frequent enough to affect performance. It extends {@link
+ * CompletionException} so that futures propagate it unwrapped. Any other exception is wrapped in a
+ * new one at each branch of a chain, and filling in that stack trace costs more than rejecting a
+ * write.
  */
 abstract class FrequentFailure extends CompletionException {
   private static final long serialVersionUID = 1L;
@@ -14,7 +15,7 @@ abstract class FrequentFailure extends CompletionException {
     super(message);
   }
 
-  /** A result has no place in the code that would help anybody. */
+  /** Omits the stack trace, which is not useful for an expected outcome. */
   @Override
   public synchronized Throwable fillInStackTrace() {
     return this;

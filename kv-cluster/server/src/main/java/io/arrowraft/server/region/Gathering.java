@@ -1,20 +1,25 @@
 package io.arrowraft.server.region;
 
-/** Is told of the bytes that are put together for an answer, before they are taken. */
+/**
+ * Reserves memory for a response while it is being built. Called before the memory is allocated.
+ */
 @FunctionalInterface
 public interface Gathering {
-  /** For answers that nobody counts. */
+  /** A no-op instance for responses whose memory is not tracked. */
   Gathering UNCOUNTED = bytes -> {};
 
   /**
-   * @throws RegionErrorException telling the caller to come again, if there is no memory for them
+   * Reserves {@code bytes} more.
+   *
+   * @throws RegionErrorException with a retryable error if the memory is not available
    */
   void add(long bytes);
 
   /**
-   * Says how large the answer has become in all, in case that not everything was added.
+   * Grows the reservation to at least {@code bytes} in total, to cover data that was not passed to
+   * {@link #add}.
    *
-   * @throws RegionErrorException as above
+   * @throws RegionErrorException with a retryable error if the memory is not available
    */
   default void atLeast(long bytes) {}
 }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps evenly spread samples of a stream of requests whose length is not known: every n-th, where
- * n doubles, and half of the samples go, whenever there are too many. Safe for use by any thread.
+ * Samples a request stream of unknown length evenly by keeping every n-th request. When the buffer
+ * is full, n doubles and half of the samples are dropped. Thread-safe.
  */
 final class KeySamples {
   private final int max;
@@ -19,7 +19,7 @@ final class KeySamples {
     this.max = max;
   }
 
-  /** Counts a request; {@code true} if its keys are to be {@link #add}ed. */
+  /** Counts a request and returns {@code true} if its keys should be passed to {@link #add}. */
   boolean wantsNext() {
     return offered.getAndIncrement() % stride == 0;
   }

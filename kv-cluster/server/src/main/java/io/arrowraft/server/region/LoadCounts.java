@@ -2,7 +2,7 @@ package io.arrowraft.server.region;
 
 import io.arrowraft.proto.pdpb.QueryStats;
 
-/** Counts of what requests did during some time. For use by one thread at a time. */
+/** Request and traffic counts for a period of time. Not thread-safe. */
 public final class LoadCounts {
   private final long[] requests = new long[QueryKind.values().length];
   private long keysRead;
@@ -20,12 +20,12 @@ public final class LoadCounts {
     bytesRead += bytes;
   }
 
-  /** Writes that were asked for, whatever became of them. */
+  /** Counts requested writes, regardless of their outcome. */
   public void addWrites(long count) {
     writes += count;
   }
 
-  /** What was applied. */
+  /** Counts applied keys and bytes. */
   public void addWritten(long keys, long bytes) {
     keysWritten += keys;
     bytesWritten += bytes;
@@ -44,7 +44,7 @@ public final class LoadCounts {
     return requests[kind.ordinal()];
   }
 
-  /** Requests of all kinds that change nothing. */
+  /** Returns the total number of read requests. */
   public long reads() {
     long sum = 0;
     for (QueryKind kind : QueryKind.values()) {
@@ -73,7 +73,7 @@ public final class LoadCounts {
     return bytesWritten;
   }
 
-  /** Whether nothing happened. */
+  /** Returns whether all counts are zero. */
   public boolean isEmpty() {
     long sum = writes + keysRead + bytesRead + keysWritten + bytesWritten;
     for (long each : requests) {
@@ -82,7 +82,7 @@ public final class LoadCounts {
     return sum == 0;
   }
 
-  /** As the placement driver takes it. */
+  /** Converts the request counts to the placement driver's format. */
   public QueryStats toProto() {
     return QueryStats.newBuilder()
         .setGC(requests(QueryKind.GC))

@@ -1,6 +1,6 @@
 package io.arrowraft.server.region;
 
-/** Kind of request by what it does, as the placement driver counts requests. */
+/** Request categories used in the load statistics sent to the placement driver. */
 public enum QueryKind {
   GC,
   GET,
@@ -14,7 +14,7 @@ public enum QueryKind {
   COMMIT,
   ROLLBACK;
 
-  /** Whether such requests change nothing. */
+  /** Returns whether requests of this kind are read-only. */
   public boolean isRead() {
     return this == GET || this == SCAN || this == COPROCESSOR;
   }

@@ -1,6 +1,6 @@
 package io.arrowraft.server.region;
 
-/** The leader's {@link ReadGuard} stands in the way of a replica's read. */
+/** Thrown when the leader's {@link ReadGuard} blocks a replica read. */
 public final class ReadBlockedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class ReadBlockedException extends RuntimeException {
     this.answer = answer;
   }
 
-  /** What the guard said. */
+  /** Returns the guard's encoded response. */
   public byte[] answer() {
     return answer;
   }

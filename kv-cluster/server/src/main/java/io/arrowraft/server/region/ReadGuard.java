@@ -3,15 +3,17 @@ package io.arrowraft.server.region;
 import java.util.Optional;
 
 /**
- * Check that a leader makes before it lets another replica read: only the leader knows what stands
- * in the way outside of the log (correctness rule 37). Called on the region's loop, on a leader,
- * before the read index is confirmed by its peers; must not block.
+ * A check that the leader performs before it allows a replica read. Only the leader has state
+ * outside the log, such as memory locks, that can block the read (correctness rule 37). Called on
+ * the leader's region loop before the read index is confirmed by its peers. Must not block.
  */
 @FunctionalInterface
 public interface ReadGuard {
   /**
-   * @param question what the reader is about to read, in the words of whoever made this guard
-   * @return what stands in the way, for the reader; empty if nothing does
+   * Checks whether a read may proceed.
+   *
+   * @param question description of the read, in an encoding defined by the implementation
+   * @return an encoded description of what blocks the read, or empty if it may proceed
    */
   Optional<byte[]> check(byte[] question);
 }

@@ -8,16 +8,18 @@ import io.arrowraft.runtime.Priority;
 import java.util.Objects;
 
 /**
- * Context of a request: which replica it is for, and what its sender believes about the region.
+ * Context of a request: the addressed replica and the sender's view of the region.
  *
- * @param epoch the sender's view of the region
- * @param peer the replica addressed; its store id 0 is not checked, its id 0 neither
- * @param term refuse unless the leader is in this term; 0 for any
- * @param replicaRead a follower may answer, after asking the leader for a read index; stale reads
- *     are served so, too, which is always right: resolved timestamps are for change streams alone
- * @param linearizable what a leader reads under its lease holds all that a follower may have shown
- *     before; data with versions needs no such promise, since locks stand for what is not applied
- * @param caller who waits for the answer
+ * @param epoch the region epoch known to the sender
+ * @param peer the addressed replica; a store id or peer id of 0 is not checked
+ * @param term the required leader term; 0 accepts any term
+ * @param replicaRead whether a follower may serve the read after getting a read index from the
+ *     leader. Stale reads are served the same way, which is always correct; resolved timestamps are
+ *     used only for change streams
+ * @param linearizable whether a lease read on the leader must include everything that a follower
+ *     may already have returned. Versioned data does not need this, because locks cover writes that
+ *     are not yet applied
+ * @param caller deadline, priority and other properties of the caller
  */
 public record RegionContext(
     long regionId,
@@ -29,12 +31,12 @@ public record RegionContext(
     Caller caller) {
 
   /**
-   * Who waits for an answer.
+   * Properties of the caller of a request.
    *
-   * @param deadline when it gives up
-   * @param priority of the work beside that for others
-   * @param times marked as the request passes its stages
-   * @param clusterId to which it believes that the store belongs; 0 where it does not say
+   * @param deadline when the request times out
+   * @param priority scheduling priority relative to other requests
+   * @param times records when the request passes each stage
+   * @param clusterId the cluster id that the caller expects; 0 if unspecified
    */
   public record Caller(Deadline deadline, Priority priority, RequestTimes times, long clusterId) {
     public Caller {
@@ -50,7 +52,7 @@ public record RegionContext(
     Objects.requireNonNull(caller, "caller");
   }
 
-  /** A request that nobody watches. */
+  /** Creates a context with normal priority and no stage timing. */
   public RegionContext(
       long regionId,
       RegionEpoch epoch,
@@ -68,7 +70,7 @@ public record RegionContext(
         new Caller(deadline, Priority.NORMAL, RequestTimes.UNWATCHED, 0));
   }
 
-  /** The request that {@code context} describes. */
+  /** Creates a context from its wire representation. */
   public static RegionContext of(Context context, Deadline deadline) {
     return new RegionContext(
         context.getRegionId(),
@@ -101,24 +103,24 @@ public record RegionContext(
   }
 
   /**
-   * The same request, for the leader alone: for what only the leader can say, such as which locks
-   * there are, some of them in memory.
+   * Returns a copy that only the leader may serve. Used for requests that need leader-only state,
+   * such as memory locks.
    */
   public RegionContext byLeader() {
     return new RegionContext(regionId, epoch, peer, term, false, linearizable, caller);
   }
 
-  /** The same request with the term that its snapshot named. */
+  /** Returns a copy that requires the given term, normally the term of the request's snapshot. */
   public RegionContext inTerm(long newTerm) {
     return new RegionContext(regionId, epoch, peer, newTerm, replicaRead, linearizable, caller);
   }
 
-  /** The same request, linearizable. */
+  /** Returns a copy that requires linearizable reads. */
   public RegionContext linearizably() {
     return new RegionContext(regionId, epoch, peer, term, replicaRead, true, caller);
   }
 
-  /** The same request with another deadline. */
+  /** Returns a copy with a different deadline. */
   public RegionContext until(Deadline other) {
     return new RegionContext(
         regionId,
@@ -130,7 +132,7 @@ public record RegionContext(
         new Caller(other, priority(), times(), caller.clusterId()));
   }
 
-  /** The same request, watched. */
+  /** Returns a copy that records its stage times in {@code watch}. */
   public RegionContext timedBy(RequestTimes watch) {
     return new RegionContext(
         regionId,

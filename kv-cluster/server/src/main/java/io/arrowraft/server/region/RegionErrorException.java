@@ -3,7 +3,7 @@ package io.arrowraft.server.region;
 import io.arrowraft.proto.errorpb.Error;
 import java.util.Objects;
 
-/** A request that the region refused: it has had and will have no effect. */
+/** Thrown when a region rejects a request. The request had no effect and never will. */
 public final class RegionErrorException extends FrequentFailure {
   private static final long serialVersionUID = 1L;
 
@@ -14,7 +14,7 @@ public final class RegionErrorException extends FrequentFailure {
     this.error = error;
   }
 
-  /** What to put into the response's {@code region_error}. */
+  /** Returns the value for the response's {@code region_error} field. */
   public Error error() {
     return error;
   }

@@ -23,9 +23,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The region errors of the wire, each with a message for people. */
+/** Factory methods for the protocol's region errors, each with a human-readable message. */
 public final class RegionErrors {
-  /** How long a client is told to wait when a queue is full. */
+  /** Default backoff suggested to clients in a {@code ServerIsBusy} error. */
   private static final Duration BUSY_BACKOFF = Duration.ofMillis(100);
 
   private RegionErrors() {}
@@ -51,7 +51,9 @@ public final class RegionErrors {
   }
 
   /**
-   * @param current the regions that now cover the range, each with its leader's peer first
+   * Returns the error for a request with a stale epoch.
+   *
+   * @param current the regions that now cover the range, each with its leader as the first peer
    */
   public static RegionErrorException epochNotMatch(long regionId, List<Region> current) {
     return of(
@@ -91,7 +93,10 @@ public final class RegionErrors {
                 ServerIsBusy.newBuilder().setReason(reason).setBackoffMs(backoff.toMillis())));
   }
 
-  /** The store takes no new data; what frees space is still done. */
+  /**
+   * Returns the error for a write that adds data to a full disk. Writes that free space are still
+   * accepted.
+   */
   public static RegionErrorException diskFull(long storeId, String reason) {
     return of(
         "disk full: " + reason,
@@ -99,7 +104,7 @@ public final class RegionErrors {
             .setDiskFull(DiskFull.newBuilder().addStoreId(storeId).setReason(reason)));
   }
 
-  /** For the short time in which a region becomes part of its neighbour. */
+  /** Returns the retryable error for a region that is being merged into its neighbor. */
   public static RegionErrorException merging(long regionId) {
     return serverIsBusy(BusyCause.OPERATION_IN_PROGRESS, "region " + regionId + " is being merged");
   }
@@ -119,10 +124,11 @@ public final class RegionErrors {
   }
 
   /**
-   * The caller takes this store for one of another cluster, whose address it has now. Said in the
-   * words in which clients look for the store's address anew.
+   * Returns the error for a request meant for a store of another cluster, whose former address this
+   * store now has. It is reported as {@code StoreNotMatch}, which makes clients look up the address
+   * again.
    *
-   * @param requested id of the store that the caller means
+   * @param requested id of the store that the caller addressed
    */
   public static RegionErrorException otherCluster(long requested, long theirs, StoreIdent here) {
     return of(
@@ -179,7 +185,7 @@ public final class RegionErrors {
         Error.newBuilder().setMaxTimestampNotSynced(MaxTimestampNotSynced.getDefaultInstance()));
   }
 
-  /** An error that only its message describes. */
+  /** Returns a generic region error that has only a message. */
   public static RegionErrorException other(String message) {
     return of(message, Error.newBuilder());
   }

@@ -6,17 +6,18 @@ import io.arrowraft.storage.engine.WriteBatch;
 import java.util.List;
 import java.util.Objects;
 
-/** Something that happened to a region of this store. */
+/** An event in a region of this store. */
 public sealed interface RegionEvent {
   long regionId();
 
   /**
-   * One log entry was applied and is visible to readers. Entries without data (a leader's first
-   * entry, admin commands) come too, so that indexes follow one another without a hole; the
-   * exception is a gap filled by {@link SnapshotInstalled}. After a restart entries that were
-   * applied but not durable come again.
+   * A log entry was applied and is visible to readers. Entries without data (a leader's first
+   * entry, admin commands) are included, so indexes are contiguous except across a {@link
+   * SnapshotInstalled}. After a restart, entries that were applied but not durable are published
+   * again.
    *
-   * @param mutations in order; empty if the command was refused at apply or carries none
+   * @param mutations the entry's mutations, in order; empty if it has none or was rejected at apply
+   *     time
    */
   record Applied(long regionId, long term, long index, List<WriteBatch.Operation> mutations)
       implements RegionEvent {
@@ -26,10 +27,10 @@ public sealed interface RegionEvent {
   }
 
   /**
-   * A replica exists here with data: at start, by bootstrap, as a part of a split, or by its first
-   * snapshot.
+   * An initialized replica was added to this store: at startup, by bootstrap, by a split, or by its
+   * first snapshot.
    *
-   * @param appliedIndex observers see the entries after this one
+   * @param appliedIndex observers receive the entries after this index
    */
   record Created(Region region, Peer peer, long appliedIndex) implements RegionEvent {
     public Created {
@@ -44,9 +45,11 @@ public sealed interface RegionEvent {
   }
 
   /**
-   * A region was divided by its entry {@code index}; {@link Created} of each new region follows.
+   * The region was split by the entry at {@code index}. A {@link Created} event follows for each
+   * new region.
    *
-   * @param parts the regions that now cover the old range, in key order, the old id among them
+   * @param parts the regions that now cover the old range, in key order; one of them keeps the old
+   *     id
    */
   record Split(long regionId, long index, List<Region> parts) implements RegionEvent {
     public Split {
@@ -55,11 +58,11 @@ public sealed interface RegionEvent {
   }
 
   /**
-   * Another region became part of this one by its entry {@code index}. What the source applied has
-   * been published as the source's before; it is no more and nothing else is published of it.
+   * Another region was merged into this one by the entry at {@code index}. All entries applied by
+   * the source have already been published. The source no longer exists and has no further events.
    *
-   * @param region with the range of both
-   * @param sourceIndex the last entry of the source
+   * @param region the merged region, which covers both ranges
+   * @param sourceIndex index of the source's last entry
    */
   record Merged(Region region, long index, Region source, long sourceIndex) implements RegionEvent {
     public Merged {
@@ -73,7 +76,7 @@ public sealed interface RegionEvent {
     }
   }
 
-  /** The peers of a region changed by its entry {@code index}. */
+  /** The region's peers were changed by the entry at {@code index}. */
   record PeersChanged(Region region, long index) implements RegionEvent {
     @Override
     public long regionId() {
@@ -82,10 +85,10 @@ public sealed interface RegionEvent {
   }
 
   /**
-   * The region's epoch moved by its entry {@code index}, and nothing else of it: it is prepared to
-   * become part of a neighbour, or that was taken back.
+   * The entry at {@code index} prepared or rolled back a merge of this region into a neighbor. Only
+   * the epoch changed.
    *
-   * @param mergeIndex the entry that prepared the merge; 0 if none is prepared
+   * @param mergeIndex index of the entry that prepared the merge; 0 after a rollback
    */
   record MergeStateChanged(Region region, long index, long mergeIndex) implements RegionEvent {
     @Override
@@ -95,8 +98,8 @@ public sealed interface RegionEvent {
   }
 
   /**
-   * Files were taken into the region by its entry {@code index}: its data has changed without
-   * mutations that tell how. The entry's {@link Applied} came before.
+   * Files were ingested by the entry at {@code index}, so the data changed without corresponding
+   * mutations. Follows the entry's {@link Applied} event.
    */
   record Ingested(Region region, long index) implements RegionEvent {
     @Override
@@ -105,7 +108,7 @@ public sealed interface RegionEvent {
     }
   }
 
-  /** The whole state was replaced by a snapshot that ends with {@code appliedIndex}. */
+  /** The replica's entire state was replaced by a snapshot at {@code appliedIndex}. */
   record SnapshotInstalled(Region region, long appliedIndex) implements RegionEvent {
     @Override
     public long regionId() {
@@ -114,8 +117,8 @@ public sealed interface RegionEvent {
   }
 
   /**
-   * The replica here leads in {@code term} and has applied an entry of that term. Told again when
-   * the region has taken in another and the replica leads on.
+   * The local replica is the leader in {@code term} and has applied an entry of that term.
+   * Published again if another region is merged into this one while the replica remains leader.
    */
   record LeaderGained(Region region, long term) implements RegionEvent {
     @Override
@@ -124,10 +127,10 @@ public sealed interface RegionEvent {
     }
   }
 
-  /** The replica here no longer leads. */
+  /** The local replica is no longer the leader. */
   record LeaderLost(long regionId, long term) implements RegionEvent {}
 
-  /** The replica and its data are gone from this store. */
+  /** The replica and its data were removed from this store. */
   record Destroyed(Region region) implements RegionEvent {
     @Override
     public long regionId() {

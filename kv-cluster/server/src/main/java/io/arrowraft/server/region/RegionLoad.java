@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts what requests do to one region, and samples their keys while somebody looks for a place to
- * split it. Costs a region that nobody reads or writes next to nothing. Safe for use by any thread.
+ * Counts the requests to a region, and samples their keys while a load-based split point is being
+ * chosen. The overhead for an idle region is negligible. Thread-safe.
  */
 public final class RegionLoad {
   private static final QueryKind[] KINDS = QueryKind.values();
@@ -20,12 +20,12 @@ public final class RegionLoad {
   private volatile AtomicLongArray slots;
   private volatile KeySamples samples;
 
-  /** A request of this kind; reads tell by {@link #onRead} instead. */
+  /** Counts a request. Reads use {@link #onRead} instead. */
   public void onRequest(QueryKind kind) {
     slots().getAndIncrement(kind.ordinal());
   }
 
-  /** A read that was served. */
+  /** Counts a completed read. */
   public void onRead(QueryKind kind, long keys, long bytes) {
     AtomicLongArray counted = slots();
     counted.getAndIncrement(kind.ordinal());
@@ -33,7 +33,7 @@ public final class RegionLoad {
     counted.getAndAdd(BYTES_READ, bytes);
   }
 
-  /** A write is asked for. */
+  /** Counts a write request and samples its first key if needed. */
   public void onWrite(List<WriteBatch.Operation> mutations) {
     slots().getAndIncrement(WRITES);
     if (!mutations.isEmpty() && isSampleWanted()) {
@@ -52,7 +52,7 @@ public final class RegionLoad {
     return KeyRange.of(range.start(), range.end());
   }
 
-  /** Whether the keys of the request at hand are to be passed to {@link #sample}. */
+  /** Returns whether the current request's keys should be passed to {@link #sample}. */
   public boolean isSampleWanted() {
     KeySamples wanted = samples;
     return wanted != null && wanted.wantsNext();
@@ -65,7 +65,7 @@ public final class RegionLoad {
     }
   }
 
-  /** Begins to sample, anew. */
+  /** Starts sampling and discards any previous samples. */
   public void startSampling() {
     samples = new KeySamples(SAMPLES_MAX);
   }
@@ -74,13 +74,13 @@ public final class RegionLoad {
     samples = null;
   }
 
-  /** The samples so far; none if nobody has asked for them. */
+  /** Returns the samples collected so far, or an empty list if sampling is off. */
   public List<KeyRange> samples() {
     KeySamples wanted = samples;
     return wanted == null ? List.of() : wanted.all();
   }
 
-  /** What was counted since the last call. */
+  /** Returns the counts since the previous call and resets them. */
   public LoadCounts take() {
     LoadCounts taken = new LoadCounts();
     AtomicLongArray counted = slots;

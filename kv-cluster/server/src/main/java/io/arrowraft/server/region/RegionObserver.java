@@ -3,29 +3,31 @@ package io.arrowraft.server.region;
 import java.util.List;
 
 /**
- * Is told what every region of a store applied and what became of it. Calls for one region never
- * overlap and come in log order; calls for different regions may come from different threads. It
- * must not block: it runs where entries are applied.
+ * Receives the applied entries and lifecycle events of every region on a store. Calls for one
+ * region are sequential and in log order; calls for different regions may come from different
+ * threads. Implementations run on the apply loops and must not block.
  */
 @FunctionalInterface
 public interface RegionObserver {
   void onEvent(RegionEvent event);
 
   /**
-   * All that one write to the engine brought about, for who must not see half of what an entry did.
+   * Receives all events of one engine write together, for observers that must not see a partially
+   * applied entry.
    *
-   * @param events at least one; of one region, but for the creation of those that it split off
+   * @param events one or more events of a single region, plus the creation events of any regions
+   *     split from it
    */
   default void onEvents(List<RegionEvent> events) {
     events.forEach(this::onEvent);
   }
 
   /**
-   * The last entry of a region's log that this observer no longer reads from there; what comes
-   * after it stays in the log. An answer may be relied on once everything that was written to the
-   * data engine before it is durable. Any thread.
+   * Returns the index of the last log entry that this observer no longer needs. Later entries are
+   * retained in the log. The result may be acted on only once all earlier writes to the data engine
+   * are durable. May be called from any thread.
    *
-   * @param appliedIndex the last entry applied
+   * @param appliedIndex the region's applied index
    */
   default long releasedLog(long regionId, long appliedIndex) {
     return Long.MAX_VALUE;

@@ -5,8 +5,8 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Registry of the observers that a store tells what it applies. Observers are called in the order
- * in which they registered; one that registers late first learns of each region by its next event.
+ * Registry of a store's region observers. Observers are called in registration order. An observer
+ * that registers late receives only subsequent events.
  */
 public final class RegionObservers {
   private final List<RegionObserver> observers = new CopyOnWriteArrayList<>();
@@ -16,12 +16,15 @@ public final class RegionObservers {
     observers.add(Objects.requireNonNull(observer, "observer"));
   }
 
-  /** Whether anybody listens; spares decoding for nobody. */
+  /** Returns whether there are no observers, in which case callers can skip decoding. */
   public boolean isEmpty() {
     return observers.isEmpty();
   }
 
-  /** The last entry of a region's log that no observer needs there any more. Any thread. */
+  /**
+   * Returns the index of the last log entry of a region that no observer needs. May be called from
+   * any thread.
+   */
   public long releasedLog(long regionId, long appliedIndex) {
     long released = Long.MAX_VALUE;
     for (RegionObserver observer : observers) {
@@ -30,14 +33,14 @@ public final class RegionObservers {
     return released;
   }
 
-  /** Tells everybody; called where the event happens. */
+  /** Delivers an event to all observers on the calling thread. */
   public void publish(RegionEvent event) {
     for (RegionObserver observer : observers) {
       observer.onEvent(event);
     }
   }
 
-  /** The same for {@link RegionObserver#onEvents events that belong together}. */
+  /** Delivers {@link RegionObserver#onEvents a group of related events} to all observers. */
   public void publish(List<RegionEvent> events) {
     for (RegionObserver observer : observers) {
       observer.onEvents(events);

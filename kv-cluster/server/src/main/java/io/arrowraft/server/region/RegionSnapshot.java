@@ -6,16 +6,16 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 
 /**
- * A frozen view of a store's engine together with the region it was taken for.
+ * A snapshot of a store's engine, together with the region for which it was taken.
  *
- * @param region range and epoch as of this view
- * @param term the leader's term the view was confirmed in; a write computed from it names this
- *     term. For a replica read, the term the replica was in
- * @param applied reads the region's last log entry in this view
- * @param data the view, of the whole store
- * @param load told of what is read
- * @param safePoint versions below it may be missing
- * @param answer told of what is put together from the view, before it is
+ * @param region the region's range and epoch as of this snapshot
+ * @param term the leader term in which the snapshot was confirmed, which a write computed from it
+ *     must specify; for a replica read, the replica's term
+ * @param applied supplies the region's applied index in this snapshot
+ * @param data the engine snapshot, which covers the whole store
+ * @param load receives read statistics
+ * @param safePoint the GC safe point; versions below it may be missing
+ * @param answer reserves memory for the response before it is built
  */
 public record RegionSnapshot(
     Region region,
@@ -34,7 +34,7 @@ public record RegionSnapshot(
     Objects.requireNonNull(answer, "answer");
   }
 
-  /** A view of which nobody counts how much an answer takes. */
+  /** Creates a snapshot that does not track response memory. */
   public RegionSnapshot(
       Region region,
       long term,
@@ -45,17 +45,17 @@ public record RegionSnapshot(
     this(region, term, applied, data, load, safePoint, Gathering.UNCOUNTED);
   }
 
-  /** A view whose reads nobody counts. */
+  /** Creates a snapshot whose reads are not counted in the region's load. */
   public RegionSnapshot(Region region, long term, long appliedIndex, EngineSnapshot data) {
     this(region, term, () -> appliedIndex, data, new RegionLoad(), 0);
   }
 
-  /** The same view, for an answer that is counted. */
+  /** Returns a copy that reserves response memory in {@code counted}. */
   public RegionSnapshot answering(Gathering counted) {
     return new RegionSnapshot(region, term, applied, data, load, safePoint, counted);
   }
 
-  /** The region's last log entry in this view, which must be open. */
+  /** Returns the region's applied index in this snapshot. The snapshot must be open. */
   public long appliedIndex() {
     return applied.getAsLong();
   }
@@ -83,7 +83,7 @@ public record RegionSnapshot(
     }
   }
 
-  /** Releases the view; idempotent. */
+  /** Releases the snapshot. Idempotent. */
   @Override
   public void close() {
     data.close();

@@ -9,53 +9,54 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The regions of one store. Safe for use by any thread; every stage completes by the deadline of
- * its request, on any thread.
+ * Provides access to the regions of a store. Thread-safe. Every returned stage completes by its
+ * request's deadline, on any thread.
  *
- * <p>Checks common to all requests, in this order: the store id of {@link RegionContext#peer()},
- * the region, whether it is {@link #outdated}, the peer id, leadership (unless a replica read), the
- * term if one is given, the epoch. Key ranges are the caller's to check, against {@link
- * RegionSnapshot#region()}.
+ * <p>All requests are checked in this order: the store id of {@link RegionContext#peer()}, the
+ * presence of the region, whether the request is {@link #outdated}, the peer id, leadership (except
+ * for replica reads), the term if specified, and the epoch. The caller must check key ranges
+ * against {@link RegionSnapshot#region()}.
  */
 public interface RegionStore {
-  /** This store's id in the cluster. */
+  /** Returns this store's id in the cluster. */
   long storeId();
 
   /**
-   * The refusal of a request for a region that is led here and has had another range since the
-   * caller looked. It takes no turn of any thread: after a split it is what every caller is told.
-   * Empty if there is nothing to say, or only the region's own thread can tell.
+   * Returns an epoch error if this store leads the region and its range has changed since the
+   * request's epoch. The check runs on the calling thread, because every client hits it after a
+   * split. Returns empty if the request is current or only the region's event loop can decide.
    */
   Optional<RegionErrorException> outdated(RegionContext request);
 
   /**
-   * A view of the engine that holds every write of the region acknowledged before this call: by the
-   * leader's lease, else by a read index. It covers the whole store; the caller keeps to the
-   * region's range, whose bounds come from the same instant. The caller closes it.
+   * Returns a snapshot that contains every write to the region acknowledged before this call. The
+   * leader's lease guarantees this if it is valid; otherwise a read index does. The snapshot covers
+   * the whole store, so the caller must stay within the region's range, which is taken from the
+   * same snapshot. The caller must close it.
    *
-   * @return fails with {@link RegionErrorException}
+   * @return the snapshot; fails with {@link RegionErrorException}
    */
   CompletionStage<RegionSnapshot> snapshot(RegionContext request);
 
   /**
-   * As {@link #snapshot}, for a reader of data that the leader must be asked about. If this replica
-   * does not lead, the leader's {@link ReadGuard} hears the question before the read index is
-   * confirmed; a leader's own reader has looked already.
+   * Like {@link #snapshot}, for a read that the leader must check. If this replica is not the
+   * leader, {@code question} is passed to the leader's {@link ReadGuard} before the read index is
+   * confirmed. On the leader, the caller has already performed that check.
    *
-   * @param question for the guard
-   * @return fails with {@link ReadBlockedException} if the guard stands in the way
+   * @param question description of the read for the guard
+   * @return the snapshot; fails with {@link ReadBlockedException} if the guard blocks the read
    */
   CompletionStage<RegionSnapshot> snapshot(RegionContext request, byte[] question);
 
   /**
-   * The replica here cannot be read: stored bytes are not what was written. It is marked, stops
-   * serving and voting, and is replaced (correctness rule 55).
+   * Reports that the local replica's stored data is corrupt. The replica is marked, stops serving
+   * and voting, and is replaced (correctness rule 55).
    */
   void damaged(long regionId, String reason);
 
   /**
-   * What to answer a read of a region with that failed: of one that met damage the replica is given
-   * up, and the caller finds another that has what this one cannot read.
+   * Converts a read failure to the error for the client. On corruption, it marks the replica as
+   * corrupt and returns a region error, so that the client retries on another replica.
    */
   default Throwable readFailure(long regionId, Throwable failure) {
     if (failure instanceof EngineException engine
@@ -67,91 +68,91 @@ public interface RegionStore {
   }
 
   /**
-   * Replicates {@code mutations} and completes once they are applied on this store, visible to
+   * Replicates {@code mutations}. Completes when they are applied on this store and visible to
    * later snapshots.
    *
-   * @param term the term of the snapshot the mutations were computed from; the write is refused
-   *     with {@code StaleCommand} if the leadership has moved since, even if it has come back; 0
-   *     for mutations that depend on no data
-   * @param mutations keys as stored; all inside the region
-   * @return fails with {@link RegionErrorException} if the write is known never to apply, and with
-   *     {@link UndeterminedResultException} if it may
+   * @param term term of the snapshot from which the mutations were computed, or 0 if they depend on
+   *     no data. The write is rejected with {@code StaleCommand} if leadership has changed since,
+   *     even if this replica is the leader again
+   * @param mutations mutations of stored keys, all within the region
+   * @return a stage that fails with {@link RegionErrorException} if the write will never be
+   *     applied, or with {@link UndeterminedResultException} if the outcome is unknown
    */
   CompletionStage<Void> write(
       RegionContext request, long term, List<WriteBatch.Operation> mutations);
 
   /**
-   * Replicates the removal of versions, and completes once it is applied on this store.
+   * Replicates the removal of old versions. Completes when it is applied on this store.
    *
-   * @param term as of {@link #write}, and not 0
-   * @return fails as {@link #write} does
+   * @param term as for {@link #write}, but must not be 0
+   * @return a stage that fails in the same ways as {@link #write}
    */
   CompletionStage<Void> collect(RegionContext request, long term, CollectStep step);
 
   /**
-   * Nobody reads below {@code safePoint} any more, as the placement driver says. It is kept over
+   * Raises the GC safe point to a value from the placement driver. The value persists across
    * restarts.
    */
   void raiseSafePoint(long safePoint);
 
-  /** What garbage collection has passed here; 0 if nothing. */
+  /** Returns this store's GC safe point, or 0 if none is set. */
   long safePoint();
 
   /**
-   * Has every replica of a region take in files that are staged on its store, and completes once
-   * they are applied on this one. Both parts of the request's epoch must be the region's.
+   * Ingests staged files on every replica of a region. Completes when they are ingested on this
+   * store. Both parts of the request's epoch must match the region's.
    *
-   * @param files as they were recorded when they were staged; none to be told only what is wrong
-   *     with the request, if anything is. A majority of the replicas must have them, or the region
-   *     may be lost
-   * @return fails as {@link #write} does
+   * @param files the records of the staged files, or an empty list to only validate the request. A
+   *     majority of the replicas must have the files, or the region may be lost
+   * @return a stage that fails in the same ways as {@link #write}
    */
   CompletionStage<Void> ingest(RegionContext request, List<StagedFile> files);
 
   /**
-   * The index that a reader of this region must have applied to see every write acknowledged before
-   * this call.
+   * Returns the index that a replica must have applied to see every write acknowledged before this
+   * call.
    *
-   * @return fails with {@link RegionErrorException}
+   * @return the read index; fails with {@link RegionErrorException}
    */
   CompletionStage<Long> readIndex(RegionContext request);
 
   /**
    * Splits a region.
    *
-   * @param splitKeys where the new regions begin, as region keys (memcomparable-encoded for
-   *     transactional data, plain for raw); keys outside the region and its start key are ignored
+   * @param splitKeys start keys of the new regions, as region keys (memcomparable-encoded for
+   *     transactional data, unencoded for raw data). Keys outside the region or equal to its start
+   *     key are ignored
    * @return the regions that now cover the range, in key order, once the split is applied on this
-   *     store; fails with {@link RegionErrorException}, or with {@link UndeterminedResultException}
+   *     store; fails with {@link RegionErrorException} or {@link UndeterminedResultException}
    */
   CompletionStage<List<Region>> split(RegionContext request, List<byte[]> splitKeys);
 
   /**
-   * Hashes a region's data at its applied index, to compare replicas.
+   * Hashes a region's data at its applied index, so that replicas can be compared.
    *
-   * @return fails with {@link RegionErrorException} if the region is not here
+   * @return the hash; fails with {@link RegionErrorException} if the region is not on this store
    */
   CompletionStage<RegionHash> regionHash(long regionId);
 
   /**
-   * What is known now of a region with a replica here; empty if there is none that is initialised.
+   * Returns the current view of a region, or empty if this store has no initialized replica of it.
    */
   Optional<RegionView> region(long regionId);
 
-  /** All initialised regions with a replica here, in key order. */
+  /** Returns all regions with an initialized replica on this store, in key order. */
   List<RegionView> regions();
 
   /**
-   * All regions with data here, as recorded: whether their replicas run already or not. Those that
-   * are given up are left out.
+   * Returns all regions recorded as having data on this store, whether or not their replicas are
+   * running. Corrupt replicas are excluded.
    */
   CompletionStage<List<Region>> held();
 
   /**
-   * Where to count what a request asks of a region; nobody looks at it if the region is not here.
+   * Returns a region's load counters. If the region is not on this store, the counts are discarded.
    */
   RegionLoad load(long regionId);
 
-  /** Where to register for what is applied. */
+  /** Returns the registry for observers of applied entries. */
   RegionObservers observers();
 }

@@ -6,15 +6,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * View that a store has of one of its regions.
+ * A store's view of one of its regions.
  *
- * @param peer the replica here
- * @param leader the leader's replica, if known
- * @param term the Raft term of the replica here
- * @param appliedIndex the last entry applied here
- * @param approximateBytes size of the region's data, an estimate
- * @param approximateKeys number of keys, an estimate
- * @param garbage versions that may be garbage; at least those that are
+ * @param peer the local replica
+ * @param leader the leader replica, if known
+ * @param term Raft term of the local replica
+ * @param appliedIndex applied index of the local replica
+ * @param approximateBytes estimated size of the region's data
+ * @param approximateKeys estimated number of keys
+ * @param garbage upper bound on the number of garbage versions
  */
 public record RegionView(
     Region region,
@@ -31,7 +31,7 @@ public record RegionView(
     Objects.requireNonNull(leader, "leader");
   }
 
-  /** What is known where nobody counts garbage. */
+  /** Creates a view with a garbage count of 0. */
   public RegionView(
       Region region,
       Peer peer,
@@ -43,7 +43,7 @@ public record RegionView(
     this(region, peer, leader, term, appliedIndex, approximateBytes, approximateKeys, 0);
   }
 
-  /** Whether the replica here believes that it leads. */
+  /** Returns whether the local replica is the leader, according to its local state. */
   public boolean isLeader() {
     return leader.isPresent() && leader.get().getId() == peer.getId();
   }

@@ -5,26 +5,26 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Times at which a request passed its stages, for the log of slow ones. Marked by whoever has the
- * request at that moment, on any thread; of several marks of one stage the last counts.
+ * Records when a request reached each processing stage, for the slow request log. Any thread that
+ * handles the request may mark a stage. If a stage is marked more than once, the last mark wins.
  */
 public final class RequestTimes {
   private static final int STAGES = Stage.values().length;
 
-  /** Of a request that nobody watches. */
+  /** A no-op instance for requests that are not timed. */
   public static final RequestTimes UNWATCHED = new RequestTimes(null, List.of());
 
-  /** Stages in their order. */
+  /** Processing stages, in order. */
   public enum Stage {
-    /** It arrived. */
+    /** The request arrived. */
     ARRIVED,
-    /** It has what it waited for: latches, a worker, a snapshot. */
+    /** The request acquired its latches, worker and snapshot. */
     BEGUN,
-    /** Its entry was proposed. */
+    /** The request's entry was proposed. */
     PROPOSED,
-    /** A majority has the entry. */
+    /** The entry was committed by a majority. */
     COMMITTED,
-    /** The entry is applied here. */
+    /** The entry was applied on this store. */
     APPLIED
   }
 
@@ -37,14 +37,14 @@ public final class RequestTimes {
     this.others = others;
   }
 
-  /** Of a request that arrives now. */
+  /** Starts timing a request that has just arrived. */
   public static RequestTimes begin(TimeSource time) {
     RequestTimes times = new RequestTimes(time, List.of());
     times.mark(Stage.ARRIVED);
     return times;
   }
 
-  /** Of requests that go on together: a mark is one of each of them. */
+  /** Combines requests that are processed together, so that a mark applies to all of them. */
   public static RequestTimes together(List<RequestTimes> all) {
     return all.size() == 1 ? all.get(0) : new RequestTimes(null, List.copyOf(all));
   }
@@ -52,17 +52,17 @@ public final class RequestTimes {
   public void mark(Stage stage) {
     others.forEach(each -> each.mark(stage));
     if (time != null) {
-      // Zero says that the stage was not passed.
+      // Zero is reserved for stages that were not reached.
       marks.set(stage.ordinal(), Math.max(1, time.nanos()));
     }
   }
 
-  /** Nanoseconds since the arrival. */
+  /** Returns the nanoseconds since the request arrived. */
   public long total() {
     return time == null ? 0 : time.nanos() - marks.get(Stage.ARRIVED.ordinal());
   }
 
-  /** Nanoseconds from one stage to another; -1 unless both were passed. */
+  /** Returns the nanoseconds between two stages, or -1 if either was not reached. */
   public long between(Stage from, Stage to) {
     long begin = marks.get(from.ordinal());
     long end = marks.get(to.ordinal());

@@ -1,6 +1,9 @@
 package io.arrowraft.server.region;
 
-/** Versions that the caller would need may be gone: garbage collection has passed its timestamp. */
+/**
+ * Thrown when the GC safe point has passed a request's timestamp, so the versions that it needs may
+ * have been removed.
+ */
 public final class SafePointPassedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -8,7 +11,9 @@ public final class SafePointPassedException extends RuntimeException {
   private final long safePoint;
 
   /**
-   * @param use what the timestamp is to the caller
+   * Creates the exception.
+   *
+   * @param use phrase that introduces the timestamp in the message, such as "the read at"
    */
   public SafePointPassedException(String use, long timestamp, long safePoint) {
     super(

@@ -1,8 +1,8 @@
 package io.arrowraft.server.region;
 
 /**
- * A write or split was proposed, and it is not known whether it will apply: the deadline passed, or
- * the replica went away meanwhile.
+ * Thrown when a write or split was proposed but its outcome is unknown, because the deadline
+ * expired or the replica was closed.
  */
 public final class UndeterminedResultException extends FrequentFailure {
   private static final long serialVersionUID = 1L;

@@ -8,7 +8,9 @@ public final class UnreadableEntryException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * @param cause the failure of the decoder, or null
+   * Creates the exception.
+   *
+   * @param cause the decoder's failure, or null
    */
   public UnreadableEntryException(long index, String problem, Throwable cause) {
     super(

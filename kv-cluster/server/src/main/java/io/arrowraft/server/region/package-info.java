@@ -1,22 +1,21 @@
 /**
- * Regions as the rest of the store sees them: consistent snapshots to read from, replicated writes,
- * splits, and the stream of what was applied.
+ * The region abstraction used by the rest of the store: consistent snapshots for reads, replicated
+ * writes, splits, and a stream of applied entries.
  *
- * <p>{@link io.arrowraft.server.region.RegionStore} is the seam: services, transactions and the
- * coprocessor live above it and know nothing of Raft.
+ * <p>{@link io.arrowraft.server.region.RegionStore} is the boundary. Services, transactions and the
+ * coprocessor are built on it and do not depend on Raft.
  *
  * <ol>
- *   <li>A snapshot handed out holds every write acknowledged before the request arrived, and is no
- *       newer than the leadership term it names.
- *   <li>A write is proposed in the term it was evaluated in, or not at all (correctness rule 51).
- *   <li>A failure with {@link io.arrowraft.server.region.RegionErrorException} means that the
- *       request has had and will have no effect; every other failure of a write leaves its outcome
- *       open.
- *   <li>Observers see what a region applied in log order, and lifecycle events between the entries
- *       where they happened.
+ *   <li>A snapshot contains every write acknowledged before the request arrived, and no write from
+ *       a term later than the one it reports.
+ *   <li>A write is proposed only in the term in which it was evaluated (correctness rule 51).
+ *   <li>A {@link io.arrowraft.server.region.RegionErrorException} guarantees that the request had
+ *       no effect and never will. After any other failure, the outcome of a write is unknown.
+ *   <li>Observers receive a region's applied entries in log order, interleaved with lifecycle
+ *       events at the positions where they occurred.
  * </ol>
  *
  * <p>Threading: {@link io.arrowraft.server.region.RegionStore} may be called from any thread and
- * completes its stages on any thread; dependants must not block.
+ * completes its stages on any thread. Dependent actions must not block.
  */
 package io.arrowraft.server.region;

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of a replica as far as its log is applied, and the batch that is being made: what each
- * kind of command works on. Owned by the replica's apply loop.
+ * The state that commands operate on when they are applied: the replica's state as of its applied
+ * index, and the write batch being built. Confined to the replica's apply loop.
  */
 public final class ApplyContext {
   private final Engine engine;
@@ -34,7 +34,7 @@ public final class ApplyContext {
   private long appliedTerm;
   private Counts counts;
 
-  /** The merge that the region is prepared for; null if none is. */
+  /** The merge that the region has prepared, or null. */
   private MergeState merging;
 
   private List<MergedRegion> merged;
@@ -52,7 +52,7 @@ public final class ApplyContext {
     reset(region, applied);
   }
 
-  /** Starts over from a state that a snapshot has installed. */
+  /** Resets the context to the state installed by a snapshot. */
   public void reset(Region newRegion, ApplyState applied) {
     region = newRegion;
     appliedIndex = applied.getAppliedIndex();
@@ -74,7 +74,7 @@ public final class ApplyContext {
     region = changed;
   }
 
-  /** Whether range and peers are those that a command was made for. */
+  /** Returns whether both parts of {@code epoch} match the region's current epoch. */
   public boolean hasEpoch(RegionEpoch epoch) {
     return epoch.equals(region.getRegionEpoch());
   }
@@ -95,7 +95,7 @@ public final class ApplyContext {
     counts = changed;
   }
 
-  /** The merge that the region is prepared for. */
+  /** Returns the merge that the region has prepared, if any. */
   public Optional<MergeState> merging() {
     return Optional.ofNullable(merging);
   }
@@ -108,7 +108,7 @@ public final class ApplyContext {
     merging = prepared.orElse(null);
   }
 
-  /** The latest regions that have become part of this one. */
+  /** Returns the regions most recently merged into this one. */
   public List<MergedRegion> merged() {
     return merged;
   }
@@ -117,7 +117,7 @@ public final class ApplyContext {
     merged = changed;
   }
 
-  /** The record of the region as of now. */
+  /** Returns the region's current state record. */
   public RegionState state() {
     RegionState.Builder state =
         RegionState.newBuilder()
@@ -130,7 +130,10 @@ public final class ApplyContext {
         : state.setPhase(RegionPhase.MERGING).setMerge(merging).build();
   }
 
-  /** What is written with the applied index; another one after each {@link #flush}. */
+  /**
+   * Returns the batch that will be written with the applied index. Each {@link #flush} starts a new
+   * batch.
+   */
   public WriteBatch batch() {
     return batch;
   }
@@ -140,8 +143,8 @@ public final class ApplyContext {
   }
 
   /**
-   * Goes on to the next entry, which is then to be refused, finished or said to have changed
-   * regions.
+   * Advances the applied index to the next entry. The caller must then record its outcome with
+   * {@link #refuse}, {@link #finish} or {@link #changed}.
    */
   public void advanceTo(Entry entry) {
     Invariant.check(
@@ -157,7 +160,7 @@ public final class ApplyContext {
     appliedTerm = entry.term();
   }
 
-  /** The entry changes nothing but the applied index. */
+  /** Records that the entry was rejected and changes only the applied index. */
   public void refuse(Entry entry) {
     outcomes.add(
         EntryOutcome.refused(
@@ -167,13 +170,13 @@ public final class ApplyContext {
     events.add(applied(entry, List.of()));
   }
 
-  /** The entry has changed data alone, if anything. */
+  /** Records that the entry was applied and changed at most the region's data. */
   public void finish(Entry entry, List<WriteBatch.Operation> operations) {
     outcomes.add(EntryOutcome.done(entry.index(), entry.term()));
     events.add(applied(entry, operations));
   }
 
-  /** The entry has made or changed these regions, in key order. */
+  /** Records that the entry created or changed the given regions, which are in key order. */
   public void changed(Entry entry, List<Region> parts) {
     outcomes.add(new EntryOutcome(entry.index(), entry.term(), Optional.empty(), parts));
     events.add(applied(entry, List.of()));
@@ -183,19 +186,22 @@ public final class ApplyContext {
     return new RegionEvent.Applied(region.getId(), entry.term(), entry.index(), operations);
   }
 
-  /** Has observers told of an event once the batch is visible. */
+  /** Queues an event to be published to observers once the batch is visible. */
   public void announce(RegionEvent event) {
     events.add(event);
   }
 
-  /** What has become of each entry since the last call. */
+  /** Returns the outcomes of the entries applied since the previous call. */
   public List<EntryOutcome> takeOutcomes() {
     List<EntryOutcome> taken = outcomes;
     outcomes = new ArrayList<>();
     return taken;
   }
 
-  /** Writes the batch with the applied index, if there was an entry, and tells observers. */
+  /**
+   * Writes the batch with the applied index and notifies observers. Does nothing if no entry was
+   * applied.
+   */
   public void flush(boolean sync) {
     if (events.isEmpty()) {
       return;
@@ -213,7 +219,7 @@ public final class ApplyContext {
     tell();
   }
 
-  /** Writes the batch that ends the replica: synced, and without an applied index. */
+  /** Writes and syncs the batch that destroys the replica. It does not include an applied index. */
   public void flushLast() {
     engine.write(batch, true);
     batch = new WriteBatch();

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Metrics of applying: how long committed entries wait for the apply workers, and how long these
- * take.
+ * Apply metrics: how long committed entries wait for an apply loop, and how long they take to
+ * apply.
  */
 public final class ApplyMeters {
   private final Timer waits;
@@ -32,25 +32,25 @@ public final class ApplyMeters {
         .register(meters);
   }
 
-  /** Entries have been committed and go to the apply worker. */
+  /** Records that committed entries were queued for the apply loop. */
   public void handedOver(List<CommittedEntry<Proposal>> committed) {
     pending.addAndGet(committed.size());
     mark(committed, RequestTimes.Stage.COMMITTED);
   }
 
-  /** A worker takes up what was handed over so long ago. */
+  /** Records how long queued entries waited before the apply loop started on them. */
   public void takenUp(long waitedNanos) {
     waits.record(waitedNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** The worker has applied entries, all at once. */
+  /** Records that a run of entries was applied. */
   public void applied(List<CommittedEntry<Proposal>> entries, long tookNanos) {
     batches.record(tookNanos, TimeUnit.NANOSECONDS);
     pending.addAndGet(-entries.size());
     mark(entries, RequestTimes.Stage.APPLIED);
   }
 
-  /** Entries that are committed and not applied here. */
+  /** Returns the number of entries that are committed but not yet applied on this store. */
   public long pending() {
     return pending.get();
   }

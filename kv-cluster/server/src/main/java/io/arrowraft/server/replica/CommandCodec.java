@@ -24,7 +24,7 @@ import io.arrowraft.storage.engine.WriteBatch;
 import java.util.List;
 import java.util.Optional;
 
-/** Commands as the data of log entries. */
+/** Encodes and decodes the commands stored in Raft log entries. */
 public final class CommandCodec {
   private CommandCodec() {}
 
@@ -71,7 +71,10 @@ public final class CommandCodec {
   }
 
   /**
-   * @param unhurried whether the hashes are computed at a configured rate, or as fast as can be
+   * Encodes a {@code ComputeHash} command.
+   *
+   * @param unhurried whether hashing is limited to the configured rate instead of running at full
+   *     speed
    */
   public static byte[] computeHash(RegionEpoch epoch, boolean unhurried) {
     return Versioned.encode(
@@ -98,8 +101,8 @@ public final class CommandCodec {
   }
 
   /**
-   * Whether an entry does nothing but change data, if that, and can be applied wherever it gets to:
-   * ingesting needs files beside the log.
+   * Returns whether an entry changes at most the region's data and is self-contained. An ingest
+   * entry is not, because it needs files outside the log.
    */
   public static boolean isData(Entry entry) {
     if (entry.type() != EntryType.NORMAL) {
@@ -121,11 +124,11 @@ public final class CommandCodec {
   }
 
   /**
-   * What applying an entry wrote, in a region that had a version and was prepared for a merge or
-   * not.
+   * Returns the mutations that applying an entry wrote, given the region's epoch version and merge
+   * state at that point.
    *
-   * @return empty if the entry alone does not tell: it may have changed the range, or taken in
-   *     files
+   * @return empty if the entry alone does not determine them, because it may have changed the range
+   *     or ingested files
    */
   public static Optional<List<WriteBatch.Operation>> mutationsOf(
       Entry entry, long version, boolean merging) {
@@ -139,7 +142,7 @@ public final class CommandCodec {
     } catch (UnreadableEntryException unreadable) {
       return Optional.empty();
     } catch (InvalidCommandException rejected) {
-      return Optional.of(List.of()); // The applier has rejected it.
+      return Optional.of(List.of()); // The applier rejected it.
     }
     Optional<DataCommand> data =
         switch (command.getCommandCase()) {

@@ -6,8 +6,8 @@ import io.arrowraft.raft.core.MembershipChange;
 import io.arrowraft.server.region.InvalidCommandException;
 
 /**
- * The only way into a region's Raft log: validates a command with {@link RegionCommandRules} and
- * then proposes it. Every method runs on the region's loop and throws {@link
+ * The only path into a region's Raft log: validates a command with {@link RegionCommandRules} and
+ * then proposes it. Every method runs on the region's event loop and throws {@link
  * InvalidCommandException} instead of proposing an invalid command.
  */
 public final class CommandProposals {

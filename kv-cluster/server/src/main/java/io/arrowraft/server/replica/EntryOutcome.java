@@ -8,9 +8,9 @@ import java.util.Optional;
 /**
  * Result of applying one entry.
  *
- * @param refusal why it changed nothing; empty if it took effect
- * @param parts the regions that the entry has made or changed, in key order; empty for one that
- *     changes data alone
+ * @param refusal the reason the entry was rejected; empty if it took effect
+ * @param parts the regions that the entry created or changed, in key order; empty if it changed
+ *     only data
  */
 public record EntryOutcome(
     long index, long term, Optional<RegionErrorException> refusal, List<Region> parts) {

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads that need a read index: those that arrive while the region's loop is busy share one
- * attempt. Owned by the region's loop.
+ * Batches read index requests. Reads that arrive while the region's event loop is busy share one
+ * request. Confined to the region's event loop.
  */
 final class IndexReads {
   private final Replica peer;

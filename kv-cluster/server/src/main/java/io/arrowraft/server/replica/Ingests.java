@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Sees to it that no two entries of the log name the same file. Taking a file in ends it on every
- * replica, so none could apply the second entry and all would be given up; and clients that hear no
- * answer ask again. On the region's loop.
+ * Ensures that no two log entries ingest the same file, which could otherwise happen when a client
+ * retries after a timeout. Ingesting a file deletes it on every replica, so no replica could apply
+ * the second entry and all would be marked corrupt. Confined to the region's event loop.
  */
 final class Ingests {
   private final Replica peer;
   private final EngineReader engine;
 
-  /** The files of entries proposed in {@link #term} that may not be applied yet, by index. */
+  /** Files of the entries proposed in {@link #term} that may not be applied yet, by log index. */
   private final TreeMap<Long, List<StagedFile>> underWay = new TreeMap<>();
 
   private long term;
@@ -28,7 +28,7 @@ final class Ingests {
     this.engine = engine;
   }
 
-  /** The last entry proposed here that takes in files. */
+  /** Returns the index of the last ingest entry proposed by this replica. */
   long lastIndex() {
     return lastIndex;
   }
@@ -38,7 +38,7 @@ final class Ingests {
     lastIndex = index;
   }
 
-  /** Refuses files that an entry of the log names already, or that one has taken in. */
+  /** Rejects files that are already referenced by a log entry or have already been ingested. */
   void requireUnused(List<StagedFile> files) {
     if (!peer.hasAppliedInTerm()) {
       throw RegionErrors.staleCommand(

@@ -13,18 +13,18 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Peers of a region: who they are to Raft, and how a membership change alters their list. While two
- * memberships are in force at once, the peers that gain or lose their vote say so by their role;
- * there is no other mark of a joint state.
+ * Maps a region's peers to a Raft membership and applies membership changes to the peer list. A
+ * joint configuration is represented only by the roles of the peers that are gaining or losing
+ * their vote.
  */
 public final class PeerChanges {
   private PeerChanges() {}
 
   /**
-   * The region after the change, with its conf version moved by the number of peers that change:
-   * once when a joint state is entered and again when it is left.
+   * Returns the region after a membership change. The configuration version increases by the number
+   * of changed peers, both when a joint configuration is entered and when it is left.
    *
-   * @return empty if the change was made for another state of the region and has no effect
+   * @return empty if the change was created for a different state of the region and has no effect
    */
   public static Optional<Region> after(Region region, MembershipChange change) {
     if (change.transition() == MembershipChange.Transition.LEAVE_JOINT) {
@@ -91,7 +91,7 @@ public final class PeerChanges {
     return peer.toBuilder().setRole(role).build();
   }
 
-  /** Whether two memberships are in force at once. */
+  /** Returns whether the region is in a joint configuration. */
   public static boolean isJoint(Region region) {
     return region.getPeersList().stream().anyMatch(PeerChanges::isChanging);
   }
@@ -101,7 +101,8 @@ public final class PeerChanges {
   }
 
   /**
-   * The Raft membership that the region's peers form. Its leader leaves a joint state by itself.
+   * Returns the Raft membership formed by the region's peers. The leader leaves a joint
+   * configuration automatically.
    */
   public static Membership membership(Region region) {
     boolean joint = isJoint(region);
@@ -128,7 +129,7 @@ public final class PeerChanges {
     return new Membership(voters, outgoing, learners, learnersNext, joint);
   }
 
-  /** Whether a peer counts in a majority, be it before or after a change that is under way. */
+  /** Returns whether a peer is a voter in either the old or the new configuration. */
   public static boolean isVoter(Peer peer) {
     return peer.getRole() != PeerRole.Learner;
   }
@@ -147,7 +148,9 @@ public final class PeerChanges {
     return Optional.empty();
   }
 
-  /** The region with its leader as the first of its peers, which is where clients ask first. */
+  /**
+   * Returns the region with its leader as the first peer, because clients try the first peer first.
+   */
   public static Region leaderFirst(Region region, Optional<Peer> leader) {
     if (leader.isEmpty() || region.getPeersCount() < 2) {
       return region;

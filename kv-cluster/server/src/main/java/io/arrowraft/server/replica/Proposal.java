@@ -4,12 +4,12 @@ import io.arrowraft.server.region.RequestTimes;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A command under way, and who waits for what becomes of it.
+ * An in-flight command, with the future that receives its outcome.
  *
- * @param times of the request that it came with
+ * @param times stage times of the originating request
  */
 public record Proposal(CompletableFuture<EntryOutcome> done, RequestTimes times) {
-  /** A command whose fate shows in the region alone. */
+  /** Returns a proposal whose outcome no caller waits for. */
   public static Proposal unwatched() {
     return new Proposal(new CompletableFuture<>(), RequestTimes.UNWATCHED);
   }

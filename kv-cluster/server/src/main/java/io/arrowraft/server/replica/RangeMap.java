@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /**
- * The ranges that regions of this store hold, and those that incoming snapshots have reserved. A
- * range is held until its data is gone, so what is free here is free on disk. Owned by the control
- * loop.
+ * Tracks the key ranges held by this store's regions and reserved by incoming snapshots. A range is
+ * held until its data is deleted, so a range that is free in this map is also free on disk.
+ * Confined to the control loop.
  */
 public final class RangeMap {
   private final Map<Long, Region> held = new TreeMap<>();
@@ -28,9 +28,9 @@ public final class RangeMap {
   }
 
   /**
-   * Another region, held or reserved, that overlaps with {@code incoming}.
+   * Returns another region whose held or reserved range overlaps {@code incoming}, if any.
    *
-   * @param covered regions by id that may hold a part of the range
+   * @param covered selects the ids of regions that are allowed to hold part of the range
    */
   public Optional<Region> conflict(Region incoming, LongPredicate covered) {
     for (Region region : overlapping(held, incoming)) {
@@ -41,12 +41,15 @@ public final class RangeMap {
     return overlapping(reserved, incoming).stream().findFirst();
   }
 
-  /** The other regions that hold a part of the range. */
+  /** Returns the other regions that hold part of the range of {@code incoming}. */
   public List<Region> holders(Region incoming) {
     return overlapping(held, incoming);
   }
 
-  /** The regions held that this one adjoins and that are older than {@code version}. */
+  /**
+   * Returns the held regions that are adjacent to {@code region} and have an epoch version below
+   * {@code version}.
+   */
   public List<Region> olderNeighbours(Region region, long version) {
     List<Region> found = new ArrayList<>();
     for (Region other : held.values()) {

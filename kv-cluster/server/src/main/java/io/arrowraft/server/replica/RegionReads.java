@@ -16,8 +16,8 @@ import io.arrowraft.storage.engine.EngineSnapshot;
 import java.util.Optional;
 
 /**
- * Opens engine views for reads. The region's range and epoch are read from the view itself, so that
- * a split applied a moment ago can never hand out a range that another region owns already.
+ * Opens engine snapshots for reads. The region's range and epoch are read from the snapshot itself,
+ * so that a read just after a split never covers a range that now belongs to another region.
  */
 final class RegionReads {
   private final ReplicaHost<?> host;
@@ -32,7 +32,7 @@ final class RegionReads {
     this.recent = new RecentRegionState(regionId);
   }
 
-  /** A view as of now, checked against the request's epoch. */
+  /** Opens a snapshot and checks it against the request's epoch. */
   RegionSnapshot open(RegionContext request, long term) {
     EngineSnapshot data = host.engine().snapshot();
     try {
@@ -45,7 +45,8 @@ final class RegionReads {
       }
       Region region = state.get().getRegion();
       RequestChecks.version(request, region, host.directory());
-      // Looked at after the view was taken: what removes versions raises it before.
+      // Read the safe point after taking the snapshot, because GC raises it before removing
+      // versions.
       long safePoint = host.safePoint().timestamp();
       return new RegionSnapshot(region, term, () -> appliedIn(data), data, load, safePoint);
     } catch (CorruptDataException unreadable) {

@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Reads and writes of one replica: admission, checks, proposals, and deadlines. Requests come in
- * from any thread; checks and proposals run on the region's loop.
+ * Handles the reads and writes of one replica: admission, validation, proposals and deadlines.
+ * Requests arrive from any thread; checks and proposals run on the region's event loop.
  */
 public final class RegionRequests {
   private static final byte[] NO_QUESTION = {};
@@ -55,7 +55,9 @@ public final class RegionRequests {
   }
 
   /**
-   * @param question for the leader's guard; empty: none
+   * Opens a snapshot for a read, using the lease if possible and a read index otherwise.
+   *
+   * @param question description of the read for the leader's guard; empty to skip the guard
    */
   public CompletableFuture<RegionSnapshot> snapshot(RegionContext request, byte[] question) {
     RegionSnapshot underLease;
@@ -69,7 +71,7 @@ public final class RegionRequests {
         : admit(result -> snapshotByIndex(request, question, result));
   }
 
-  /** Without a hop to the loop; null if there is no lease. */
+  /** Opens a snapshot on the calling thread if the lease is valid. Returns null otherwise. */
   private RegionSnapshot snapshotUnderLease(RegionContext request) {
     RaftGroup<Proposal> current = peer.group();
     if (current == null || request.replicaRead()) {
@@ -88,7 +90,7 @@ public final class RegionRequests {
       host.meters().onLeaseRead();
       return snapshot;
     }
-    // It ran out between the first look and the snapshot.
+    // The lease expired between the first check and the snapshot.
     snapshot.close();
     return null;
   }
@@ -127,7 +129,8 @@ public final class RegionRequests {
                 throw RegionErrors.staleCommand(
                     "files were ingested at entry " + ingests.lastIndex() + ", look again");
               }
-              // No older version comes in after this entry.
+              // Raise the safe point now, so that no older version can be ingested after this
+              // entry.
               host.safePoint().raise(step.safePoint());
               propose(request, command, term, result);
             })
@@ -135,8 +138,9 @@ public final class RegionRequests {
   }
 
   /**
-   * Versions at or below the safe point are not taken in. Both this and {@link #collect} look when
-   * they propose, so that in the log's order no version appears below what was collected.
+   * Proposes the ingestion of staged files, rejecting versions at or below the safe point. Both
+   * this method and {@link #collect} check at propose time, so that no version enters the log below
+   * a safe point that precedes it.
    */
   public CompletableFuture<Void> ingest(RegionContext request, List<StagedFile> files) {
     byte[] command = CommandCodec.ingest(request.epoch(), files);
@@ -146,7 +150,8 @@ public final class RegionRequests {
               requireEpoch(request.epoch());
               RequestChecks.files(files, peer.region(), host.directory());
               if (files.isEmpty()) {
-                // Asked while the region was not what the request says, which it is by now.
+                // The caller passed no files because the region did not match the request, but it
+                // does now.
                 throw RegionErrors.staleCommand("region " + regionId + " has moved, ask again");
               }
               ingests.requireUnused(files);
@@ -172,12 +177,12 @@ public final class RegionRequests {
     }
   }
 
-  /** An action that may refuse by throwing. */
+  /** A request step that may reject the request by throwing. */
   public interface Action<T> {
     void run(CompletableFuture<T> result);
   }
 
-  /** Runs a request on the loop, unless too many are under way. */
+  /** Runs a request on the region's event loop, or rejects it if too many are in flight. */
   public <T> CompletableFuture<T> admit(Action<T> action) {
     CompletableFuture<T> result = new CompletableFuture<>();
     if (underWay.incrementAndGet() > host.config().requestsPerRegionMax()) {
@@ -194,8 +199,9 @@ public final class RegionRequests {
   }
 
   /**
-   * Runs one step of an admitted request on the region's loop. If the step throws, {@code result}
-   * fails; an unexpected exception also restarts the replica. Any thread.
+   * Runs one step of an admitted request on the region's event loop. If the step throws, {@code
+   * result} fails; an unexpected exception also restarts the replica. May be called from any
+   * thread.
    */
   public <T> void execute(Action<T> action, CompletableFuture<T> result) {
     peer.loop().execute(() -> run(action, result));
@@ -263,7 +269,7 @@ public final class RegionRequests {
   }
 
   /**
-   * Proposes and completes {@code result} when the entry is applied.
+   * Proposes a command and completes {@code result} when its entry is applied.
    *
    * @return the entry's index
    */
@@ -303,8 +309,9 @@ public final class RegionRequests {
   }
 
   /**
-   * Answers the proposals of entries that are applied; on the apply loop too, if none was refused.
-   * Entries after a removal have no outcome here: they stay open until the group closes.
+   * Completes the proposals of applied entries. May also be called on the apply loop if no entry
+   * was rejected. Entries after this replica's removal have no outcome, so their proposals stay
+   * pending until the Raft group closes.
    */
   public void settle(List<EntryOutcome> outcomes, List<CommittedEntry<Proposal>> committed) {
     RegionErrorException refusal = null;
@@ -316,7 +323,8 @@ public final class RegionRequests {
       EntryOutcome outcome = outcomes.get(i);
       if (outcome.refusal().isPresent()) {
         if (refusal == null) {
-          // The applier knows its own region only; the caller is to find all that came of it.
+          // The applier's error lists only this region. Add its neighbors so that the client finds
+          // all regions split from it.
           refusal =
               RegionErrors.epochNotMatch(regionId, host.directory().withNeighbours(peer.region()));
         }
@@ -338,20 +346,26 @@ public final class RegionRequests {
     }
   }
 
-  /** A region that is about to become part of another serves nobody (correctness rule 22). */
+  /** Rejects the request if the region is being merged into another (correctness rule 22). */
   public void requireNotMerging() {
     if (peer.isMerging()) {
       throw RegionErrors.merging(regionId);
     }
   }
 
-  /** Refuses what is meant for another replica or another range. On the region's loop. */
+  /**
+   * Rejects a request that is addressed to another replica or has a different epoch version. Must
+   * be called on the region's event loop.
+   */
   public void requireAddressed(RegionContext request) {
     RequestChecks.address(request, host.storeId(), peer.peerId());
     RequestChecks.version(request, peer.region(), host.directory());
   }
 
-  /** Refuses what was made for another range or other peers. On the region's loop. */
+  /**
+   * Rejects a request unless both parts of its epoch match. Must be called on the region's event
+   * loop.
+   */
   public void requireEpoch(RegionEpoch epoch) {
     RequestChecks.epoch(epoch, peer.region(), host.directory());
   }
@@ -366,12 +380,12 @@ public final class RegionRequests {
     return RegionErrors.staleCommand("term " + requested + " is over, now is " + current);
   }
 
-  /** Looks after requests whose deadlines pass. On the region's loop. */
+  /** Fails the requests whose deadlines have expired. Must be called on the region's event loop. */
   public void sweep() {
     waiting.sweep(host.environment().time());
   }
 
-  /** On the region's loop. */
+  /** Fails all waiting requests. Must be called on the region's event loop. */
   public void close() {
     waiting.close();
   }

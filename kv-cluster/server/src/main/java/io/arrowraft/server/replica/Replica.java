@@ -13,72 +13,84 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 
 /**
- * Port of one region's replica on this store: what splits, merges, snapshots, checks and heartbeats
- * all see of it. Each of them adds the few methods that it alone needs in an interface of its own.
- * Used on the region's loop, but for what is marked otherwise.
+ * The interface to a region's local replica that is shared by splits, merges, snapshots,
+ * consistency checks and heartbeats. Each feature extends it with the few additional methods that
+ * it needs. Methods must be called on the region's event loop unless noted otherwise.
  */
 public interface Replica {
-  // Any thread.
+  // Methods that may be called from any thread.
 
   long regionId();
 
   long peerId();
 
-  /** The region's loop; a task that fails there is this replica's affair. */
+  /** Returns the region's event loop. A task that fails on it affects only this replica. */
   EventLoop loop();
 
-  /** The same of the loop that writes its data. */
+  /** Returns the replica's apply loop. A task that fails on it affects only this replica. */
   EventLoop applyLoop();
 
-  /** As last published; empty while it has no data, and once it has stopped. */
+  /** Returns the last published view, or empty if the replica has no data or has stopped. */
   Optional<RegionView> view();
 
   RegionRequests requests();
 
   End end();
 
-  // On the region's loop.
+  // Methods that must be called on the region's event loop.
 
-  /** Runs a task now; what fails in it is this replica's affair. */
+  /** Runs a task immediately. A failure affects only this replica. */
   void guard(Runnable task);
 
-  /** Null until the first task of the replica has opened it. */
+  /** Returns the Raft group, or null until the replica's first task has opened it. */
   RaftGroup<Proposal> group();
 
-  /** Null while the replica has no data. */
+  /** Returns the region, or null if the replica has no data. */
   Region region();
 
-  /** This replica among the peers of its region. */
+  /** Returns this replica's entry in the region's peer list. */
   Peer self();
 
   long appliedIndex();
 
-  /** Whether all entries of earlier terms are applied here, if this replica leads. */
+  /**
+   * Returns whether an entry of the current term has been applied, which implies that all entries
+   * of earlier terms have been.
+   */
   boolean hasAppliedInTerm();
 
   Counts counts();
 
   Traffic traffic();
 
-  /** Whether a merge into another region is proposed or prepared, so that requests are refused. */
+  /**
+   * Returns whether a merge into another region is proposed or prepared, in which case requests are
+   * rejected.
+   */
   boolean isMerging();
 
-  /** Proposes a change of peers, as leader; one that cannot be made now is logged and dropped. */
+  /**
+   * Proposes a membership change as the leader. A change that is not currently possible is logged
+   * and dropped.
+   */
   void changePeers(List<ChangePeer> changes);
 
   /**
-   * Begins to give leadership to the best prepared of the voters that {@code wanted} lets pass.
+   * Starts a leader transfer to the most up-to-date voter that {@code wanted} accepts.
    *
-   * @return its peer id; 0 if this replica does not lead or nobody can take over
+   * @return the successor's peer id, or 0 if this replica is not the leader or no voter can take
+   *     over
    */
   long transferLeadership(LongPredicate wanted);
 
-  /** The region; nothing but its id while the replica has no data. */
+  /** Returns the region, or a region with only its id set if the replica has no data. */
   default Region lastKnown() {
     return region() != null ? region() : Region.newBuilder().setId(regionId()).build();
   }
 
-  /** A peer of the region; empty if there is none with this id, or no region yet. */
+  /**
+   * Returns the peer with the given id, or empty if there is none or the replica has no region yet.
+   */
   default Optional<Peer> peerById(long id) {
     return region() == null ? Optional.empty() : PeerChanges.byId(region(), id);
   }
@@ -95,41 +107,50 @@ public interface Replica {
     return end().isDamaged();
   }
 
-  /** Whether the replica has data and its Raft group, and has not stopped. */
+  /** Returns whether the replica has data and a Raft group, and has not stopped. */
   default boolean isServing() {
     return !isClosed() && !isDamaged() && group() != null && region() != null;
   }
 
   /**
-   * The ways in which a replica is ended. On the region's loop, but for what is marked otherwise.
+   * Stops or destroys a replica. Methods must be called on the region's event loop unless noted
+   * otherwise.
    */
   interface End {
     boolean isClosed();
 
     boolean isDamaged();
 
-    /** Whether its end has begun, so that it will be removed from the store. */
+    /** Returns whether the replica is being removed from the store. */
     boolean isLeaving();
 
-    /** Stops; data and log stay. */
+    /** Stops the replica and keeps its data and log. */
     void close();
 
-    /** Completes on the loop when it is closed and its log is at rest. */
+    /**
+     * Returns a future that completes on the event loop once the replica is closed and has no
+     * pending log writes.
+     */
     CompletableFuture<Void> settled();
 
-    /** Leaves the region for good: data, records and log of this replica go. */
+    /** Permanently removes the replica, deleting its data, records and log. */
     void destroy(Region last);
 
-    /** Stops, because its region has become part of another that a snapshot brings. */
+    /**
+     * Stops the replica because an incoming snapshot shows that its region was merged into another.
+     */
     void giveWay();
 
-    /** Its tombstone is durable, written by the replica that has got its range. */
+    /**
+     * Finishes destroying the replica after the replica that took over its range has durably
+     * written its tombstone.
+     */
     void onBuried();
 
-    /** Data and records are gone; the log follows. Idempotent. */
+    /** Deletes the log, after the data and records have been deleted. Idempotent. */
     void finishDestroy();
 
-    /** Has the replica marked as damaged, and stopped. Any thread. */
+    /** Marks the replica as corrupt and stops it. May be called from any thread. */
     void reportDamage(String reason);
   }
 }

@@ -11,38 +11,38 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Port of the store, as those see it who work on its replicas. Safe for use by any thread.
+ * The store services available to features that operate on replicas. Thread-safe.
  *
- * @param <R> the port by which the replicas are seen
+ * @param <R> the interface through which the replicas are accessed
  */
 public interface ReplicaHost<R extends Replica> {
   Environment environment();
 
   long storeId();
 
-  /** As of now: some of it may change while the store runs. */
+  /** Returns the current limits, some of which may change at runtime. */
   Limits config();
 
-  /** The data engine. */
+  /** Returns the data engine. */
   Engine engine();
 
   RegionObservers observers();
 
   PdClient pd();
 
-  /** For scans. */
+  /** Returns the worker pool for scans. */
   WorkerPool workers();
 
   StoreMeters meters();
 
-  /** What garbage collection has passed. */
+  /** Returns the store's GC safe point. */
   HeldSafePoint safePoint();
 
   Directory<R> directory();
 
   Damaged damaged();
 
-  /** The bounds of a region and of its log; {@code RegionConfig} explains them. */
+  /** Limits on a region and its log. See {@code RegionConfig} for details. */
   interface Limits {
     long splitBytes();
 
@@ -55,34 +55,40 @@ public interface ReplicaHost<R extends Replica> {
     long logEntriesKept();
   }
 
-  /** The replicas of the store. */
+  /** Looks up the store's replicas. */
   interface Directory<R extends Replica> {
     Optional<R> find(long regionId);
 
-    /** All replicas, by region id. */
+    /** Returns all replicas, ordered by region id. */
     List<R> all();
 
-    /** Replicas whose merge is prepared, by region id. */
+    /** Returns the replicas with a prepared merge, ordered by region id. */
     List<R> merging();
 
     /**
-     * The region and those on its left that may have been cut from it since the caller's epoch,
-     * each with its leader's peer first.
+     * Returns the region and its left neighbors, which may have been split from it since the
+     * client's epoch. Each lists its leader as the first peer.
      */
     List<Region> withNeighbours(Region region);
 
-    /** Forgets a replica that has stopped, unless another has its place. On the control loop. */
+    /**
+     * Removes a stopped replica, unless another has already replaced it. Must be called on the
+     * control loop.
+     */
     void remove(Replica peer);
   }
 
-  /** The replicas that must not be used. */
+  /** Tracks corrupt replicas, which must not be used. */
   interface Damaged {
     boolean contains(long regionId);
 
-    /** Marks a replica and stops it, if it is the one that is here. */
+    /**
+     * Marks a region's local replica as corrupt and stops it, provided that it has the given peer
+     * id.
+     */
     void report(long regionId, long peerId, String reason);
 
-    /** Marks and stops the replica of a region that is here, if there is one. */
+    /** Marks a region's local replica as corrupt and stops it, if there is one. */
     void reportHere(long regionId, String reason);
   }
 }

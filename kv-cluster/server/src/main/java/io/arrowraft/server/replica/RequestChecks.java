@@ -13,11 +13,11 @@ import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.state.KeyRanges;
 import java.util.List;
 
-/** Refusals of requests, in the protocol's words. */
+/** Request checks that throw the protocol's region errors on failure. */
 final class RequestChecks {
   private RequestChecks() {}
 
-  /** Whether the request is for the replica with {@code peerId} on {@code storeId}. */
+  /** Checks that the request is addressed to peer {@code peerId} on store {@code storeId}. */
   static void address(RegionContext request, long storeId, long peerId) {
     long requestedStore = request.peer().getStoreId();
     if (requestedStore != 0 && requestedStore != storeId) {
@@ -29,21 +29,27 @@ final class RequestChecks {
     }
   }
 
-  /** Whether the caller means the range that the region has; its peers do not matter to data. */
+  /**
+   * Checks the epoch version. The configuration version is ignored, because membership does not
+   * affect data.
+   */
   static void version(RegionContext request, Region region, ReplicaHost.Directory<?> directory) {
     if (request.epoch().getVersion() != region.getRegionEpoch().getVersion()) {
       throw RegionErrors.epochNotMatch(region.getId(), directory.withNeighbours(region));
     }
   }
 
-  /** Whether the caller knows range and peers. */
+  /** Checks both parts of the epoch. */
   static void epoch(RegionEpoch epoch, Region region, ReplicaHost.Directory<?> directory) {
     if (!epoch.equals(region.getRegionEpoch())) {
       throw RegionErrors.epochNotMatch(region.getId(), directory.withNeighbours(region));
     }
   }
 
-  /** Whether files were made for the region as it is. */
+  /**
+   * Checks that the files were staged for this region at its current epoch, and are within its
+   * range.
+   */
   static void files(List<StagedFile> files, Region region, ReplicaHost.Directory<?> directory) {
     for (StagedFile file : files) {
       if (file.getRegionId() != region.getId()) {

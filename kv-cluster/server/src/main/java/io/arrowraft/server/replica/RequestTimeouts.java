@@ -7,9 +7,7 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/**
- * Requests that must end by their deadlines, whatever they wait for. Owned by the region's loop.
- */
+/** Enforces the deadlines of waiting requests. Confined to the region's event loop. */
 final class RequestTimeouts {
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
 
@@ -17,16 +15,17 @@ final class RequestTimeouts {
       Deadline deadline, CompletableFuture<?> done, Supplier<? extends RuntimeException> late) {}
 
   /**
-   * Watches over {@code done}.
+   * Starts tracking a request's future.
    *
-   * @param late what it fails with when the deadline passes or the replica closes
+   * @param late supplies the error with which {@code done} fails if the deadline expires or the
+   *     replica closes
    */
   void add(
       Deadline deadline, CompletableFuture<?> done, Supplier<? extends RuntimeException> late) {
     entries.addLast(new Entry(deadline, done, late));
   }
 
-  /** Forgets what is done and fails what is late. */
+  /** Removes completed requests and fails expired ones. */
   void sweep(TimeSource time) {
     Iterator<Entry> each = entries.iterator();
     while (each.hasNext()) {

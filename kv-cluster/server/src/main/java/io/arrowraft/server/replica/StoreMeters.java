@@ -81,7 +81,7 @@ public final class StoreMeters {
     merges.increment();
   }
 
-  /** One more merge, or one less, whose target waits for its source. */
+  /** Adjusts the number of merges whose target is waiting for its source. */
   public void onMergeWait(int change) {
     mergesWaiting.addAndGet(change);
   }
@@ -91,7 +91,7 @@ public final class StoreMeters {
     busySinceTaken.incrementAndGet();
   }
 
-  /** Refusals since the last call. */
+  /** Returns the number of requests rejected as busy since the previous call. */
   public long takeBusy() {
     return busySinceTaken.getAndSet(0);
   }

@@ -4,8 +4,8 @@ import io.arrowraft.server.region.LoadCounts;
 import io.arrowraft.server.region.RegionLoad;
 
 /**
- * Traffic of a region: what has been read from and written to it since somebody last asked. Owned
- * by the region's loop, {@link #load} excepted.
+ * Accumulates a region's read and write traffic between collections. Confined to the region's event
+ * loop, except for {@link #load}.
  */
 public final class Traffic {
   private final RegionLoad load = new RegionLoad();
@@ -15,7 +15,7 @@ public final class Traffic {
   private long keysSinceScan;
   private int hotRounds;
 
-  /** Where requests are counted; for use by any thread. */
+  /** Returns the request counters, which any thread may update. */
   public RegionLoad load() {
     return load;
   }
@@ -33,7 +33,7 @@ public final class Traffic {
     sinceRound.add(taken);
   }
 
-  /** Everything since the last report. */
+  /** Returns the traffic since the last heartbeat and resets it. */
   public LoadCounts takeReport() {
     collect();
     LoadCounts taken = sinceReport;
@@ -41,7 +41,7 @@ public final class Traffic {
     return taken;
   }
 
-  /** Everything since the last round of measuring. */
+  /** Returns the traffic since the last measurement round and resets it. */
   public LoadCounts takeRound() {
     collect();
     LoadCounts taken = sinceRound;
@@ -51,7 +51,10 @@ public final class Traffic {
     return taken;
   }
 
-  /** Another replica reports. */
+  /**
+   * Discards the traffic accumulated for the next heartbeat, because this replica is not the
+   * leader.
+   */
   public void forgetReport() {
     if (!sinceReport.isEmpty()) {
       sinceReport = new LoadCounts();
@@ -71,7 +74,7 @@ public final class Traffic {
     keysSinceScan = 0;
   }
 
-  /** Rounds in a row in which the region was busy. */
+  /** Returns the number of consecutive rounds in which the region was hot. */
   public int hotRounds() {
     return hotRounds;
   }

@@ -26,10 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/**
- * Turns every way in which a request can fail into the response that clients understand. The one
- * place where failures become protocol.
- */
+/** Converts request failures to protocol responses. All such conversions go through this class. */
 final class Answers {
 
   /** A step of a request that may throw. */
@@ -42,7 +39,9 @@ final class Answers {
   private final MaxTsLimit limit;
 
   /**
-   * @param limit of the timestamps that requests may carry
+   * Creates the converter.
+   *
+   * @param limit upper limit on the timestamps in requests
    */
   Answers(FaultHandler faults, MaxTsLimit limit) {
     this.faults = faults;
@@ -50,9 +49,9 @@ final class Answers {
   }
 
   /**
-   * The stage that {@code work} starts, with failures in the form of the method's responses.
+   * Runs {@code work} and converts any failure to a response of the method's type.
    *
-   * @param work admits the request before anything else
+   * @param work must admit the request before doing anything else
    */
   <R> CompletionStage<R> answer(ResponseForm<R> form, Step<CompletionStage<R>> work) {
     return admitted(work)
@@ -61,8 +60,8 @@ final class Answers {
   }
 
   /**
-   * What {@code step} returns, which admits a request: if that has a timestamp ahead of what is
-   * known of the placement driver's, once more after asking it.
+   * Runs a step that admits a request. If the request's timestamp is ahead of the latest known
+   * placement driver timestamp, refreshes that timestamp and retries once.
    */
   <T> CompletionStage<T> admitted(Step<T> step) {
     try {
@@ -85,7 +84,10 @@ final class Answers {
     }
   }
 
-  /** The response that says {@code failure}; throws an {@link RpcException} where none can. */
+  /**
+   * Returns the response for {@code failure}, or throws an {@link RpcException} if no response can
+   * express it.
+   */
   <R> R refuse(ResponseForm<R> form, Throwable failure) {
     if (failure instanceof RegionErrorException refused) {
       return form.regionError().apply(refused.error());
@@ -122,10 +124,10 @@ final class Answers {
       return new RpcException(RpcStatus.UNAVAILABLE, "the store is shutting down");
     }
     if (failure instanceof EngineException) {
-      // What cannot be read must not be served from.
+      // A store must not keep serving from an engine that it cannot read.
       faults.fatal("request", failure);
     } else if (failure instanceof InvariantViolation) {
-      // Evaluating a request changes no durable state, so no request may stop the store this way.
+      // Evaluating a request changes no durable state, so this failure must not stop the store.
       faults.contained("request", failure);
     } else {
       // Only this request fails. The failure is logged and counted.
@@ -135,7 +137,7 @@ final class Answers {
         RpcStatus.INTERNAL, "the store could not serve this request: " + failure, failure);
   }
 
-  /** Clients of TiKV know the text alone; nobody tries again for it. */
+  /** Builds a non-retryable abort error. TiKV clients read only its message. */
   private static KeyError safePointPassed(SafePointPassedException passed) {
     return KeyError.newBuilder()
         .setAbort(passed.getMessage())

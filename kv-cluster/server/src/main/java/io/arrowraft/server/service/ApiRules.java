@@ -8,31 +8,31 @@ import io.arrowraft.server.raw.ApiVersion;
 import java.util.List;
 
 /**
- * Rules by which requests and keys fit the API version that the cluster speaks.
+ * Validates requests and keys against the cluster's API version.
  *
  * <pre>
- *                     transactions              raw data
- * cluster speaks V1   api_version V1, V1TTL     api_version V1, V1TTL
- * cluster speaks V2   V2: keys begin with x     V2: keys begin with r
- *                     V1: with m or t, tables
+ * cluster   transactional requests               raw requests
+ * V1        api_version V1 or V1TTL              api_version V1 or V1TTL
+ * V2        V2: keys start with x                V2: keys start with r
+ *           V1: keys start with m or t (tables)
  * </pre>
  */
 record ApiRules(ApiVersion version) {
-  /** What clients send as {@code keyspace_id} where they mean none; older ones send 0. */
+  /** The {@code keyspace_id} that clients send for no keyspace. Older clients send 0. */
   private static final int NO_KEYSPACE = -1;
 
   private static final byte RAW = 'r';
   private static final byte TRANSACTIONAL = 'x';
 
-  /** Of TiDB, and of our own tables: metadata, and rows and indexes. */
+  /** Key prefixes for metadata and for rows and indexes, used by TiDB and by Arrowraft's tables. */
   private static final byte METADATA = 'm';
 
   private static final byte TABLE = 't';
 
-  /** The kind and the three bytes of a keyspace's id. */
+  /** Length of a V2 key prefix: one mode byte and a three-byte keyspace id. */
   private static final int PREFIX = 4;
 
-  /** Refuses a request of another version. */
+  /** Rejects a request whose API version or keyspace the cluster does not support. */
   void require(Context context) {
     APIVersion asked = context.getApiVersion();
     boolean known =
@@ -55,7 +55,9 @@ record ApiRules(ApiVersion version) {
     }
   }
 
-  /** Refuses a request for raw data that would not find any. */
+  /**
+   * Rejects a raw request that does not use API V2 on a V2 cluster, where it would find no data.
+   */
   void requireRaw(Context context) {
     if (version == ApiVersion.V2 && context.getApiVersion() != APIVersion.V2) {
       throw new InvalidRequestException(
@@ -64,7 +66,10 @@ record ApiRules(ApiVersion version) {
     }
   }
 
-  /** Refuses transactional writes to keys that belong to others. */
+  /**
+   * Rejects transactional writes to keys outside the prefixes allowed for the request's API
+   * version.
+   */
   void requireOwn(Context context, List<Mutation> mutations) {
     if (version == ApiVersion.V1) {
       return;
@@ -88,7 +93,7 @@ record ApiRules(ApiVersion version) {
     }
   }
 
-  /** A raw key to write, as it is stored. */
+  /** Validates a raw key for writing and returns its stored form. */
   byte[] storedKey(byte[] key) {
     if (version == ApiVersion.V2 && (key.length < PREFIX || key[0] != RAW)) {
       throw new InvalidRequestException(

@@ -17,10 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One plan over several regions of this store: executed region by region, each answered by one
- * message. The next region begins when the receiver can take its answer, so that no more than one
- * answer waits here. A region that has moved is named for the caller to find; what ends a plan in
- * one region ends the call.
+ * Executes one plan over several regions of this store, sequentially, with one response per region.
+ * The next region starts only when the receiver is ready, so at most one response is buffered. A
+ * region that has moved is returned for the client to retry. Any other error in a region ends the
+ * call.
  */
 final class BatchPlans implements RpcReceiver<BatchRequest> {
   /** Executes the plan in one region. */
@@ -41,7 +41,7 @@ final class BatchPlans implements RpcReceiver<BatchRequest> {
     this.plans = plans;
     this.responses = responses;
     this.call = call;
-    // Two, so that the end of the request direction is seen without another round.
+    // Request two messages, so that the client's half-close is delivered without another request.
     responses.request(2);
   }
 
@@ -78,7 +78,10 @@ final class BatchPlans implements RpcReceiver<BatchRequest> {
     advance();
   }
 
-  /** Begins regions as long as it is time; in a loop, since answers may be there at once. */
+  /**
+   * Starts regions for as long as possible. Loops instead of recursing, because a response may be
+   * available immediately.
+   */
   private void advance() {
     for (Request one = begin(); one != null; one = begin()) {
       CompletableFuture<Response> answer = plans.execute(one, call).toCompletableFuture();
@@ -94,7 +97,7 @@ final class BatchPlans implements RpcReceiver<BatchRequest> {
     }
   }
 
-  /** The next region's request; null if it is not its time. */
+  /** Returns the request for the next region, or null if none can start now. */
   private synchronized Request begin() {
     if (ended || busy || request == null || !responses.isReady()) {
       return null;

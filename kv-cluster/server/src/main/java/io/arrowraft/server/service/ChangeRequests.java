@@ -34,11 +34,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Answers who asks what was committed between two timestamps. To the locks of others it is a read
- * at the upper one: once it is answered, nothing more is committed up to there.
+ * Serves requests for the changes committed between two timestamps. With respect to locks, such a
+ * request is a read at the upper timestamp: once it has returned, no transaction can commit at or
+ * below that timestamp.
  */
 final class ChangeRequests {
-  /** An answer that a client takes at once, and that leaves room for others. */
+  /**
+   * Maximum page size: small enough for a client to receive in one message, and to leave memory for
+   * other requests.
+   */
   private static final long PAGE_BYTES_MAX = 4 << 20;
 
   private static final ResponseForm<ScanChangesResponse> FORM =
@@ -82,7 +86,7 @@ final class ChangeRequests {
           ReadView view =
               ReadViews.of(request.getContext(), request.getVersion())
                   .orElseThrow(() -> new InvalidRequestException("changes are served in SI"))
-                  // What is read through a lock does not say when it was committed.
+                  // A value read through a lock has no commit timestamp.
                   .withoutAccessLocks();
           memoryLocks.observeRead(view.readTs());
           Optional<LockedKey> blocking = memoryLocks.blocking(wanted.start(), wanted.end(), view);

@@ -17,7 +17,7 @@ import io.arrowraft.server.coprocessor.CoprocessorRefusal;
 import io.arrowraft.server.region.RegionContext;
 import java.util.concurrent.CompletionStage;
 
-/** Answers work that is sent to the data. */
+/** Serves coprocessor requests. */
 final class CoprocessorRequests {
   private static final ResponseForm<Response> FORM =
       new ResponseForm<>(
@@ -36,7 +36,10 @@ final class CoprocessorRequests {
     this.endpoint = endpoint;
   }
 
-  /** A response names a lock; whatever else stands in the way is told in words. */
+  /**
+   * Converts a key error to a response. Only locks have a dedicated field; other errors are
+   * returned as text.
+   */
   private static Response keyError(KeyError error) {
     return error.hasLocked()
         ? Response.newBuilder().setLocked(error.getLocked()).build()
@@ -47,13 +50,13 @@ final class CoprocessorRequests {
     return answers.answer(FORM, () -> endpoint.unary(work(request, call), gate.responseBytesMax()));
   }
 
-  /** One plan over several regions, one after the other. */
+  /** Executes one plan over several regions, sequentially. */
   RpcReceiver<BatchRequest> batch(RpcStream<BatchResponse> responses, RpcCall call) {
     return new BatchPlans(this::unary, responses, call);
   }
 
   RpcReceiver<Request> stream(RpcStream<Response> responses, RpcCall call) {
-    // Two, so that the end of the request direction is seen without another round.
+    // Request two messages, so that the client's half-close is delivered without another request.
     responses.request(2);
     return new RpcReceiver<>() {
       private volatile CoprocessorEndpoint.Stream stream;

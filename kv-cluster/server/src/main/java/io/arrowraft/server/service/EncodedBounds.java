@@ -9,10 +9,11 @@ import io.arrowraft.proto.metapb.Region;
 import java.util.List;
 
 /**
- * Regions as transactional clients understand them. They decode bounds and fail at what is no
- * encoding; so a bound that raw data has made is told as the first encoding from there on, which
- * divides their keys alike. Our own client, whose raw and transactional halves share what they
- * learn, finds the real bounds beside.
+ * Adapts region boundaries for transactional clients, which decode them and fail on an invalid
+ * encoding. A boundary created by raw data is replaced with the first valid encoded key at or after
+ * it, which partitions transactional keys identically. The actual boundaries are returned in
+ * separate fields for Arrowraft's client, whose raw and transactional APIs share region
+ * information.
  */
 final class EncodedBounds {
   private EncodedBounds() {}
@@ -37,7 +38,9 @@ final class EncodedBounds {
     return error;
   }
 
-  /** The regions that have room for a transactional key. */
+  /**
+   * Converts the regions' boundaries and omits regions that cannot contain any transactional key.
+   */
   static List<Region> of(List<Region> regions) {
     return regions.stream()
         .map(EncodedBounds::of)

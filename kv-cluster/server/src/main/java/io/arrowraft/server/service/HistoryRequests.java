@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
-/** Answers those who look into what happened to a key. */
+/** Handles the debugging requests that return the MVCC history of a key. */
 final class HistoryRequests {
   private final RequestGate gate;
   private final Answers answers;

@@ -1,6 +1,6 @@
 package io.arrowraft.server.service;
 
-/** A request that is wrong in itself; sent again it fails again. Nothing was done. */
+/** Thrown for an invalid request. The request had no effect, and a retry would fail again. */
 class InvalidRequestException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -13,12 +13,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Scans with more data before them than a response holds.
+ * Handles scans whose result exceeds the response size limit.
  *
- * <p>Clients ask for thousands of pairs to get two, take fewer for the end of the region, and
- * cannot ask for less. So the region is divided in the middle of what the scan met, and the client
- * learns of that as of any other split: it asks again, and what it asks for ends where the region
- * does. That happens once in a place, unless its data grows.
+ * <p>Clients may request thousands of pairs when they need two, treat a short result as the end of
+ * the region, and cannot lower their limit. The region is therefore split in the middle of the
+ * scanned data. The client sees an ordinary split and retries with a range that ends at the new
+ * region boundary. A range is split only once, unless its data grows.
  */
 final class LargeScans {
   private final RegionStore regions;
@@ -27,7 +27,10 @@ final class LargeScans {
     this.regions = regions;
   }
 
-  /** The answer of a scan, or a refusal that its client knows what to do with. */
+  /**
+   * Returns the scan's response. If it is too large, splits the region and fails with a region
+   * error that the client retries.
+   */
   <R> CompletionStage<R> answer(RegionContext region, CompletionStage<R> scan) {
     return scan.handle(
             (answer, failure) -> {

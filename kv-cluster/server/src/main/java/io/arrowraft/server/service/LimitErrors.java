@@ -14,8 +14,9 @@ public final class LimitErrors {
   private LimitErrors() {}
 
   /**
-   * For a unary call. TiKV clients expect {@code KeyTooLarge} and {@code RaftEntryTooLarge} in the
-   * response; every other violation is a status.
+   * Returns the error response for a unary call, or empty if the violation is reported as a gRPC
+   * status. TiKV clients expect only {@code KeyTooLarge} and {@code RaftEntryTooLarge} in the
+   * response.
    */
   public static Optional<Message> ofCall(Violation violation, Message empty) {
     FieldDescriptor regionError = empty.getDescriptorForType().findFieldByName("region_error");
@@ -37,8 +38,9 @@ public final class LimitErrors {
   }
 
   /**
-   * For a request in a batch stream. A status would fail the other requests too, and clients retry
-   * a region error, so the violation goes into the response's own error field.
+   * Returns the error response for a request in a batch stream. A gRPC status would fail the other
+   * requests too, and clients retry region errors, so the violation goes into the response's own
+   * error field.
    */
   static Optional<Message> ofBatched(Violation violation, Message empty) {
     return ofCall(violation, empty).or(() -> ResponseErrors.withError(empty, violation.message()));

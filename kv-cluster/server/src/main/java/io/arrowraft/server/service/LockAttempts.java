@@ -24,9 +24,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** One request for locks, evaluated until it has them, may not have them, or may not wait more. */
+/**
+ * Runs one pessimistic lock request, retrying until it acquires its locks, fails or times out
+ * waiting.
+ */
 final class LockAttempts {
-  /** Whom a turn is reported to when the attempt had none. */
+  /** Placeholder for an attempt that was not woken from a wait queue. */
   private static final Turn NO_TURN = new Turn(null, holder -> {});
 
   private final TxnCommands commands;
@@ -35,11 +38,12 @@ final class LockAttempts {
   private final RpcCall call;
 
   /**
-   * What is asked for.
+   * The parameters of a lock request.
    *
-   * @param patience until when to wait; empty: not at all
-   * @param detect whether the transaction has locks that others may wait for
-   * @param tag the client's, to be found in the error of a deadlock
+   * @param patience the deadline for waiting; empty for no waiting
+   * @param detect whether to run deadlock detection, because the transaction holds locks that other
+   *     transactions may wait for
+   * @param tag the client's resource group tag, included in a deadlock error
    */
   record Wish(
       RegionContext region,
@@ -49,10 +53,13 @@ final class LockAttempts {
       boolean detect,
       ByteString tag) {}
 
-  /** What came of it; a deadlock goes before the result, which then names the lock in the way. */
+  /**
+   * The outcome of the request. A deadlock takes precedence over the result, which then holds the
+   * blocking lock.
+   */
   record Outcome(TxnResult<List<Acquired>> result, Optional<Deadlock> deadlock) {}
 
-  /** The right to try first on a key. */
+  /** A woken waiter's right to try first to lock a key. */
   private record Turn(Bytes key, WaitEnd.Turn right) {}
 
   LockAttempts(TxnCommands commands, LockQueues queues, Wish wish, RpcCall call) {
@@ -76,7 +83,10 @@ final class LockAttempts {
         .thenCompose(result -> conclude(result, releases));
   }
 
-  /** Whatever becomes of it, others wait to hear that a turn has ended. */
+  /**
+   * Submits the command. Exceptions become a failed future, so that the turn always ends for the
+   * other waiters.
+   */
   private CompletionStage<TxnResult<List<Acquired>>> submit() {
     try {
       return commands.submit(wish.region(), wish.command(), wish.byteSize(), call);
@@ -85,7 +95,10 @@ final class LockAttempts {
     }
   }
 
-  /** Who holds a key after an attempt, as far as it tells. */
+  /**
+   * Returns the start timestamp of the key's lock holder after an attempt, or 0 if there is none or
+   * it is unknown.
+   */
   private long holder(Bytes key, TxnResult<List<Acquired>> result) {
     if (key == null || result == null) {
       return 0;

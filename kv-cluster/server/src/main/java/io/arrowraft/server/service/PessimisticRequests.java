@@ -35,9 +35,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Answers what pessimistic transactions ask before their prewrite. */
+/** Handles requests that acquire, release and inspect pessimistic locks. */
 final class PessimisticRequests {
-  /** How much of a request's time it may spend waiting. */
+  /** Maximum percentage of a request's remaining time that it may spend waiting for locks. */
   private static final int WAITING_PERCENT = 75;
 
   private final RequestGate gate;
@@ -132,7 +132,7 @@ final class PessimisticRequests {
     return request.getCheckExistence() ? Reading.EXISTENCE : Reading.NOTHING;
   }
 
-  /** Until when the request waits for locks; empty if it does not want to wait. */
+  /** Returns the deadline for waiting for locks, or empty if the request does not wait. */
   private Optional<Deadline> patience(PessimisticLockRequest request, RegionContext region) {
     long wanted = request.getWaitTimeout();
     if (wanted < 0) {
@@ -142,8 +142,8 @@ final class PessimisticRequests {
     if (wanted > 0 && wanted < bound.toMillis()) {
       bound = Duration.ofMillis(wanted);
     }
-    // A wait that ends with the request would leave its caller without the lock's name, and so
-    // without a way to find out that whoever holds it is dead: the rest is for the answer's way.
+    // Stop waiting early enough for the response to arrive. If the request timed out instead, the
+    // client would never receive the blocking lock and could not detect that its holder is dead.
     Duration answered =
         region.deadline().remaining(time).multipliedBy(WAITING_PERCENT).dividedBy(100);
     return Optional.of(Deadline.after(bound.compareTo(answered) < 0 ? bound : answered, time));
@@ -198,7 +198,10 @@ final class PessimisticRequests {
         error -> PessimisticLockResponse.newBuilder().addErrors(error).build());
   }
 
-  /** Releases the locks on given keys; without keys, all that the transaction has in the region. */
+  /**
+   * Releases the locks on the given keys, or all of the transaction's locks in the region if no
+   * keys are given.
+   */
   CompletionStage<PessimisticRollbackResponse> rollback(
       PessimisticRollbackRequest request, RpcCall call) {
     return answers.answer(

@@ -26,22 +26,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Reads prewrite requests. */
+/** Validates prewrite and flush requests and converts them to commands. */
 final class Prewrites {
   /**
-   * What the locks of a flush give as their transaction's size, which nobody knows. Whoever meets
-   * one then resolves all in its region, and not one key after the other.
+   * The transaction size recorded in flushed locks, since the real size is unknown. A large value
+   * makes a client that encounters such a lock resolve the whole region instead of individual keys.
    */
   private static final long PIPELINED_TXN_SIZE = Integer.MAX_VALUE;
 
   private Prewrites() {}
 
-  /** Whether the client would like a commit that the store times. */
+  /**
+   * Returns whether the request is for async or one-phase commit, where the store chooses the
+   * commit timestamp.
+   */
   static boolean wantsEarlyCommit(PrewriteRequest request) {
     return request.getUseAsyncCommit() || request.getTryOnePc();
   }
 
-  /** The command that {@code request} asks for. */
+  /** Converts a prewrite request to a command. */
   static Prewrite command(PrewriteRequest request, RequestGate gate, RpcCall call) {
     requireSound(request);
     gate.api().requireOwn(request.getContext(), request.getMutationsList());
@@ -73,7 +76,7 @@ final class Prewrites {
         request.getForUpdateTs());
   }
 
-  /** The command that {@code request} asks for. */
+  /** Converts a flush request to a command. */
   static Flush flush(FlushRequest request, RequestGate gate) {
     gate.api().requireOwn(request.getContext(), request.getMutationsList());
     if (request.getGeneration() <= 0) {
@@ -106,7 +109,7 @@ final class Prewrites {
               + " pessimistic actions; send one for each, or none");
     }
     if (wantsEarlyCommit(request) && request.getMutationsCount() > 1) {
-      // Each key is locked in memory before anything is written, which is possible only once.
+      // Each key takes an in-memory lock before anything is written, and can do so only once.
       Set<ByteString> keys = new HashSet<>();
       for (int i = 0; i < request.getMutationsCount(); i++) {
         if (!keys.add(request.getMutations(i).getKey())) {

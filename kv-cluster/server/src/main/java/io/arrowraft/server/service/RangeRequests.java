@@ -30,24 +30,26 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Answers requests to delete all of a range's transactional data.
+ * Handles requests to delete all transactional data in a key range.
  *
- * <p>TiKV destroys a range on each store for itself, past Raft. Here it goes through the logs of
- * the regions, so that replicas stay equal and no snapshot, hash or change feed misses it (rules 25
- * and 49). A store sees to every region that it has a replica of, wherever the leader is: a caller
- * that asks all stores, as it must, reaches each region even if leaders move meanwhile.
+ * <p>TiKV destroys a range locally on each store, bypassing Raft. Arrowraft replicates the deletion
+ * through each region's Raft log, so that replicas stay identical and snapshots, consistency hashes
+ * and change feeds all see it (rules 25 and 49). A store handles every region of which it has a
+ * replica, forwarding to the leader if necessary. A caller must send the request to all stores, and
+ * thus reaches every region even if leaders move.
  *
- * <p>Who destroys a range has made sure that garbage collection has passed all who could still read
- * it. A replica that has not heard of that would answer such a reader with nothing. So the command
- * carries the placement driver's safe point, which is asked for here, and whoever applies it raises
- * its own first, as when single versions are removed.
+ * <p>The caller must ensure that the GC safe point has passed every reader of the range. A replica
+ * with an outdated safe point would return empty results to such a reader. This class therefore
+ * fetches the safe point from the placement driver and includes it in the command. Each replica
+ * raises its own safe point before applying the deletion, as it does for garbage collection of
+ * single versions.
  */
 final class RangeRequests {
   private static final int ATTEMPTS_MAX = 8;
   private static final Duration PAUSE = Duration.ofMillis(250);
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
-  /** Asks another store to destroy a range in one region that it leads. */
+  /** Forwards a destroy-range request for one region to the store that leads it. */
   @FunctionalInterface
   interface Elsewhere {
     CompletionStage<UnsafeDestroyRangeResponse> destroy(
@@ -62,7 +64,9 @@ final class RangeRequests {
   private final Elsewhere elsewhere;
 
   /**
-   * @param safePoint asks the placement driver for it
+   * Creates the handler.
+   *
+   * @param safePoint fetches the GC safe point from the placement driver
    */
   RangeRequests(
       RequestGate gate,
@@ -91,7 +95,7 @@ final class RangeRequests {
           RegionContext region = gate.admit(request.getContext(), call);
           RangeRemoval range =
               new RangeRemoval(encoded(request.getStartKey()), encoded(request.getEndKey()), false);
-          // Told to notify only: the data is about to go by other means.
+          // With notify_only, the data is about to be deleted by other means.
           return (request.getNotifyOnly()
                   ? CompletableFuture.<Void>completedFuture(null)
                   : remove(region, range))
@@ -139,7 +143,7 @@ final class RangeRequests {
         form,
         () -> {
           if (request.getContext().getRegionId() != 0) {
-            return destroyHere(request.getContext(), request, call); // another store asks
+            return destroyHere(request.getContext(), request, call); // forwarded by another store
           }
           KeyRange range =
               KeyRange.of(encoded(request.getStartKey()), encoded(request.getEndKey()));
@@ -175,9 +179,8 @@ final class RangeRequests {
   }
 
   /**
-   * Until it is done wherever the leader is, a bounded number of times. What was one region when it
-   * was looked up may be several by now, or part of another: so the keys are seen to, one region
-   * after the other.
+   * Destroys a range through the current leaders, with a limited number of retries. The region may
+   * have split or merged since it was looked up, so this proceeds by key, one region at a time.
    */
   private CompletionStage<Void> destroyIn(
       KeyRange part, UnsafeDestroyRangeRequest request, RpcCall call, int attempt) {

@@ -37,7 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Answers reads of raw keys. */
+/** Handles raw key-value read requests. */
 final class RawReadRequests {
   private final RequestGate gate;
   private final Answers answers;
@@ -73,7 +73,7 @@ final class RawReadRequests {
         });
   }
 
-  /** The only algorithm that the protocol has. */
+  /** Computes a checksum of raw key ranges with CRC64-XOR, the protocol's only algorithm. */
   CompletionStage<RawChecksumResponse> checksum(RawChecksumRequest request, RpcCall call) {
     ResponseForm<RawChecksumResponse> form =
         ResponseForm.raw(
@@ -206,7 +206,7 @@ final class RawReadRequests {
     for (int i = 0; i < ranges.size(); i++) {
       byte[] start = gate.rawBound(ranges.get(i).getStartKey());
       byte[] end = gate.rawBound(ranges.get(i).getEndKey());
-      // Clients of the first protocol leave the ends out and mean the start of the next range.
+      // Older clients omit the end key, which then means the start of the next range.
       if (end.length == 0 && i + 1 < ranges.size()) {
         end = gate.rawBound(ranges.get(i + 1).getStartKey());
       }
@@ -237,7 +237,7 @@ final class RawReadRequests {
     return response.build();
   }
 
-  /** On the wire a descending scan starts from its upper bound. */
+  /** Builds a scan. In the protocol, the start key of a descending scan is its upper bound. */
   private RawScan scan(
       ColumnFamily family,
       byte[] from,
@@ -265,8 +265,9 @@ final class RawReadRequests {
   }
 
   /**
-   * Where the raw data is that a client means. Its "write" and "lock" hold what it has put there
-   * and nothing of transactions, which clients of TiKV could see and break.
+   * Maps a client's column family name to the column family that stores its raw data. Unlike in
+   * TiKV, "write" and "lock" are separate from the transactional column families, so raw clients
+   * cannot read or corrupt transactional data.
    */
   static ColumnFamily family(String name) {
     return switch (name) {

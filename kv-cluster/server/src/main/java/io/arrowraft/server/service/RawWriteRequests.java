@@ -33,7 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Answers writes of raw keys. */
+/** Handles raw key-value write requests. */
 final class RawWriteRequests {
 
   private final RequestGate gate;

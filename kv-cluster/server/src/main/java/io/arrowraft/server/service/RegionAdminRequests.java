@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Answers requests about regions rather than about keys. */
+/** Handles region-level requests: split and read index. */
 final class RegionAdminRequests {
   private final RequestGate gate;
   private final Answers answers;
@@ -102,8 +102,8 @@ final class RegionAdminRequests {
   }
 
   /**
-   * Tells a replica which entry it must have applied before it may read at {@code start_ts}, or
-   * which memory lock of the leader stands in the way.
+   * Returns the log index that a replica must apply before reading at {@code start_ts}, or the
+   * leader's in-memory lock that blocks the read.
    */
   CompletionStage<ReadIndexResponse> readIndex(ReadIndexRequest request, RpcCall call) {
     ResponseForm<ReadIndexResponse> form =

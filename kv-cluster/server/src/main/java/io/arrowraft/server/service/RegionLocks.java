@@ -34,20 +34,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * The locks of given transactions wherever a region has any: what a client means that names a
- * transaction and no keys. They are found and settled page by page.
+ * Resolves all locks of given transactions in a region, page by page. Used for requests that name
+ * transactions but no keys.
  *
- * <p>Clients wait for 200 ms and ask again. Where there is more to do, that must not be in vain:
- * the work goes on when its caller is gone, and who asks again waits for the same work. Safe for
- * use by any thread.
+ * <p>Clients time out after 200 ms and retry. So that longer work still makes progress, it
+ * continues after the caller has disconnected, and a retry joins the operation in progress.
+ * Thread-safe.
  */
 final class RegionLocks {
   private static final int LOCKS_PER_PAGE = 1_024;
 
-  /** Of one region's locks; what is not settled by then is for the next who asks. */
+  /** Time limit for one region. Remaining locks are left to the next request. */
   private static final Duration BOUND = Duration.ofSeconds(30);
 
-  /** Regions and transactions under way. */
+  /** Maximum number of operations in progress. */
   private static final int WALKS_MAX = 1_024;
 
   private final SnapshotReads reads;
@@ -56,18 +56,21 @@ final class RegionLocks {
   private final ConcurrentMap<Walk, CompletableFuture<TxnResult<Done>>> walks =
       new ConcurrentHashMap<>();
 
-  /** What is to be done with locks; equal if it is the same. */
+  /** The action to apply to the locks. Equal actions on a region share one operation. */
   sealed interface Settling {
     Set<Long> startTimestamps();
 
-    /** Settles the locks on given keys, and leaves alone what has changed hands since. */
+    /**
+     * Returns the command that resolves the given keys, skipping any that an unrelated transaction
+     * has locked since.
+     */
     Command<Done> on(List<Bytes> keys);
   }
 
   /**
-   * The transactions have ended.
+   * Commits or rolls back the locks of finished transactions.
    *
-   * @param fates by start timestamp: the commit timestamp, or 0 if rolled back
+   * @param fates maps each start timestamp to the commit timestamp, or to 0 if rolled back
    */
   record Resolving(Map<Long, Long> fates) implements Settling {
     @Override
@@ -81,7 +84,7 @@ final class RegionLocks {
     }
   }
 
-  /** A transaction gives up the pessimistic locks that it has taken at or before a timestamp. */
+  /** Releases a transaction's pessimistic locks acquired at or before {@code forUpdateTs}. */
   record Unlocking(long startTs, long forUpdateTs) implements Settling {
     @Override
     public Set<Long> startTimestamps() {
@@ -124,7 +127,7 @@ final class RegionLocks {
     return result;
   }
 
-  /** Settles one page of locks and goes on behind it. */
+  /** Resolves one page of locks, then continues with the next page. */
   private CompletionStage<TxnResult<Done>> settle(
       RegionContext region, Settling settling, KeyRange rest) {
     return reads

@@ -16,9 +16,9 @@ import io.arrowraft.server.txn.MaxTsLimit;
 import java.time.Duration;
 import java.util.List;
 
-/** Gate that every request must pass before anything is done for it. Immutable. */
+/** Validates the context, timestamps and keys of each request before it is processed. Immutable. */
 final class RequestGate {
-  /** A caller sets it to have the request passed on to another store. */
+  /** The header with which a client requests forwarding to another store. */
   private static final String FORWARDING_HEADER = "tikv-forwarded-host";
 
   private final ServiceConfig config;
@@ -27,7 +27,9 @@ final class RequestGate {
   private final RequestTimestamps timestamps;
 
   /**
-   * @param limit of the timestamps that requests may carry
+   * Creates the gate.
+   *
+   * @param limit the upper limit for timestamps in requests
    */
   RequestGate(ServiceConfig config, TimeSource time, MaxTsLimit limit) {
     this.config = config;
@@ -37,8 +39,8 @@ final class RequestGate {
   }
 
   /**
-   * The region request of a transactional request, whose timestamps must be such as the placement
-   * driver may have given out; else as {@link #admit(Context, RpcCall)}.
+   * Admits a transactional request. Checks that the placement driver could have issued its
+   * timestamps, then proceeds as {@link #admit(Context, RpcCall)}.
    */
   RegionContext admit(Message request, Context context, RpcCall call) {
     timestamps.require(request);
@@ -46,10 +48,10 @@ final class RequestGate {
   }
 
   /**
-   * The region request that {@code context} describes, of one without timestamps, with the earliest
-   * of the deadlines that the caller named.
+   * Admits a request without checking timestamps. Returns its region context, with the earliest of
+   * the caller's deadlines.
    *
-   * @throws InvalidRequestException if the context asks for what is not served
+   * @throws InvalidRequestException if the context specifies something unsupported
    */
   RegionContext admit(Context context, RpcCall call) {
     if (call.header(FORWARDING_HEADER).isPresent()) {
@@ -60,30 +62,33 @@ final class RequestGate {
     return RegionContext.of(context, deadline(context, call)).timedBy(SlowLog.timesOf(call));
   }
 
-  /** The same for a request for raw data. */
+  /** Admits a raw key-value request. */
   RegionContext admitRaw(Context context, RpcCall call) {
     api.requireRaw(context);
     return admit(context, call);
   }
 
-  /** What the cluster speaks, and so how keys are written. */
+  /** Returns the rules of the cluster's API version, which determines the key encoding. */
   ApiRules api() {
     return api;
   }
 
-  /** A key of the request, plain. */
+  /** Checks the length of a key and returns it unencoded. */
   byte[] key(ByteString key) {
     return bounded(key, config.keyBytesMax());
   }
 
-  /** An end of a range: the longest key's successor, where a scan goes on, is one byte longer. */
+  /**
+   * Checks the length of a range bound. It may be one byte longer than a key, because a scan
+   * resumes at the successor of its last key.
+   */
   byte[] bound(ByteString key) {
     return bounded(key, config.keyBytesMax() + 1);
   }
 
   /**
-   * A raw key to look up. Clients look for a region's leader by reading the key where the region
-   * starts, whatever is stored there, so an encoded key must pass.
+   * Checks and converts a raw key for a point lookup. Allows the length of an encoded key, because
+   * clients probe for a region's leader by reading the region's start key.
    */
   byte[] probe(ByteString key) {
     return api.version().stored(bounded(key, Memcomparable.encodedLength(config.keyBytesMax())));
@@ -101,8 +106,8 @@ final class RequestGate {
   }
 
   /**
-   * Those keys that can have been locked: whoever prewrites one that is too long is refused, and
-   * then rolls back all keys of the transaction.
+   * Drops keys that are too long to have been locked. A client whose prewrite was rejected for an
+   * oversized key then rolls back all keys of the transaction, including that one.
    */
   List<Bytes> lockable(List<ByteString> keys) {
     return keys.stream()
@@ -115,12 +120,12 @@ final class RequestGate {
     return keys.stream().map(this::key).toList();
   }
 
-  /** A raw key to write, as it is stored. */
+  /** Returns the storage form of a raw key to write. */
   byte[] rawKey(ByteString key) {
     return api.storedKey(key(key));
   }
 
-  /** A raw key to read, as it is stored. */
+  /** Returns the storage form of a raw key to read. */
   byte[] storedRawKey(ByteString key) {
     return api.version().stored(key(key));
   }
@@ -129,12 +134,12 @@ final class RequestGate {
     return keys.stream().map(this::rawKey).toList();
   }
 
-  /** An end of a range of raw keys, as it is stored. */
+  /** Returns the storage form of a raw range bound. */
   byte[] rawBound(ByteString key) {
     return api.version().storedBound(bound(key));
   }
 
-  /** A count that protobuf carries unsigned, as the limit of a list in memory. */
+  /** Converts an unsigned protobuf count to an int limit, capped at {@link Integer#MAX_VALUE}. */
   static int limit(int unsigned) {
     return unsigned < 0 ? Integer.MAX_VALUE : unsigned;
   }
@@ -143,7 +148,7 @@ final class RequestGate {
     return config.responseBytesMax();
   }
 
-  /** For what is finished here although its caller may be gone. */
+  /** Returns a deadline for work that the store completes even if the caller disconnects. */
   Deadline deadlineOfOwnWork() {
     return Deadline.after(config.requestTimeoutDefault(), time);
   }

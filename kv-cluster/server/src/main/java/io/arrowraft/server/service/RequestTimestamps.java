@@ -15,18 +15,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * The timestamps that a request carries, found by the names of its fields: the protocol has one
- * name for each role, whatever the message, so a message that is added needs no line here. A bound,
- * such as {@code max_commit_ts}, is none of them: it may lie in the future.
+ * Validates the timestamps in a request. Timestamp fields are identified by name: the protocol
+ * names each role consistently across messages, so new messages need no change here. Limits such as
+ * {@code max_commit_ts} are not checked, because they may be in the future.
  *
- * <p>Immutable but for what it has learned of messages; safe for use by any thread.
+ * <p>Thread-safe. The only mutable state is a cache of the fields of each message type.
  */
 final class RequestTimestamps {
-  /** Roles in which the greatest timestamp means "latest", or "whatever there is". */
+  /** Fields in which the maximum timestamp means "latest" or "any". */
   private static final Set<String> READ =
       Set.of("version", "start_ts", "max_version", "caller_start_ts", "current_ts");
 
-  /** Roles in which a timestamp is stored, or compared with stored ones. */
+  /** Fields whose timestamp is stored or compared with stored timestamps. */
   private static final Set<String> WRITTEN =
       Set.of(
           "start_version",
@@ -38,7 +38,7 @@ final class RequestTimestamps {
           "txn",
           "status");
 
-  /** The greatest one here means all locks of the transaction, whenever they were taken. */
+  /** In this field, the maximum timestamp selects all locks of the transaction. */
   private static final FieldDescriptor ROLLED_BACK_UP_TO =
       PessimisticRollbackRequest.getDescriptor()
           .findFieldByNumber(PessimisticRollbackRequest.FOR_UPDATE_TS_FIELD_NUMBER);
@@ -47,10 +47,10 @@ final class RequestTimestamps {
   private final MaxTsLimit limit;
 
   /**
-   * What a message has.
+   * The timestamp fields of a message type.
    *
-   * @param own its timestamps
-   * @param nested messages in it that have some
+   * @param own its direct timestamp fields
+   * @param nested its message fields that contain timestamps
    */
   private record Fields(List<Role> own, List<FieldDescriptor> nested) {
     boolean isEmpty() {
@@ -65,9 +65,9 @@ final class RequestTimestamps {
   }
 
   /**
-   * Lets a request pass whose timestamps can be the placement driver's.
+   * Checks that the placement driver could have issued every timestamp in the request.
    *
-   * @throws TimestampAheadException naming the first one that cannot
+   * @throws TimestampAheadException for the first timestamp that is too far ahead
    */
   void require(Message request) {
     Fields fields = fields(request.getDescriptorForType());

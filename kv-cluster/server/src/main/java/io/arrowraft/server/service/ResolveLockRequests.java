@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Answers requests to settle the locks of transactions whose fate is known: on given keys, or
- * wherever the region has any.
+ * Handles requests to resolve the locks of finished transactions, either on given keys or in a
+ * whole region.
  */
 final class ResolveLockRequests {
   private final RequestGate gate;

@@ -5,16 +5,18 @@ import io.arrowraft.proto.kvrpcpb.KeyError;
 import java.util.function.Function;
 
 /**
- * Form in which the responses of one method say no.
+ * Builds the error responses of one RPC method.
  *
- * @param regionError a response with {@code region_error}
- * @param keyError a response with a key error
- * @param invalid a response to a request that is wrong in itself
+ * @param regionError builds a response with a {@code region_error}
+ * @param keyError builds a response with a key error
+ * @param invalid builds the response to an invalid request
  */
 record ResponseForm<R>(
     Function<Error, R> regionError, Function<KeyError, R> keyError, Function<String, R> invalid) {
 
-  /** For transactional methods: what is wrong aborts the transaction. */
+  /**
+   * Returns the form for transactional methods, where an invalid request aborts the transaction.
+   */
   static <R> ResponseForm<R> transactional(
       Function<Error, R> regionError, Function<KeyError, R> keyError) {
     return new ResponseForm<>(
@@ -24,13 +26,13 @@ record ResponseForm<R>(
         .withEncodedBounds();
   }
 
-  /** For raw methods: an error is text. */
+  /** Returns the form for raw methods, which report errors as strings. */
   static <R> ResponseForm<R> raw(Function<Error, R> regionError, Function<String, R> error) {
     return new ResponseForm<>(
         regionError, keyError -> error.apply("key error: " + keyError), error);
   }
 
-  /** The same for callers that work with transactional keys. */
+  /** Returns a copy whose region errors carry encoded bounds, as transactional clients expect. */
   ResponseForm<R> withEncodedBounds() {
     return new ResponseForm<>(
         error -> regionError.apply(EncodedBounds.in(error)), keyError, invalid);

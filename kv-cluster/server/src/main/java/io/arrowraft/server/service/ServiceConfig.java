@@ -17,21 +17,21 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Bounds of what a store serves to clients.
+ * Limits and settings for the services that a store provides to clients.
  *
- * @param keyBytesMax longest key, plain
- * @param responseBytesMax most bytes of keys and values in one response
- * @param requestTimeoutDefault for calls that come without a deadline
- * @param readThreads workers for reads
- * @param readQueueMax reads that may wait for a worker
- * @param writeThreads workers on which write commands look at their snapshots
- * @param scheduler bounds of pending writes
- * @param lockWaits bounds of waiting for locks
- * @param coprocessor bounds of the coprocessor
- * @param columnar bounds of the columnar tier
- * @param slowRequest requests that take longer are logged
+ * @param keyBytesMax maximum length of an unencoded key
+ * @param responseBytesMax maximum size of the keys and values in one response
+ * @param requestTimeoutDefault timeout for calls without a deadline
+ * @param readThreads number of read worker threads
+ * @param readQueueMax maximum number of reads waiting for a worker
+ * @param writeThreads number of threads that evaluate write commands against their snapshots
+ * @param scheduler limits on pending writes
+ * @param lockWaits limits on lock waits
+ * @param coprocessor coprocessor settings
+ * @param columnar columnar tier settings
+ * @param slowRequest requests that take longer than this are logged
  * @param maxTsDrift how far a request's timestamp may be ahead of the placement driver's
- * @param api what the cluster speaks
+ * @param api the cluster's API version
  */
 @RecordBuilder
 public record ServiceConfig(
@@ -79,7 +79,10 @@ public record ServiceConfig(
     }
   }
 
-  /** With the usual columnar tier and threshold of the log of slow requests, 1 s, and API V1. */
+  /**
+   * Creates a configuration with the default columnar settings, the default slow log threshold (1
+   * s) and API V1.
+   */
   public ServiceConfig(
       int keyBytesMax,
       long responseBytesMax,

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Answers requests about the store itself, whatever regions it has. */
+/** Handles store-level requests, which are independent of any region. */
 final class StoreRequests {
   private final RegionStore regions;
   private final SlowScore slowness;
@@ -28,15 +28,19 @@ final class StoreRequests {
   }
 
   /**
-   * Up to where no transaction commits any more: the safe point, since garbage collection settles
-   * all locks before it. Later timestamps may be read on any replica, too.
+   * Returns the timestamp below which no transaction can commit any more. This is the GC safe
+   * point, because garbage collection resolves all earlier locks. Later timestamps can also be read
+   * on any replica.
    */
   CompletionStage<StoreSafeTSResponse> safeTs(StoreSafeTSRequest request, RpcCall call) {
     return CompletableFuture.completedFuture(
         StoreSafeTSResponse.newBuilder().setSafeTs(regions.safePoint()).build());
   }
 
-  /** Clients ask it of stores that were slow, before they send reads there again. */
+  /**
+   * Returns the store's slow score. Clients check it before sending reads to a previously slow
+   * store again.
+   */
   CompletionStage<GetHealthFeedbackResponse> health(
       GetHealthFeedbackRequest request, RpcCall call) {
     return CompletableFuture.completedFuture(
@@ -49,7 +53,10 @@ final class StoreRequests {
             .build());
   }
 
-  /** A hint that spares questions: whoever meets a lock here asks its primary key anyway. */
+  /**
+   * Ignores a transaction status broadcast. It is only an optimization: a client that encounters a
+   * lock checks the primary key anyway.
+   */
   CompletionStage<BroadcastTxnStatusResponse> hint(
       BroadcastTxnStatusRequest request, RpcCall call) {
     return CompletableFuture.completedFuture(BroadcastTxnStatusResponse.getDefaultInstance());

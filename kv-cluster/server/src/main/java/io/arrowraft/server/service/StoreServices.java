@@ -38,9 +38,9 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Everything that a store serves to clients, wired over its regions. Loops and pools belong to the
- * environment's factory and end with it, which comes after the RPC server has stopped and before
- * the engine closes.
+ * Assembles all services that a store provides to clients on top of its regions. The environment's
+ * factory owns the event loops and pools. It must be closed after the RPC server has stopped and
+ * before the engine is closed.
  */
 public final class StoreServices implements AutoCloseable {
   private final List<RpcService> services;
@@ -57,9 +57,9 @@ public final class StoreServices implements AutoCloseable {
   private final TimestampResolver resolver;
 
   /**
-   * The regions that are served, the streams of what they apply, and the engine of their data.
+   * The regions to serve, their streams of applied changes, and the storage for their data.
    *
-   * @param memoryLocks the same that the regions' leaders look at for readers of other replicas
+   * @param memoryLocks the same lock table that region leaders check for replica reads
    */
   public record Served(
       RegionStore regions,
@@ -69,10 +69,12 @@ public final class StoreServices implements AutoCloseable {
       MemoryLocks memoryLocks) {}
 
   /**
-   * @param timestamps asks the placement driver for a new timestamp
-   * @param safePoint asks the placement driver how far garbage collection is
-   * @param deadlocks is told who waits for whose locks
-   * @param elsewhere asks another store, by its id
+   * Creates the services.
+   *
+   * @param timestamps fetches a new timestamp from the placement driver
+   * @param safePoint fetches the GC safe point from the placement driver
+   * @param deadlocks receives the wait-for edges of lock waits
+   * @param elsewhere forwards a destroy-range request to the store with the given id
    */
   public StoreServices(
       Environment environment,
@@ -180,50 +182,50 @@ public final class StoreServices implements AutoCloseable {
         (int) Math.min(Integer.MAX_VALUE, config.responseBytesMax()), config.readThreads());
   }
 
-  /** What the store's RPC server binds. */
+  /** Returns the services to register with the store's RPC server. */
   public List<RpcService> services() {
     return services;
   }
 
   /**
-   * Ends the streams of clients once what they have sent is answered, so that the RPC server can
-   * stop without breaking them off.
+   * Closes client streams once their pending requests are answered, so that the RPC server can stop
+   * without aborting them.
    */
   public void stopStreams() {
     batchStreams.stop();
   }
 
-  /** Decides which writes are taken on. */
+  /** Returns the admission controller for writes. */
   public FlowController flow() {
     return flow;
   }
 
-  /** Runs transaction commands as requests do, for the store's own work. */
+  /** Returns the executor of transaction commands, for the store's internal use. */
   public TxnCommands commands() {
     return commands;
   }
 
-  /** Puts resolved timestamps into change streams. */
+  /** Returns the resolver that publishes resolved timestamps to change streams. */
   public TimestampResolver resolver() {
     return resolver;
   }
 
-  /** Knows which keys have changed lately. */
+  /** Returns the tracker of recently changed keys. */
   public RecentChanges recentChanges() {
     return recentChanges;
   }
 
-  /** The column chunks; started and stopped with the replicas. */
+  /** Returns the columnar tier, which is started and stopped with the replicas. */
   public ColumnarTier columnar() {
     return columnar;
   }
 
-  /** What the coprocessor has done. */
+  /** Returns the coprocessor's metrics. */
   public CoprocessorCounters coprocessorCounters() {
     return counters;
   }
 
-  /** Decides which timestamps of requests are believed. */
+  /** Returns the upper limit for timestamps in requests. */
   public MaxTsLimit maxTsLimit() {
     return maxTsLimit;
   }
@@ -232,12 +234,15 @@ public final class StoreServices implements AutoCloseable {
     return slow;
   }
 
-  /** What readers and writers of this store tell each other. */
+  /** Returns the in-memory lock table shared by this store's readers and writers. */
   public MemoryLocks memoryLocks() {
     return memoryLocks;
   }
 
-  /** Frees what the coprocessor keeps between plans; comes after the loops and pools have ended. */
+  /**
+   * Frees the resources that the coprocessor caches across plans. Must be called after the event
+   * loops and pools have stopped.
+   */
   @Override
   public void close() {
     coprocessor.close();

@@ -17,10 +17,7 @@ import io.arrowraft.server.slowlog.SlowLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Binding of the methods of {@code tikvpb.Tikv} to the classes that answer them: the one place
- * where they meet.
- */
+/** Binds the methods of {@code tikvpb.Tikv} to their handlers. */
 record TikvService(
     TxnReadRequests txnReads,
     TxnWriteRequests txnWrites,
@@ -35,8 +32,10 @@ record TikvService(
     RangeRequests ranges) {
 
   /**
-   * @param memory keeps the account of requests and answers
-   * @param streams is told of each stream of batches
+   * Builds the RPC service.
+   *
+   * @param memory accounts for the memory of requests and responses
+   * @param streams tracks the open batch command streams
    */
   RpcService bind(SlowLog slow, MemoryGuard memory, BatchStreams streams) {
     RpcService.Builder service = RpcService.named(TikvGrpc.SERVICE_NAME);
@@ -105,7 +104,7 @@ record TikvService(
         .unary(RpcMethods.of(TikvGrpc.getRawCoprocessorMethod()), TikvService::runPlugIn);
   }
 
-  /** As a TiKV answers that has no plug-ins. */
+  /** Responds like a TiKV server without coprocessor plug-ins. */
   private static CompletionStage<RawCoprocessorResponse> runPlugIn(
       RawCoprocessorRequest request, RpcCall call) {
     return CompletableFuture.completedFuture(
@@ -117,7 +116,10 @@ record TikvService(
             .build());
   }
 
-  /** As TiKV answers it, which collects on its own account too. */
+  /**
+   * Rejects the request as unimplemented, like TiKV, whose stores also collect garbage on their
+   * own.
+   */
   private static CompletionStage<GCResponse> collectGarbage(GCRequest request, RpcCall call) {
     return CompletableFuture.failedFuture(
         new RpcException(

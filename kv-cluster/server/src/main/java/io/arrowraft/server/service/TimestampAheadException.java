@@ -1,8 +1,8 @@
 package io.arrowraft.server.service;
 
 /**
- * A request has a timestamp that the placement driver cannot have given out, as far as is known
- * here. {@link Answers} asks it before the request is refused.
+ * Thrown when a request's timestamp is too far ahead of the last known placement driver timestamp.
+ * {@link Answers} checks with the placement driver before rejecting the request.
  */
 final class TimestampAheadException extends InvalidRequestException {
   private static final long serialVersionUID = 1L;

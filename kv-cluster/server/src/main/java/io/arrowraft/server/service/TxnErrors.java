@@ -17,7 +17,7 @@ import io.arrowraft.server.txn.LockInfos;
 import io.arrowraft.storage.txn.Prewrite;
 import io.arrowraft.storage.txn.TxnError;
 
-/** Failures of transaction commands in the words that clients know. */
+/** Converts transaction errors to the protocol's {@code KeyError} messages. */
 final class TxnErrors {
   private TxnErrors() {}
 
@@ -30,7 +30,7 @@ final class TxnErrors {
     } else if (error instanceof TxnError.AlreadyExists exists) {
       key.setAlreadyExist(AlreadyExist.newBuilder().setKey(wrap(exists.key())));
     } else if (error instanceof TxnError.TxnLockNotFound missing) {
-      // Older clients know the text alone, and restart the transaction for it.
+      // Older clients read only the retryable string, and restart the transaction.
       key.setRetryable(text(missing))
           .setTxnLockNotFound(TxnLockNotFound.newBuilder().setKey(wrap(missing.key())));
     } else if (error instanceof TxnError.TxnNotFound missing) {
@@ -56,7 +56,7 @@ final class TxnErrors {
     return key.build();
   }
 
-  /** A circle of waits, which the transaction that closed it must leave. */
+  /** Returns the deadlock error for the transaction whose wait completed the cycle. */
   static KeyError deadlock(io.arrowraft.server.lockwait.Deadlock circle) {
     WaitFor closing = circle.closing();
     Deadlock.Builder deadlock =
@@ -65,7 +65,7 @@ final class TxnErrors {
             .setLockKey(wrap(closing.key()))
             .setDeadlockKey(wrap(circle.heldKey()))
             .setDeadlockKeyHash(WaitFor.hash(circle.heldKey()));
-    // Clients look for the wait that closed the circle at the end.
+    // Clients expect the wait that completed the cycle to be last.
     circle.chain().stream().skip(1).forEach(wait -> deadlock.addWaitChain(wait.toProto()));
     deadlock.addWaitChain(closing.toProto());
     return KeyError.newBuilder().setDeadlock(deadlock).build();
@@ -114,7 +114,9 @@ final class TxnErrors {
         + " to commit: it was rolled back or never prewritten there";
   }
 
-  /** Begins with TiKV's name for the failure, which clients look for. */
+  /**
+   * Returns the abort message. It starts with TiKV's name for the error, which clients match on.
+   */
   private static String abortText(TxnError error) {
     if (error instanceof TxnError.Committed committed) {
       return "Committed: the transaction "

@@ -44,9 +44,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * Answers reads of transactional keys. Each raises the store's greatest read timestamp and passes
- * the memory locks before its snapshot is taken; a replica's read does so at the leader, with its
- * read index.
+ * Handles transactional read requests. Before taking its snapshot, each read raises the store's
+ * maximum read timestamp and checks the in-memory locks. For a replica read, the leader does both
+ * as part of the read index request.
  */
 final class TxnReadRequests {
   private final RequestGate gate;
@@ -119,7 +119,7 @@ final class TxnReadRequests {
     ResponseForm<BatchGetResponse> form =
         ResponseForm.transactional(
             error -> BatchGetResponse.newBuilder().setRegionError(error).build(),
-            // In a pair too, for clients that look at pairs alone.
+            // Repeat the error in a pair, for clients that check only the pairs.
             error ->
                 BatchGetResponse.newBuilder()
                     .setError(error)
@@ -155,7 +155,10 @@ final class TxnReadRequests {
         });
   }
 
-  /** Reads locks of the caller's own transaction, which no other one can have changed. */
+  /**
+   * Reads the flushed writes of the caller's own transaction from its locks, which no other
+   * transaction can have changed.
+   */
   CompletionStage<BufferBatchGetResponse> bufferBatchGet(
       BufferBatchGetRequest request, RpcCall call) {
     ResponseForm<BufferBatchGetResponse> form =
@@ -219,7 +222,7 @@ final class TxnReadRequests {
         });
   }
 
-  /** On the wire a descending scan starts from its upper bound. */
+  /** Builds a scan. In the protocol, the start key of a descending scan is its upper bound. */
   private TxnReads.Scan scanOf(ScanRequest request) {
     Bytes start = Bytes.wrap(gate.bound(request.getStartKey()));
     Bytes end = Bytes.wrap(gate.bound(request.getEndKey()));
@@ -245,7 +248,7 @@ final class TxnReadRequests {
           Bytes start = Bytes.wrap(gate.bound(request.getStartKey()));
           Bytes end = Bytes.wrap(gate.bound(request.getEndKey()));
           long maxTs = request.getMaxVersion();
-          // Who lists the locks up to a timestamp relies on no later lock committing below it.
+          // The caller assumes that no lock taken after this scan commits below maxTs.
           memoryLocks.observeRead(maxTs);
           Optional<LockedKey> blocking = memoryLocks.startedBy(start, end, maxTs);
           if (blocking.isPresent()) {
@@ -284,7 +287,10 @@ final class TxnReadRequests {
     return gate.keys(keys).stream().map(Bytes::wrap).toList();
   }
 
-  /** A lock that is read through does not say when it was committed, so it must be resolved. */
+  /**
+   * Returns the read view. If commit timestamps are needed, locks must be resolved rather than read
+   * through, because a lock has no commit timestamp.
+   */
   private static ReadView view(Context context, long version, boolean needCommitTs) {
     ReadView view = view(context, version);
     return needCommitTs ? view.withoutAccessLocks() : view;

@@ -45,7 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Answers the steps of transactions that may write. */
+/** Handles transactional requests that may write, such as prewrite, commit and rollback. */
 final class TxnWriteRequests {
   private final RequestGate gate;
   private final Answers answers;
@@ -131,7 +131,9 @@ final class TxnWriteRequests {
         });
   }
 
-  /** The transaction is committed; what it locks still is seen to, also if its client has gone. */
+  /**
+   * Commits the remaining keys of an already committed transaction, even if the client disconnects.
+   */
   private CompletionStage<TxnResult<List<Bytes>>> commitRest(
       RegionContext region, Commit before, TxnResult<List<Bytes>> result) {
     if (!(result instanceof TxnResult.Success<List<Bytes>> success) || success.value().isEmpty()) {
@@ -144,7 +146,7 @@ final class TxnWriteRequests {
         .handle(
             (next, failure) -> {
               if (failure != null) {
-                // A refusal would say that nothing has happened.
+                // A region error would wrongly imply that nothing was committed.
                 throw new UndeterminedResultException(
                     region.regionId(),
                     "of "
@@ -170,7 +172,7 @@ final class TxnWriteRequests {
         () -> new Cleanup(key(request.getKey()), request.getStartVersion(), request.getCurrentTs()),
         done -> CleanupResponse.getDefaultInstance(),
         errors ->
-            // That the transaction has committed is an answer here, not an error.
+            // For cleanup, an already committed transaction is a result, not an error.
             errors.get(0) instanceof TxnError.Committed committed
                 ? CleanupResponse.newBuilder().setCommitVersion(committed.commitTs()).build()
                 : CleanupResponse.newBuilder().setError(first(errors)).build());

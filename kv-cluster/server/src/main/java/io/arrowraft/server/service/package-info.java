@@ -1,27 +1,28 @@
 /**
- * TiKV's client protocol over the RPC port: reads requests, hands them to {@code txn}, {@code raw},
- * {@code coprocessor} and {@code region}, and words the answers.
+ * Implements TiKV's client protocol on the RPC port. It parses requests, dispatches them to {@code
+ * txn}, {@code raw}, {@code coprocessor} and {@code region}, and builds the responses.
  *
- * <p>Start at {@link io.arrowraft.server.service.StoreServices}, which wires everything; {@code
- * TikvService} names the class that answers each method.
+ * <p>The entry point is {@link io.arrowraft.server.service.StoreServices}, which wires the
+ * components together. {@code TikvService} maps each method to the class that handles it.
  *
  * <ol>
- *   <li>A request is checked in this order: what it asks for at all (API version, sizes, timestamps
- *       that the placement driver can have given out), then its region (by {@link
- *       io.arrowraft.server.region.RegionStore}: leader, then epoch), then whether its keys lie
- *       inside the region.
- *   <li>Every failure becomes protocol in one place, {@code Answers}: a region error, a key error,
- *       an error text, or a gRPC status where no field fits. Nobody has to read a message to know
- *       what to do.
- *   <li>A read raises the greatest read timestamp and passes the memory locks before its snapshot
- *       is taken.
- *   <li>An answer is never cut short by its size: it is refused, and the refusal names the limit. A
- *       scan's region is divided instead, so that its next try is answered ({@code LargeScans}).
- *   <li>Settling the locks of a transaction goes on when its caller is gone, and who asks again
- *       waits for the same work ({@code RegionLocks}).
- *   <li>No handler blocks: handlers run on the transport's threads.
+ *   <li>A request is validated in this order: its content (API version, sizes, and timestamps that
+ *       the placement driver could have issued); its region (leadership and then epoch, checked by
+ *       {@link io.arrowraft.server.region.RegionStore}); and whether its keys are within the
+ *       region.
+ *   <li>{@code Answers} is the only place that converts failures to the protocol: a region error, a
+ *       key error, an error string, or a gRPC status if no response field fits. Clients never need
+ *       to parse a message to handle an error.
+ *   <li>A read advances the maximum read timestamp and checks the memory locks before it takes its
+ *       snapshot.
+ *   <li>A response is never truncated because of its size. The request is rejected with an error
+ *       that states the limit. For a scan, the region is split instead, so that the retry succeeds
+ *       ({@code LargeScans}).
+ *   <li>Resolution of a transaction's locks continues after the caller disconnects, and a retry
+ *       waits for the same operation ({@code RegionLocks}).
+ *   <li>Handlers run on the transport's threads and never block.
  * </ol>
  *
- * <p>Threading: everything here may be called from any thread.
+ * <p>Threading: all classes may be called from any thread.
  */
 package io.arrowraft.server.service;

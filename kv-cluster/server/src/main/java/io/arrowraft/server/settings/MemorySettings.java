@@ -90,7 +90,10 @@ public final class MemorySettings {
           .range("2MiB", "4GiB")
           .description("Size of one write buffer of the Raft log.");
 
-  /** A response is built on the heap and then waits for its receiver in direct memory. */
+  /**
+   * Depends on both heap and direct memory: a response is built on the heap and then buffered in
+   * direct memory until it is sent.
+   */
   public static final Setting<Long> REQUEST_MEMORY =
       Setting.size(
               "storage.flow-control.memory-limit",
@@ -170,7 +173,10 @@ public final class MemorySettings {
     return Math.max(32 * MIB, Math.min(128 * MIB, fraction(values.get(WRITE_BUFFER_LIMIT), 1, 8)));
   }
 
-  /** The default has a floor that a very small heap cannot honour; that is not a user's error. */
+  /**
+   * Returns the request memory to validate. The default's minimum may not fit a very small heap,
+   * which is not a configuration error.
+   */
   private static long budgetedRequests(Configuration values) {
     return values.source(REQUEST_MEMORY) == SettingSource.DEFAULT
         ? Math.min(values.get(REQUEST_MEMORY), values.get(HEAP) / 4)

@@ -46,7 +46,7 @@ public final class StoreSettings {
     return new JvmSizes(settings.get(MemorySettings.HEAP), settings.get(MemorySettings.DIRECT));
   }
 
-  /** Records the JVM memory that a store really has. */
+  /** Returns the settings with the heap and direct memory sizes of the running JVM. */
   public static Configuration inJvm(Configuration settings, JvmSizes actual) {
     return actual.override(settings, MemorySettings.HEAP, MemorySettings.DIRECT);
   }

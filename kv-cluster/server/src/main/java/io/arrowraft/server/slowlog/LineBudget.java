@@ -4,7 +4,7 @@ import io.arrowraft.runtime.TimeSource;
 import java.time.Duration;
 import java.util.Optional;
 
-/** So many lines in each second, and a count of those left out. Safe for use by any thread. */
+/** Limits the number of log lines per second and counts the suppressed ones. Thread-safe. */
 final class LineBudget {
   private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -20,7 +20,10 @@ final class LineBudget {
     this.secondBegan = time.nanos();
   }
 
-  /** How many were left out since the last line; empty if this one is to be left out too. */
+  /**
+   * Takes a permit for one line. Returns the number of lines suppressed since the last one, or
+   * empty if this line must be suppressed too.
+   */
   synchronized Optional<Long> take() {
     long now = time.nanos();
     if (now - secondBegan >= SECOND_NANOS) {

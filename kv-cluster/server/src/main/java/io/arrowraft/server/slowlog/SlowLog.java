@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs requests that took long, and where they spent the time, a few of them a second; all are
- * counted. Keys and values are never logged. Safe for use by any thread.
+ * Logs slow requests with a breakdown of their latency. All slow requests are counted, but only a
+ * few per second are logged. Keys and values are never logged. Thread-safe.
  */
 public final class SlowLog {
   private static final Logger LOG = LoggerFactory.getLogger(SlowLog.class);
   private static final int CONTEXT_FIELD = 1;
 
-  /** In an overload every request is slow, and writing that down must not make them slower. */
+  /** Under overload every request is slow, and logging them all would add to the load. */
   private static final int LINES_PER_SECOND = 10;
 
   private volatile Duration threshold;
@@ -36,7 +36,9 @@ public final class SlowLog {
   private final LineBudget lines;
 
   /**
-   * @param threshold requests that take longer are logged
+   * Creates the slow log.
+   *
+   * @param threshold requests that take longer than this are logged
    */
   public SlowLog(Duration threshold, TimeSource time, MeterRegistry meters) {
     this.threshold = threshold;
@@ -53,12 +55,12 @@ public final class SlowLog {
     threshold = changed;
   }
 
-  /** Where the times of a call are noted; of one that is not watched, nowhere. */
+  /** Returns the timing record of a call, or a no-op record if the call is not tracked. */
   public static RequestTimes timesOf(RpcCall call) {
     return WatchedCall.times(call);
   }
 
-  /** The same service, whose unary methods are watched. */
+  /** Wraps a service so that its unary calls are timed. */
   public RpcService watch(RpcService service) {
     RpcService.Builder watched = RpcService.named(service.name());
     service.bindings().values().forEach(binding -> add(watched, binding));
@@ -117,7 +119,7 @@ public final class SlowLog {
         .log("slow request");
   }
 
-  /** A stage that was not reached, or that this kind of request does not have, shows as a dash. */
+  /** Formats a stage's duration, or a dash if the request did not go through that stage. */
   private static String millis(long nanos) {
     return nanos < 0 ? "-" : Long.toString(TimeUnit.NANOSECONDS.toMillis(nanos));
   }
@@ -132,7 +134,10 @@ public final class SlowLog {
         : 0;
   }
 
-  /** Keys, pairs, mutations or ranges: whatever the request lists most of. */
+  /**
+   * Returns the length of the request's longest list (keys, pairs, mutations or ranges), at least
+   * 1.
+   */
   private static int items(Message request) {
     int most = 1;
     for (FieldDescriptor field : request.getDescriptorForType().getFields()) {

@@ -6,7 +6,7 @@ import io.arrowraft.server.flow.MeteredCall;
 import io.arrowraft.server.region.Gathering;
 import io.arrowraft.server.region.RequestTimes;
 
-/** A call that carries the times of its request with it, beside what it carried before. */
+/** Wraps a call and attaches the timing record of its request. */
 final class WatchedCall extends ForwardingCall implements MeteredCall {
   private final RequestTimes times;
 
@@ -15,7 +15,7 @@ final class WatchedCall extends ForwardingCall implements MeteredCall {
     this.times = times;
   }
 
-  /** The times of any call. */
+  /** Returns the timing record of a call, or a no-op record if it has none. */
   static RequestTimes times(RpcCall call) {
     return call instanceof WatchedCall watched ? watched.times : RequestTimes.UNWATCHED;
   }

@@ -1,12 +1,12 @@
 /**
- * The log of slow requests, with the stages in which they spent their time. Start at {@code
- * SlowLog}.
+ * The slow request log, which shows the time that each slow request spent in each stage. The entry
+ * point is {@code SlowLog}.
  *
  * <ol>
  *   <li>Keys and values are never logged.
- *   <li>Every slow request is counted; only a few a second are logged.
+ *   <li>Every slow request is counted, but only a few per second are logged.
  * </ol>
  *
- * <p>Threading: everything here may be called from any thread.
+ * <p>Threading: all classes are thread-safe.
  */
 package io.arrowraft.server.slowlog;

@@ -43,11 +43,11 @@ final class FrozenRegion implements AutoCloseable {
   }
 
   /**
-   * Freezes a region.
+   * Opens a point-in-time view of a region.
    *
-   * @param id tells this snapshot from others of the same index
-   * @param chunkBytes about how large a chunk gets; one larger pair still goes
-   * @return empty if the region's replica here has no data to give
+   * @param id distinguishes this snapshot from others at the same index
+   * @param chunkBytes target chunk size; a single larger key-value pair is still sent
+   * @return empty if the local replica has no data to send
    */
   static Optional<FrozenRegion> open(Engine engine, long regionId, long id, long chunkBytes) {
     EngineSnapshot data = engine.snapshot();
@@ -81,7 +81,7 @@ final class FrozenRegion implements AutoCloseable {
     return manifest;
   }
 
-  /** The snapshot as Raft names it. */
+  /** Returns the Raft-level descriptor of the snapshot. */
   Snapshot descriptor() {
     return new Snapshot(
         manifest.getIndex(),
@@ -90,12 +90,12 @@ final class FrozenRegion implements AutoCloseable {
         Versioned.encode(manifest));
   }
 
-  /** The manifest in a descriptor. */
+  /** Decodes the manifest from a snapshot descriptor. */
   static SnapshotManifest manifestOf(Snapshot snapshot) {
     return Versioned.decode(snapshot.data(), SnapshotManifest.parser());
   }
 
-  /** The next chunk to send; empty after the seal. */
+  /** Returns the next chunk to send, or empty after the final seal chunk. */
   Optional<byte[]> next() {
     if (sealed) {
       return Optional.empty();
@@ -154,7 +154,7 @@ final class FrozenRegion implements AutoCloseable {
     }
   }
 
-  /** Lets go of the engine's old data; idempotent. */
+  /** Releases the engine snapshot. Idempotent. */
   @Override
   public void close() {
     sealed = true;

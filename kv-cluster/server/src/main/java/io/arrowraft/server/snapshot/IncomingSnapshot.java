@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Stages the pieces of one snapshot, after its range has been reserved. Pieces come one at a time;
- * they are handled on the region's apply loop.
+ * Receives one snapshot: reserves its key range, then stages its pieces. Pieces arrive one at a
+ * time and are processed on the region's apply loop.
  */
 final class IncomingSnapshot implements SnapshotSink {
   private final Engine engine;
@@ -32,12 +32,12 @@ final class IncomingSnapshot implements SnapshotSink {
   private boolean reserved;
   private boolean ended;
 
-  /** Port of who keeps the ranges of the store apart. Safe for use by any thread. */
+  /** Reserves key ranges, so that the store's regions and snapshots do not overlap. Thread-safe. */
   interface Reservations {
     /**
-     * Asks whether a snapshot may be taken in: its range must be free of other regions, those
-     * excepted that have become part of the incoming one, and of other snapshots. The range stays
-     * reserved until {@link #release}.
+     * Tries to reserve the range of an incoming snapshot until {@link #release}. The range must not
+     * overlap another snapshot or another region, except for regions that have been merged into the
+     * incoming one.
      */
     CompletionStage<Boolean> reserve(SnapshotManifest incoming);
 
@@ -45,11 +45,14 @@ final class IncomingSnapshot implements SnapshotSink {
   }
 
   /**
-   * @param budget in which this one has been counted; told when it is over
-   * @param destroyed tells on the apply loop whether the replica is gone. Chunks and reservation of
-   *     the region then belong to a later replica, and its tombstone has removed those of this one
-   * @param staged takes the complete content and becomes its owner; completes when the message that
-   *     announces the content may come
+   * Creates the receiver.
+   *
+   * @param budget already counts this snapshot, and is notified when the transfer ends
+   * @param destroyed checked on the apply loop; true if the replica has been destroyed. Its
+   *     tombstone has then removed its chunks and reservation, and any that exist belong to a later
+   *     replica
+   * @param staged takes ownership of the fully staged snapshot; completes when the Raft message
+   *     that announces the snapshot may be delivered
    */
   IncomingSnapshot(
       Engine engine,
@@ -137,7 +140,7 @@ final class IncomingSnapshot implements SnapshotSink {
         return;
       }
     }
-    // The next piece is asked for when this one has been taken.
+    // Throttle by delaying completion: the next piece is requested only afterwards.
     Duration delay = budget.paceIn(piece.length);
     if (delay.isZero()) {
       result.complete(null);

@@ -19,15 +19,18 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * The chunks of a frozen region in pieces that fit the transport: each piece begins with a byte
- * that tells whether it ends its chunk. Chunks are read on a worker.
+ * Streams the chunks of a {@link FrozenRegion} in pieces that fit the transport. The first byte of
+ * each piece indicates whether it is the last of its chunk. Chunks are read on a worker thread.
  */
 final class OutgoingSnapshot implements SnapshotSource {
   static final byte CHUNK_GOES_ON = 0;
   static final byte CHUNK_ENDS = 1;
   private static final int PIECE_BYTES_MAX = 1 << 20;
 
-  /** How often a chunk waits for memory; then it goes on without, since Raft must. */
+  /**
+   * Maximum number of attempts to reserve memory for a chunk. The chunk is then sent without a
+   * reservation, because Raft must make progress.
+   */
   private static final int WAITS_MAX = 10;
 
   private static final Duration WAIT = Duration.ofMillis(100);
@@ -44,9 +47,12 @@ final class OutgoingSnapshot implements SnapshotSource {
   private boolean closed;
 
   /**
-   * @param timers on which pieces wait for their turn
-   * @param budget told once when the engine's old data is let go
-   * @param unreadable told if the region's data is damaged; another replica has to send it
+   * Creates the sender.
+   *
+   * @param timers schedules the delays for throttling
+   * @param budget notified once, when the engine snapshot is released
+   * @param unreadable notified if the region's data is corrupt; another replica must then send the
+   *     snapshot
    */
   OutgoingSnapshot(
       FrozenRegion region,
@@ -99,7 +105,9 @@ final class OutgoingSnapshot implements SnapshotSource {
     }
   }
 
-  /** Whether there is memory for the next piece; or else whether it has waited long enough. */
+  /**
+   * Returns whether the next piece may be read: memory is available or the wait limit is reached.
+   */
   private synchronized boolean hasRoom() {
     boolean enough =
         closed

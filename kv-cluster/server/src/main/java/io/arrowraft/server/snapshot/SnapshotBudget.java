@@ -7,12 +7,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/**
- * Keeps the snapshots of a store within their limits: how many are under way, how fast they go, and
- * whether there is room for another. Safe for use by any thread.
- */
+/** Enforces a store's snapshot limits: concurrency, bandwidth and disk space. Thread-safe. */
 public final class SnapshotBudget {
-  /** A snapshot lies on the disk twice for a moment: as it came, and installed. */
+  /** A snapshot briefly occupies disk space twice: staged and installed. */
   private static final int COPIES = 2;
 
   private final TimeSource time;
@@ -25,7 +22,10 @@ public final class SnapshotBudget {
   private volatile long roomBytes = Long.MAX_VALUE;
 
   /**
-   * @param memory opens a claim on the memory of the store; empty if nobody counts it
+   * Creates the budget.
+   *
+   * @param memory opens a reservation in the store's memory pool; returns empty if memory is not
+   *     tracked
    */
   public SnapshotBudget(
       SnapshotLimits limits, TimeSource time, Supplier<Optional<MemoryClaim>> memory) {
@@ -38,17 +38,17 @@ public final class SnapshotBudget {
     return limits;
   }
 
-  /** Changes the limits of a running store; what is under way goes on. */
+  /** Changes the limits of a running store. Transfers in progress continue. */
   public void reconfigure(SnapshotLimits changed) {
     limits = changed;
   }
 
-  /** For the memory of one snapshot on its way out; empty if nobody counts it. */
+  /** Opens a memory reservation for one outgoing snapshot; empty if memory is not tracked. */
   Optional<MemoryClaim> claim() {
     return memory.get();
   }
 
-  /** Tells how many bytes snapshots may still bring. */
+  /** Sets the disk space available to incoming snapshots, in bytes. */
   public void observeRoom(long bytes) {
     roomBytes = bytes;
   }
@@ -69,12 +69,12 @@ public final class SnapshotBudget {
     receiving.decrementAndGet();
   }
 
-  /** How many are on their way out. */
+  /** Returns the number of snapshots being sent. */
   public int sending() {
     return sending.get();
   }
 
-  /** How many are on their way in. */
+  /** Returns the number of snapshots being received. */
   int receiving() {
     return receiving.get();
   }
@@ -87,22 +87,27 @@ public final class SnapshotBudget {
     return true;
   }
 
-  /** Whether a region of this size finds room. */
+  /** Returns whether there is enough disk space for a region of this size. */
   boolean hasRoomFor(long bytes) {
     return Math.max(0, bytes) <= roomBytes / COPIES;
   }
 
-  /** Takes {@code bytes} out of what may be sent; to be sent after this long. */
+  /**
+   * Charges {@code bytes} to the send rate limit and returns how long to wait before sending them.
+   */
   Duration paceOut(long bytes) {
     return out.take(bytes);
   }
 
-  /** Takes {@code bytes} out of what may be received; more may be asked for after this long. */
+  /**
+   * Charges {@code bytes} to the receive rate limit and returns how long to wait before requesting
+   * more.
+   */
   Duration paceIn(long bytes) {
     return in.take(bytes);
   }
 
-  /** One direction. */
+  /** A rate limiter for one direction. */
   private final class Pace {
     private long paidUntilNanos;
     private boolean begun;

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Turns staged chunks into a region's data; can be repeated from the beginning at any point. */
+/**
+ * Installs staged snapshot chunks as a region's data. An interrupted installation can always be
+ * restarted from the beginning.
+ */
 public final class SnapshotInstaller {
   private final Engine engine;
 
@@ -27,13 +30,14 @@ public final class SnapshotInstaller {
   }
 
   /**
-   * Declares, durably, that the region's state is what is staged, and removes what the replica held
-   * before. From here on there is no way back.
+   * Durably marks the region as {@code APPLYING} the staged snapshot and removes the replica's old
+   * data. After this call, the installation cannot be abandoned.
    *
-   * @param staged all of it
+   * @param staged the fully staged snapshot
    * @param replaced the range that the replica held; empty for a replica without data
-   * @param covered stopped replicas of regions that have become part of this one, unnoticed here:
-   *     they end in the same batch, since before it this replica could still need them
+   * @param covered stopped replicas of regions that were merged into this one without this store
+   *     applying the merge. They become tombstones in the same batch, because this replica may need
+   *     them until then
    */
   RegionState begin(
       SnapshotStaging staged, long peerId, Optional<Region> replaced, List<RegionState> covered) {
@@ -60,9 +64,9 @@ public final class SnapshotInstaller {
   }
 
   /**
-   * At start: removes what was staged for an installation that never began.
+   * Removes the staged chunks of installations that never began. Called at startup.
    *
-   * @param states of all regions, by id
+   * @param states the states of all regions, by region id
    */
   public void discardUndeclared(Map<Long, RegionState> states) {
     WriteBatch stale = new WriteBatch();
@@ -79,7 +83,7 @@ public final class SnapshotInstaller {
     return state != null && state.getPhase() == RegionPhase.APPLYING;
   }
 
-  /** The state of a region whose installation, declared by {@code applying}, is complete. */
+  /** Returns the region state that replaces {@code applying} once the installation is complete. */
   public static RegionState installed(RegionState applying) {
     return applying.toBuilder()
         .setPhase(RegionPhase.NORMAL)
@@ -89,29 +93,29 @@ public final class SnapshotInstaller {
   }
 
   /**
-   * Installs what is staged, durably.
+   * Durably installs the staged snapshot.
    *
-   * @param applying what {@link #begin} wrote, now or before a restart
+   * @param applying the state written by {@link #begin}, possibly before a restart
    */
   public ApplyState finish(RegionState applying) {
     Installation installation = install(applying);
     while (installation.step()) {
-      // A store that starts has nothing else to do.
+      // No need to yield to other work during startup.
       continue;
     }
     return installation.complete();
   }
 
   /**
-   * The same in steps, so that other regions get their turn in between.
+   * Starts an incremental installation, so that other regions can run between its steps.
    *
-   * @param applying what {@link #begin} wrote, now or before a restart
+   * @param applying the state written by {@link #begin}, possibly before a restart
    */
   Installation install(RegionState applying) {
     return new Installation(applying);
   }
 
-  /** One installation under way; what it has done so far is done again if it is cut off. */
+  /** An installation in progress. If interrupted, it restarts from the beginning. */
   final class Installation {
     private final RegionState applying;
     private final SnapshotManifest manifest;
@@ -131,7 +135,7 @@ public final class SnapshotInstaller {
               .build();
     }
 
-    /** Does a bit; false when only {@link #complete} is left. */
+    /** Performs one step. Returns false when only {@link #complete} remains. */
     boolean step() {
       if (next < 0) {
         WriteBatch clear = new WriteBatch();
@@ -149,15 +153,15 @@ public final class SnapshotInstaller {
       return true;
     }
 
-    /** The state that the replica will have. */
+    /** Returns the replica's apply state after the installation. */
     ApplyState applied() {
       return applied;
     }
 
     /**
-     * Makes it last; the staged chunks go in the same batch.
+     * Makes the installation durable and deletes the staged chunks in the same batch.
      *
-     * @throws CorruptDataException if fewer chunks are here than were staged
+     * @throws CorruptDataException if any staged chunk is missing
      */
     ApplyState complete() {
       if (applying.hasStagedChunks() && next != applying.getStagedChunks()) {

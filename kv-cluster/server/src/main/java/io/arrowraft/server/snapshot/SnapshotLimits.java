@@ -5,12 +5,14 @@ import io.arrowraft.server.settings.RaftSettings;
 import io.arrowraft.server.settings.StoreSettings;
 
 /**
- * Limits on what snapshots may take of a store.
+ * Limits on the resources that a store's snapshot transfers may use.
  *
- * @param sentMax on their way out at a time; a follower that finds no place asks again
- * @param receivedMax on their way in at a time; further ones are refused, and sent again later
- * @param bytesPerSecond of all that go out together, and of all that come in together
- * @param chunkBytes about how large a piece is
+ * @param sentMax maximum number of concurrent outgoing snapshots; a follower above the limit
+ *     requests its snapshot again
+ * @param receivedMax maximum number of concurrent incoming snapshots; further ones are rejected and
+ *     resent later
+ * @param bytesPerSecond total bandwidth limit, applied separately to each direction
+ * @param chunkBytes target chunk size
  */
 public record SnapshotLimits(int sentMax, int receivedMax, long bytesPerSecond, long chunkBytes) {
   public SnapshotLimits {

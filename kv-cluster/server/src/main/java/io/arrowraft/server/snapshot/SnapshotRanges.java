@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeper of the ranges that incoming snapshots need: it reserves them, and stops the replicas that
- * a snapshot covers. Called from any thread; owned by the control loop.
+ * Reserves key ranges for incoming snapshots and stops the replicas that a snapshot covers. Methods
+ * may be called from any thread; the state is confined to the control loop.
  */
 public final class SnapshotRanges implements IncomingSnapshot.Reservations {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotRanges.class);
@@ -41,8 +41,10 @@ public final class SnapshotRanges implements IncomingSnapshot.Reservations {
   private boolean stopped;
 
   /**
+   * Creates the range manager.
+   *
    * @param loop the control loop
-   * @param inTheWay takes the id of a region whose replica keeps a snapshot from its range
+   * @param inTheWay receives the id of a region whose replica blocks a snapshot's range
    */
   public SnapshotRanges(
       ReplicaHost<?> host,
@@ -57,7 +59,7 @@ public final class SnapshotRanges implements IncomingSnapshot.Reservations {
     this.inTheWay = inTheWay;
   }
 
-  /** On the control loop. */
+  /** Stops further retries. Must be called on the control loop. */
   public void stop() {
     stopped = true;
   }
@@ -79,7 +81,10 @@ public final class SnapshotRanges implements IncomingSnapshot.Reservations {
     return result;
   }
 
-  /** It may have been removed and not know it. */
+  /**
+   * Reports a replica that blocks a snapshot. It may be stale: removed from its region without
+   * having learned of it.
+   */
   private void isInTheWay(Region holder, Region incoming) {
     LOG.atInfo()
         .addKeyValue("region", incoming.getId())
@@ -94,11 +99,11 @@ public final class SnapshotRanges implements IncomingSnapshot.Reservations {
   }
 
   /**
-   * A snapshot is about to be installed: stops the replicas that it covers, whose regions have
-   * become part of the incoming one.
+   * Prepares to install a snapshot by stopping the replicas that it covers, whose regions have been
+   * merged into the incoming one.
    *
-   * @return their states; they are to end in the batch that begins the installation, and then be
-   *     reported by {@link #cleared}
+   * @return the states of those replicas. The caller must write their tombstones in the batch that
+   *     begins the installation, and then call {@link #cleared}
    */
   public CompletableFuture<List<RegionState>> clear(SnapshotManifest incoming) {
     Clearing clearing =
@@ -108,22 +113,25 @@ public final class SnapshotRanges implements IncomingSnapshot.Reservations {
   }
 
   /**
-   * The snapshot's installation has begun, durably, and these replicas have ended with it; others
-   * of regions that have become part of the snapshot's are of no use to anybody.
+   * Called once the installation has durably begun and the covered replicas are tombstones. Also
+   * destroys any other replicas of regions that were merged into the snapshot's region.
    */
   void cleared(SnapshotManifest incoming, List<RegionState> covered) {
     sources.absorbed(incoming.getRegion(), covered);
     endOthers(incoming, covered);
   }
 
-  /** These replicas were stopped for one that has left this store meanwhile. */
+  /**
+   * Marks the covered replicas obsolete when the snapshot's own replica has left this store in the
+   * meantime.
+   */
   void clearedInVain(List<RegionState> covered) {
     covered.forEach(sources::obsolete);
   }
 
   /**
-   * Replicas of regions that are part of the snapshot's now and held no part of its range: it has
-   * been given on to others meanwhile. Any thread.
+   * Destroys replicas of merged regions that do not overlap the snapshot's range, because their
+   * range has since passed to other regions. May be called from any thread.
    */
   private void endOthers(SnapshotManifest incoming, List<RegionState> covered) {
     TreeSet<Long> ended = new TreeSet<>();
@@ -142,10 +150,10 @@ public final class SnapshotRanges implements IncomingSnapshot.Reservations {
   }
 
   /**
-   * What is being stopped for a snapshot.
+   * The progress of stopping the replicas that a snapshot covers.
    *
-   * @param seen regions whose replicas stand still
-   * @param ended their states
+   * @param seen the regions whose replicas are stopped
+   * @param ended the states of those replicas
    */
   private record Clearing(
       SnapshotManifest incoming,
@@ -154,8 +162,8 @@ public final class SnapshotRanges implements IncomingSnapshot.Reservations {
       CompletableFuture<List<RegionState>> done) {}
 
   /**
-   * Looks for holders of the range again after each that has stopped: the last that it did may have
-   * been a split.
+   * Stops the next replica in the range. Looks up the range again after each one, because its last
+   * action may have been a split.
    */
   private void stopNext(Clearing clearing) {
     for (Region region : ranges.holders(clearing.incoming().getRegion())) {
@@ -176,7 +184,7 @@ public final class SnapshotRanges implements IncomingSnapshot.Reservations {
     if (MergedRegions.contains(clearing.incoming().getMergedList(), region.getId())) {
       stop(peer, region, clearing);
     } else {
-      // Made by a split of one that has been stopped, whose data it will want: that is a deadlock.
+      // This replica was split from a stopped one and will need its data, which would deadlock.
       host.damaged()
           .report(
               region.getId(),
@@ -197,7 +205,7 @@ public final class SnapshotRanges implements IncomingSnapshot.Reservations {
         .execute(
             () -> {
               if (peer.region() == null) {
-                // The split that has made it is about to start it over, with data.
+                // The split that created this replica is about to restart it with data.
                 loop.execute(() -> stopLater(clearing));
                 return;
               }
@@ -206,12 +214,14 @@ public final class SnapshotRanges implements IncomingSnapshot.Reservations {
                   .execute(
                       () -> {
                         Optional<RegionState> last = lastStateOf(region, peer.peerId());
-                        // By way of its own loop, as the replicas that it has made.
+                        // Go through the replica's own loop, as the replicas created by its splits
+                        // do.
                         peer.loop()
                             .execute(
                                 () -> {
                                   if (last.isEmpty()) {
-                                    // The last that it did was to leave, and it was stopped.
+                                    // Its last applied entry removed it, but it was stopped before
+                                    // finishing.
                                     peer.end().finishDestroy();
                                   }
                                   loop.execute(() -> onStopped(region, last, clearing));
@@ -220,7 +230,10 @@ public final class SnapshotRanges implements IncomingSnapshot.Reservations {
             });
   }
 
-  /** What is to end; a record that cannot be read ends as well. On the replica's apply loop. */
+  /**
+   * Returns the state of a covered replica, or empty if it is already a tombstone. A replica with
+   * an unreadable record is still removed. Runs on the replica's apply loop.
+   */
   private Optional<RegionState> lastStateOf(Region region, long peerId) {
     try {
       return RegionRecords.regionState(host.engine(), region.getId())

@@ -8,13 +8,13 @@ import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.engine.WriteBatch;
 import java.util.zip.CRC32C;
 
-/** Takes the chunks of one snapshot in and keeps them until it is installed. */
+/** Receives the chunks of one snapshot and stores them until it is installed. */
 final class SnapshotStaging {
-  /** Whether more chunks are wanted. */
+  /** The state of the staging process. */
   enum Progress {
     WANTS_MORE,
     COMPLETE,
-    /** Checksum, count or order is wrong: what was staged is of no use. */
+    /** The checksum, chunk count or order is wrong, so the staged data is unusable. */
     DAMAGED
   }
 
@@ -24,7 +24,7 @@ final class SnapshotStaging {
   private int chunks;
   private Progress progress = Progress.WANTS_MORE;
 
-  /** Begins to stage, on nothing: chunks left from an earlier attempt are removed. */
+  /** Starts staging, after removing any chunks left by an earlier attempt. */
   SnapshotStaging(Engine engine, SnapshotManifest manifest) {
     this.engine = engine;
     this.manifest = manifest;
@@ -35,7 +35,7 @@ final class SnapshotStaging {
     return manifest;
   }
 
-  /** How many chunks have come. */
+  /** Returns the number of chunks received. */
   int chunks() {
     return chunks;
   }
@@ -53,7 +53,7 @@ final class SnapshotStaging {
     try {
       chunk = Versioned.decode(bytes, SnapshotChunk.parser());
     } catch (io.arrowraft.runtime.InvariantViolation malformed) {
-      // Bytes from the wire prove nothing about this store.
+      // Malformed bytes from the network do not indicate a fault in this store.
       progress = Progress.DAMAGED;
       return progress;
     }
@@ -74,7 +74,7 @@ final class SnapshotStaging {
     return progress;
   }
 
-  /** Removes what was staged. */
+  /** Removes the staged chunks. */
   void discard() {
     WriteBatch batch = new WriteBatch();
     RegionRecords.deleteChunks(batch, manifest.getRegion().getId());

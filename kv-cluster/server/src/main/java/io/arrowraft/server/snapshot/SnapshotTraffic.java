@@ -30,11 +30,14 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Snapshots of the replicas on one region loop, on their way out and in. Owned by that loop. */
+/**
+ * Manages the outgoing and incoming snapshots of the replicas on one region loop. Confined to that
+ * loop.
+ */
 public final class SnapshotTraffic {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotTraffic.class);
 
-  /** How long a snapshot waits for its next step before it is given up. */
+  /** How long a snapshot may wait for its next step before it is discarded. */
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
   private final ReplicaHost<?> host;
@@ -45,37 +48,44 @@ public final class SnapshotTraffic {
   private final Map<Long, Staged> staged = new LinkedHashMap<>();
   private long nextId;
 
-  /** Port of a replica that a snapshot can fill. */
+  /** A replica that can be restored from a snapshot. */
   public interface Restorable extends Replica {
-    /** Any thread. */
+    /** Returns the replica's apply pipeline. May be called from any thread. */
     Pipeline pipeline();
 
-    /**
-     * A snapshot has replaced everything; the apply loop has done its part. On the region's loop.
-     */
+    /** Called on the region's loop after the apply loop has installed a snapshot. */
     void onSnapshotInstalled(Region installed, ApplyState applied);
   }
 
-  /** Port of the replica's work on its apply loop; used there, but for what is marked otherwise. */
+  /**
+   * A replica's queue of work on its apply loop. Methods must be called on that loop unless noted
+   * otherwise.
+   */
   public interface Pipeline {
-    /** Runs a task after all that was committed before. Any thread. */
+    /** Runs a task after all previously committed entries. May be called from any thread. */
     void run(Runnable task);
 
-    /** Holds up what follows a task that goes on elsewhere; within that task. */
+    /**
+     * Suspends the pipeline while the current task continues asynchronously. Must be called from
+     * that task.
+     */
     void hold();
 
-    /** Goes on after {@link #hold}. Any thread. */
+    /**
+     * Resumes the pipeline after {@link #hold}, starting with {@code task}. May be called from any
+     * thread.
+     */
     void resume(Runnable task);
 
-    /** The region as far as it is applied; empty while the replica has no data. */
+    /** Returns the region as of the applied index; empty while the replica has no data. */
     Optional<Region> region();
 
-    /** Starts over from the state of a snapshot. */
+    /** Resets the pipeline to the state of a snapshot. */
     void restore(Region region, ApplyState applied);
 
     /**
-     * Whether the replica has left the region. What is staged under the region's id from then on
-     * belongs to a later replica.
+     * Returns whether the replica has been removed from the region. Anything staged under the
+     * region's id afterwards belongs to a later replica.
      */
     boolean isDestroyed();
   }
@@ -85,8 +95,10 @@ public final class SnapshotTraffic {
   private record Staged(Restorable peer, SnapshotStaging content, long sinceNanos) {}
 
   /**
-   * @param budget of the whole store
-   * @param firstId where the ids of this loop's snapshots begin
+   * Creates the snapshot manager of one loop.
+   *
+   * @param budget the store-wide snapshot budget
+   * @param firstId the first snapshot id that this loop assigns
    */
   public SnapshotTraffic(
       ReplicaHost<?> host, SnapshotRanges ranges, SnapshotBudget budget, long firstId) {
@@ -97,10 +109,11 @@ public final class SnapshotTraffic {
     this.installer = new SnapshotInstaller(host.engine());
   }
 
-  // Out.
+  // Outgoing snapshots.
 
   /**
-   * A snapshot of the region as of now; empty if it has none to give or too many are on their way.
+   * Takes a snapshot of the region's current state. Returns empty if none is available at or above
+   * {@code indexMin}, or if too many are being sent.
    */
   public Optional<Snapshot> freeze(Restorable peer, long indexMin) {
     if (!budget.beginSending()) {
@@ -127,7 +140,10 @@ public final class SnapshotTraffic {
     return Optional.of(opened.get().descriptor());
   }
 
-  /** The content of what {@link #freeze} returned; it fails when read if it was given up. */
+  /**
+   * Opens the data of a snapshot returned by {@link #freeze}. Reads fail if the snapshot has
+   * expired.
+   */
   public SnapshotSource open(Restorable peer, Snapshot snapshot) {
     Frozen found = frozen.remove(FrozenRegion.manifestOf(snapshot).getId());
     if (found == null) {
@@ -143,7 +159,10 @@ public final class SnapshotTraffic {
             peer.end().reportDamage("a snapshot could not be made: " + unreadable.getMessage()));
   }
 
-  /** A snapshot that waited too long to be sent, such as behind a disk that stood still. */
+  /**
+   * Stands in for a snapshot that expired before it was sent, for example because of a stalled
+   * disk.
+   */
   private static final class GivenUp implements SnapshotSource {
     @Override
     public CompletionStage<Optional<byte[]>> next() {
@@ -155,9 +174,12 @@ public final class SnapshotTraffic {
     public void close() {}
   }
 
-  // In.
+  // Incoming snapshots.
 
-  /** Where to put the content of a snapshot that is about to arrive. Any thread. */
+  /**
+   * Returns the sink for an incoming snapshot's data, or empty to reject it. May be called from any
+   * thread.
+   */
   public Optional<SnapshotSink> receive(Restorable peer, RaftEnvelope envelope) {
     if (!(envelope.message() instanceof Message.InstallSnapshot install)
         || install.to() != peer.peerId()
@@ -168,7 +190,7 @@ public final class SnapshotTraffic {
     try {
       manifest = FrozenRegion.manifestOf(install.snapshot());
     } catch (InvariantViolation malformed) {
-      // The bytes come from the network, so they say nothing about the state of this store.
+      // Malformed bytes from the network do not indicate a fault in this store.
       throw new RpcException(
           RpcStatus.INVALID_ARGUMENT,
           "The snapshot's manifest is malformed: " + malformed.getMessage(),
@@ -191,7 +213,7 @@ public final class SnapshotTraffic {
           RpcStatus.RESOURCE_EXHAUSTED,
           budget.limits().receivedMax() + " snapshots arrive here already");
     }
-    // What an earlier stream has left behind, its message lost, must not be in the way of this one.
+    // Discard data left by an earlier stream whose Raft message was lost.
     peer.loop().execute(() -> giveUpStaged(peer));
     return Optional.of(
         new IncomingSnapshot(
@@ -205,8 +227,8 @@ public final class SnapshotTraffic {
   }
 
   /**
-   * Completes when the content is here: the message that follows it finds its own way to the loop
-   * and would otherwise be quicker.
+   * Hands a staged snapshot to the region's loop and completes once it is registered. The Raft
+   * message that follows reaches the loop by another path and could otherwise arrive first.
    */
   private CompletionStage<Void> keep(Restorable peer, SnapshotStaging content) {
     CompletableFuture<Void> kept = new CompletableFuture<>();
@@ -225,21 +247,24 @@ public final class SnapshotTraffic {
 
   private void giveUpStaged(Restorable peer) {
     Staged waiting = staged.get(peer.regionId());
-    // One that Raft has accepted is installed, however slow the disk: there is no way back.
+    // A snapshot that Raft has accepted must be installed, however slow the disk is.
     if (waiting != null && !waiting.peer().group().awaitsSnapshot()) {
       staged.remove(peer.regionId());
       discard(waiting.peer(), waiting.content());
     }
   }
 
-  /** Whether the content of this snapshot is here. */
+  /** Returns whether the data of this snapshot is staged. */
   public boolean admits(Restorable peer, Snapshot snapshot) {
     Staged content = staged.get(peer.regionId());
     return content != null
         && content.content().manifest().equals(FrozenRegion.manifestOf(snapshot));
   }
 
-  /** Replaces the replica's state; runs {@code installed} when that is durable. */
+  /**
+   * Replaces the replica's state with the snapshot, and runs {@code installed} once that is
+   * durable.
+   */
   public void install(Restorable peer, Snapshot snapshot, Runnable installed) {
     Invariant.check(
         admits(peer, snapshot), "no content for the snapshot", "region", peer.regionId());
@@ -248,7 +273,7 @@ public final class SnapshotTraffic {
     peer.pipeline()
         .run(
             () -> {
-              // What the replica has still applied may have been a merge with what is covered.
+              // Wait for pending entries first: one of them may merge a covered region.
               peer.pipeline().hold();
               ranges
                   .clear(manifest)
@@ -259,42 +284,44 @@ public final class SnapshotTraffic {
             });
   }
 
-  /** On the replica's apply loop. */
+  /** Begins the installation. Runs on the replica's apply loop. */
   private void replaceAll(
       Restorable peer, SnapshotStaging content, List<RegionState> covered, Runnable installed) {
     if (peer.pipeline().isDestroyed()) {
-      // Its tombstone has removed what was staged. What would have become part of it is part of a
-      // region that has left this store.
+      // The tombstone has removed the staged chunks. The covered regions are now part of a region
+      // that has left this store.
       ranges.clearedInVain(covered);
       return;
     }
     SnapshotManifest manifest = content.manifest();
     Optional<Region> replaced = peer.pipeline().region();
-    // Before the data that lacks what was collected elsewhere.
+    // Raise the safe point first: the snapshot lacks the versions that its sender collected.
     host.safePoint().raise(manifest.getSafePoint(), host.engine());
     RegionState applying = installer.begin(content, peer.peerId(), replaced, covered);
     covered.forEach(end -> host.observers().publish(new RegionEvent.Destroyed(end.getRegion())));
     ranges.cleared(manifest, covered);
     SnapshotInstaller.Installation installation = installer.install(applying);
-    // From here on the replica's end has to remove what is installed, not what was there before.
+    // From now on, destroying the replica must remove the installed range, not the old one.
     if (replaced.isPresent()) {
       peer.pipeline().restore(manifest.getRegion(), installation.applied());
     }
     proceed(peer, installation, manifest, installed);
   }
 
-  /** One step at a time, so that other regions of the apply loop get their turn. */
+  /**
+   * Runs the installation one step at a time, so that other regions on the apply loop can progress.
+   */
   private void proceed(
       Restorable peer,
       SnapshotInstaller.Installation installation,
       SnapshotManifest manifest,
       Runnable installed) {
     if (peer.pipeline().isDestroyed()) {
-      // Its tombstone has removed what was there so far.
+      // The tombstone has removed the partially installed data.
       return;
     }
     if (installation.step()) {
-      // If the store stops in between, the next start installs it.
+      // If the store stops between steps, the next start installs the snapshot.
       peer.pipeline().hold();
       peer.pipeline().resume(() -> proceed(peer, installation, manifest, installed));
       return;
@@ -326,7 +353,7 @@ public final class SnapshotTraffic {
     host.observers().publish(new RegionEvent.SnapshotInstalled(region, index));
   }
 
-  /** The replica goes away, and with it what is staged for it and the range that it would take. */
+  /** Discards the staged snapshot and range reservation of a replica that is being removed. */
   public void forget(long regionId) {
     Staged waiting = staged.remove(regionId);
     if (waiting != null) {
@@ -334,7 +361,7 @@ public final class SnapshotTraffic {
     }
   }
 
-  /** Gives up what has waited too long for its next step. */
+  /** Discards snapshots that have waited too long for their next step. */
   public void sweep() {
     long oldest = now() - IDLE_MAX.toNanos();
     Iterator<Frozen> out = frozen.values().iterator();
@@ -349,7 +376,7 @@ public final class SnapshotTraffic {
     Iterator<Staged> in = staged.values().iterator();
     while (in.hasNext()) {
       Staged each = in.next();
-      // One that Raft has accepted is waited for, however slow the disk: there is no way back.
+      // A snapshot that Raft has accepted must be installed, however slow the disk is.
       if (each.sinceNanos() - oldest < 0 && !each.peer().group().awaitsSnapshot()) {
         in.remove();
         discard(each.peer(), each.content());
@@ -368,7 +395,7 @@ public final class SnapshotTraffic {
             });
   }
 
-  /** Lets go of everything that holds the engine open. */
+  /** Releases all engine snapshots, which would keep the engine open. */
   public void close() {
     frozen
         .values()

@@ -14,10 +14,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Keeps a split apart from everything else that could happen to the regions it creates. A replica
- * of such a region may be here already, made by a message; it is stopped, or its end awaited,
- * before the split looks at the records of its region on another apply loop. A replica that was
- * stopped is started over by the split, or let go of if there is none. Owned by the control loop.
+ * Gives a split exclusive access to the regions that it creates. A Raft message may already have
+ * created a replica of such a region. That replica is stopped, or its destruction is awaited,
+ * before the split reads its records from another apply loop. The split then restarts the stopped
+ * replica; if the split does not happen, the replica is dropped. Confined to the control loop.
  */
 public final class ExpectedChildren {
   private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
@@ -26,7 +26,10 @@ public final class ExpectedChildren {
   private final EventLoop loop;
   private final TreeSet<Long> expected = new TreeSet<>();
 
-  /** By region: replicas made by a message that are stopped, and that the split may start over. */
+  /**
+   * Stopped replicas that were created by a Raft message and that the split may restart, by region
+   * id.
+   */
   private final Map<Long, Replica> stopped = new TreeMap<>();
 
   public ExpectedChildren(ReplicaHost.Directory<?> directory, EventLoop loop) {
@@ -56,14 +59,15 @@ public final class ExpectedChildren {
     return quiet;
   }
 
-  /** The split goes on from the replica that was stopped. On the control loop. */
+  /** Records that the split has restarted a stopped replica. Must be called on the control loop. */
   public void startedOver(long regionId) {
     stopped.remove(regionId);
   }
 
   /**
-   * The split is over. If it made no replicas, since the one that it would have divided is gone, a
-   * message must be able to make those again that were stopped for it. Any thread.
+   * Releases the regions after a split. If the split created no replicas because its parent was
+   * destroyed, the stopped replicas are dropped so that a Raft message can create them again. May
+   * be called from any thread.
    */
   public void done(List<Long> regionIds) {
     loop.execute(
@@ -108,8 +112,9 @@ public final class ExpectedChildren {
   /**
    * Stops the replica if it has no data.
    *
-   * @return whether it has to be waited for: it is on its way out, and its log must be gone before
-   *     there is another, or it takes in a snapshot, from which there is no way back
+   * @return whether the split must wait: the replica is either being destroyed, and its log must be
+   *     deleted before a new one is created, or it is installing a snapshot, which cannot be
+   *     aborted
    */
   private CompletableFuture<Boolean> settle(Replica peer) {
     CompletableFuture<Boolean> settled = new CompletableFuture<>();
@@ -124,7 +129,7 @@ public final class ExpectedChildren {
                   if (!busy && empty) {
                     peer.end().close();
                     loop.execute(() -> stopped.put(peer.regionId(), peer));
-                    // A vote that it gives now is for its successor to know.
+                    // Wait for pending writes, so that its successor sees any vote it has cast.
                     atRest = peer.end().settled();
                   }
                   atRest.thenRun(() -> peer.applyLoop().execute(() -> settled.complete(busy)));

@@ -4,20 +4,20 @@ import io.arrowraft.server.replica.Replica;
 import java.time.Duration;
 
 /**
- * Has a new region find its leader where the old one was led. Stores that apply the split later are
- * still making their replicas when the calls for votes come, and lose them; the next ones would
- * come after an election's time, in which nobody could write. So they are repeated soon, and then
- * ever later, since an election in progress begins anew with them.
+ * Elects the first leader of a new region on the store that led the parent region. Stores that
+ * apply the split later drop vote requests while they are still creating their replicas, and
+ * waiting for the election timeout would block writes. The campaign is therefore retried quickly,
+ * with exponential backoff because each retry restarts the election.
  */
 final class FirstElection {
   private static final Duration AGAIN = Duration.ofMillis(100);
 
-  /** After it the election's own time is nearly over. */
+  /** The longest retry delay. After it, the normal election timeout is nearly over. */
   private static final Duration AGAIN_MAX = Duration.ofMillis(400);
 
   private FirstElection() {}
 
-  /** On the replica's loop. */
+  /** Starts the campaign. Must be called on the replica's loop. */
   static void begin(Replica peer) {
     campaign(peer, AGAIN);
   }

@@ -6,12 +6,13 @@ import io.arrowraft.server.settings.StoreSettings;
 import java.time.Duration;
 
 /**
- * Settings of splits by load: when a region is split because it is busy.
+ * Thresholds for load-based region splits.
  *
- * @param requestsPerSecond reads, or writes, of one region; 0 switches splits by load off
- * @param bytesPerSecond read from, or written to, one region
- * @param sustained how long the load must last
- * @param interval how often it is measured
+ * @param requestsPerSecond read or write request rate at which a region is hot; 0 disables
+ *     load-based splits
+ * @param bytesPerSecond read or write throughput at which a region is hot
+ * @param sustained how long a region must stay hot before it is split
+ * @param interval how often the load is measured
  */
 public record LoadSplitConfig(
     long requestsPerSecond, long bytesPerSecond, Duration sustained, Duration interval) {

@@ -10,25 +10,29 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Chooses where to cut a busy region from samples of what its requests touched: the key that leaves
- * the most even load on both sides and cuts through the fewest ranges. The idea is that of TiKV's
- * load-base split.
+ * Chooses the split key of a hot region from the sampled key ranges of its requests. The best key
+ * balances the load between both sides and crosses the fewest ranges. Based on TiKV's load-based
+ * split.
  */
 final class LoadSplitPoint {
-  /** Fewer say too little. */
+  /** Minimum number of samples for a meaningful choice. */
   private static final int SAMPLES_MIN = 20;
 
-  /** A worse share on one side does not relieve the other. */
+  /** Maximum load imbalance between the two sides. Beyond it, a split brings little relief. */
   private static final double IMBALANCE_MAX = 0.5;
 
-  /** Ranges that are cut cost more than before: two requests for one. */
+  /**
+   * Maximum fraction of sampled ranges that cross the split key. Each would become two requests.
+   */
   private static final double CUT_MAX = 0.5;
 
   private LoadSplitPoint() {}
 
   /**
-   * @return a key inside the region that is never within a row; empty if no cut would help, such as
-   *     where one key has all the load or every scan reads everything
+   * Chooses a split key.
+   *
+   * @return a key inside the region that does not divide a row; empty if no split would help, for
+   *     example when one key has all the load or every scan covers the whole region
    */
   static Optional<byte[]> choose(Region region, List<KeyRange> samples) {
     if (samples.size() < SAMPLES_MIN) {
@@ -75,7 +79,7 @@ final class LoadSplitPoint {
     return Optional.ofNullable(best).map(key -> encoded(key, starts, ends));
   }
 
-  /** An encoding that divides the samples as {@code key} does, where there is one. */
+  /** Returns a validly encoded key that divides the samples as {@code key} does, if one exists. */
   private static byte[] encoded(byte[] key, byte[][] starts, byte[][] ends) {
     int startsBelow = below(starts, key, false);
     int endsBelow = below(ends, key, false);
@@ -89,7 +93,7 @@ final class LoadSplitPoint {
     return Memcomparable.boundBetween(before, key);
   }
 
-  /** How many of the sorted keys are below {@code bound}, or equal to it if those count. */
+  /** Counts the sorted keys that are below {@code bound}, or equal to it if {@code orEqual}. */
   private static int below(byte[][] sorted, byte[] bound, boolean orEqual) {
     int low = 0;
     int high = sorted.length;

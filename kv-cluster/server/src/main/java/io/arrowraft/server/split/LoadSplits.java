@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Splits regions that stay busy: from the first busy round on the keys of requests are sampled, and
- * after enough busy rounds in a row the samples choose the place. Called on the regions' loops.
+ * Splits regions under sustained load. Request keys are sampled from the first hot interval on.
+ * After enough consecutive hot intervals, the samples determine the split key. Called on the
+ * regions' loops.
  */
 final class LoadSplits {
   private static final Logger LOG = LoggerFactory.getLogger(LoadSplits.class);
@@ -28,9 +29,9 @@ final class LoadSplits {
   }
 
   /**
-   * Judges what a region did in one round.
+   * Evaluates a region's load over one measurement interval.
    *
-   * @param seconds how long the round took
+   * @param seconds the length of the interval
    */
   void observe(Splittable peer, LoadCounts round, double seconds) {
     if (!config.isOn()) {
@@ -53,7 +54,7 @@ final class LoadSplits {
       traffic.load().startSampling();
     }
     traffic.hotRounds(traffic.hotRounds() + 1);
-    // The first busy round was over before its samples could be taken.
+    // Wait one extra interval, because sampling starts only after the first hot one.
     if (traffic.hotRounds() > roundsWanted) {
       divide(peer, traffic);
     }

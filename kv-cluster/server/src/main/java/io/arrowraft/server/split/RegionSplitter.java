@@ -39,7 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Splits of regions led here: asked for by a client or the placement driver, or found due by size.
+ * Proposes splits of the regions that this store leads, on request from a client or the placement
+ * driver, or because of their size or load.
  */
 public final class RegionSplitter {
   private static final Logger LOG = LoggerFactory.getLogger(RegionSplitter.class);
@@ -48,12 +49,15 @@ public final class RegionSplitter {
   private final ReplicaHost<?> host;
   private final LoadSplits byLoad;
 
-  /** Port of a replica whose region can be split. On the region's loop. */
+  /** A replica whose region can be split. Methods are called on the region's loop. */
   public interface Splittable extends Replica {
-    /** A split is on its way, so the lease ends. To be called before anything is sent. */
+    /**
+     * Expires the leader lease because a split was proposed. Must be called before any message is
+     * sent.
+     */
     void onSplitProposed(long index);
 
-    /** Takes over what a scan has counted. */
+    /** Replaces the estimated counts with the results of a scan. */
     void correctCounts(Counts scanned);
   }
 
@@ -66,7 +70,7 @@ public final class RegionSplitter {
     this.byLoad = new LoadSplits(load, this);
   }
 
-  /** Splits a region at the given keys; completes with the regions that cover its range then. */
+  /** Splits a region at the given keys. Completes with the regions that now cover its range. */
   public CompletableFuture<List<Region>> split(
       Splittable peer, RegionContext request, List<byte[]> splitKeys) {
     return peer.requests()
@@ -116,7 +120,10 @@ public final class RegionSplitter {
             });
   }
 
-  /** A split is retried only if the placement driver can return a different result next time. */
+  /**
+   * Translates a failure to allocate ids. The error is retryable only if the placement driver can
+   * return a different result next time.
+   */
   private static RuntimeException withoutIds(int keys, Throwable failure) {
     if (failure.getCause() instanceof RpcException rpc
         && rpc.status() == RpcStatus.INVALID_ARGUMENT) {
@@ -139,14 +146,14 @@ public final class RegionSplitter {
 
     peer.requests().requireLeader();
     peer.requests().requireNotMerging();
-    // The ids are for the peers of then.
+    // The ids were allocated for the peers of that epoch.
     peer.requests().requireEpoch(region.getRegionEpoch());
     if (PeerChanges.isJoint(region)) {
       throw RegionErrors.serverIsBusy(
           BusyCause.OPERATION_IN_PROGRESS, "the region's peers are changing");
     }
     if (ids.size() != keys.size() || !areNew(ids, region)) {
-      // Once committed they are for good.
+      // Invalid ids could not be corrected after the split is committed.
       throw RegionErrors.serverIsBusy(
           BusyCause.DEPENDENCY_UNAVAILABLE,
           "the placement driver gave ids that no split can use: " + ids);
@@ -175,7 +182,7 @@ public final class RegionSplitter {
         });
   }
 
-  /** Ids are positive, and each is used once. */
+  /** Returns whether all ids are positive, distinct and not in use. */
   private boolean areNew(List<SplitIds> ids, Region region) {
     TreeSet<Long> seen = new TreeSet<>();
     for (SplitIds part : ids) {
@@ -190,14 +197,14 @@ public final class RegionSplitter {
   }
 
   private Void notReported(Throwable failure) {
-    // Only routing is slower for it: the heartbeats of the new regions tell the same.
+    // This only delays routing: the new regions' heartbeats carry the same information.
     LOG.atInfo().addKeyValue("reason", Async.cause(failure).getMessage()).log("split not reported");
     return null;
   }
 
   /**
-   * Scans the region if enough has been written to it, corrects its counts and splits it if it has
-   * grown too large. On the region's loop.
+   * Scans the region if enough has been written to it, corrects its counts and splits it if it is
+   * too large. Must be called on the region's loop.
    */
   public void checkSize(Splittable peer) {
     if (isScanDue(peer)) {
@@ -207,7 +214,10 @@ public final class RegionSplitter {
     }
   }
 
-  /** Splits the region in the middle of its bytes, however few they are. On the region's loop. */
+  /**
+   * Splits the region into two halves by size, however small it is. Must be called on the region's
+   * loop.
+   */
   public void halve(Splittable peer) {
     startScan(peer, SplitCheck::halve);
   }
@@ -261,17 +271,23 @@ public final class RegionSplitter {
             });
   }
 
-  /** Splits the region if it has stayed busy, given what it did in a round of so many seconds. */
+  /**
+   * Records the region's load over an interval of {@code seconds}, and splits it if it has stayed
+   * hot.
+   */
   public void checkLoad(Splittable peer, LoadCounts round, double seconds) {
     byLoad.observe(peer, round, seconds);
   }
 
-  /** Has a new region find its leader here, without an election's wait. On the replica's loop. */
+  /**
+   * Starts a new region's first election without waiting for the election timeout. Must be called
+   * on the replica's loop.
+   */
   public static void electFirstLeader(Replica peer) {
     FirstElection.begin(peer);
   }
 
-  /** A split that nobody waits for. */
+  /** Starts a split on the store's own initiative. The result is only logged. */
   public void splitOwn(Splittable peer, List<byte[]> keys) {
     Region region = peer.region();
     RegionContext request =

@@ -22,8 +22,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applier of the splits of one replica: decides for each new region whether its replica here is
- * created. The crash table is on this package's page. Owned by the replica's apply loop.
+ * Applies the splits of one replica and decides for each new region whether to create its local
+ * replica. The package documentation describes crash recovery. Confined to the replica's apply
+ * loop.
  */
 public final class SplitApply {
   private final Engine engine;
@@ -31,7 +32,9 @@ public final class SplitApply {
   private final ApplyContext context;
   private boolean childrenReserved;
 
-  /** A region whose data and state are in the engine and whose peer is still to be started. */
+  /**
+   * A new region whose data and state are in the engine but whose peer has not been started yet.
+   */
   public record NewReplica(Region region, long peerId) {}
 
   public SplitApply(Engine engine, long storeId, ApplyContext context) {
@@ -40,17 +43,19 @@ public final class SplitApply {
     this.context = context;
   }
 
-  /** Whether the next split has to wait for {@link ExpectedChildren}. */
+  /** Returns whether the next split must wait for {@link ExpectedChildren}. */
   public boolean awaitsChildren() {
     return !childrenReserved;
   }
 
-  /** Nobody else touches the regions that the next split makes. */
+  /** Records that the next split has exclusive access to the regions it creates. */
   public void childrenAreReserved() {
     childrenReserved = true;
   }
 
-  /** Applies a split, durably, or refuses it; returns the replicas to start. */
+  /**
+   * Durably applies a split, or rejects it if its epoch is stale. Returns the replicas to start.
+   */
   public List<NewReplica> apply(Entry entry, RegionEpoch epoch, SplitCommand command) {
     if (!context.hasEpoch(epoch)) {
       context.refuse(entry);
@@ -60,7 +65,7 @@ public final class SplitApply {
 
     SplitParts parts = SplitParts.of(context.region(), command);
     Counts countsOfPart = context.counts().dividedBy(parts.children().size() + 1);
-    // It reads, and may fail: until then the whole range is this replica's.
+    // This reads from the engine and may fail, so shrink the replica's range only afterwards.
     List<NewReplica> created = write(context.batch(), parts, countsOfPart);
     context.setRegion(parts.remainder());
     context.setCounts(countsOfPart);
@@ -98,7 +103,7 @@ public final class SplitApply {
         continue;
       }
       if (known.isPresent() && known.get().getPeerId() >= peer.getId()) {
-        // The replica has come and gone already; its range belongs to nobody here.
+        // The replica was already created and removed, so no local replica owns its range.
         DataFamilies.deleteRange(batch, child);
         continue;
       }

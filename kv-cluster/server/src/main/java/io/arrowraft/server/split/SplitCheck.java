@@ -12,11 +12,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * One pass over a region's data that counts it and finds where to cut it into parts of even size.
- */
+/** Scans a region once to count its data and find keys that split it into parts of equal size. */
 final class SplitCheck {
-  /** A split makes at most this many new regions; the rest is left to the next one. */
+  /** Maximum number of new regions per split. A later split handles the rest. */
   private static final int SPLIT_KEYS_MAX = 16;
 
   private static final byte WRITE_PUT = 'P';
@@ -35,11 +33,11 @@ final class SplitCheck {
   private long deletes;
 
   /**
-   * What a scan found.
+   * The result of a scan.
    *
-   * @param counts exact as of the reader's state
-   * @param splitKeys where to cut, never within a row; encodings as far as the data leaves room for
-   *     one; empty if the region is small enough
+   * @param counts exact counts for the scanned engine state
+   * @param splitKeys keys that never divide a row and are validly encoded where the data allows;
+   *     empty if the region is small enough
    */
   record Result(Counts counts, List<byte[]> splitKeys) {
     Result {
@@ -56,10 +54,10 @@ final class SplitCheck {
   }
 
   /**
-   * Scans a region.
+   * Scans a region. It is not split if it is below 1.5 times both targets.
    *
-   * @param splitBytes the size of the parts wanted
-   * @param splitKeys the keys of the parts wanted; a region below one and a half of both is not cut
+   * @param splitBytes target size of each part
+   * @param splitKeys target number of keys in each part
    */
   static Result run(EngineReader data, Region region, long splitBytes, long splitKeys) {
     SplitCheck scan = new SplitCheck(region, splitBytes, splitKeys);
@@ -67,8 +65,8 @@ final class SplitCheck {
   }
 
   /**
-   * Finds the middle of a region of any size, in two scans: the first row behind half of its bytes.
-   * There is none if that half ends in the last row.
+   * Finds the middle of a region of any size in two scans. The split key is the first row after
+   * half of the bytes; there is none if the midpoint falls in the last row.
    */
   static Result halve(EngineReader data, Region region) {
     long bytes = new SplitCheck(region, Long.MAX_VALUE, Long.MAX_VALUE).count(data).bytes();
@@ -118,7 +116,7 @@ final class SplitCheck {
     if (full && cuts.size() < SPLIT_KEYS_MAX) {
       byte[] row = Memcomparable.boundBetween(before, Memcomparable.withoutSuffix(key));
       byte[] last = cuts.isEmpty() ? null : cuts.get(cuts.size() - 1);
-      // A row larger than a part cannot be divided: its beginning is behind the last cut.
+      // A row larger than a part cannot be split: its start is not after the previous split key.
       if (KeyRanges.containsInside(region, row)
           && (last == null || Arrays.compareUnsigned(last, row) < 0)) {
         cuts.add(row);
@@ -140,7 +138,7 @@ final class SplitCheck {
     if (bytes < splitBytes + splitBytes / 2 && keys < splitKeys + splitKeys / 2) {
       return List.of();
     }
-    // A remainder that is small would only be merged again.
+    // Avoid a small last part, which would only be merged again.
     boolean small = bytes - bytesAtCut < splitBytes / 2 && keys - keysAtCut < splitKeys / 2;
     if (!cuts.isEmpty() && small) {
       cuts.remove(cuts.size() - 1);

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Divides a region's range. The old region keeps its id and the last part, so that a table loaded
- * in key order goes on growing in one and the same region.
+ * The regions that result from a split. The original region keeps its id and the last part, so that
+ * a table loaded in key order keeps growing in the same region.
  *
- * @param children new regions, in key order
- * @param remainder the old region with what is left of its range
+ * @param children the new regions, in key order
+ * @param remainder the original region with its remaining range
  */
 record SplitParts(List<Region> children, Region remainder) {
   /** Returns the parts for a command that has passed validation. */
@@ -29,7 +29,7 @@ record SplitParts(List<Region> children, Region remainder) {
     return new SplitParts(List.copyOf(children), remainder.build());
   }
 
-  /** All regions that now cover the old range, in key order. */
+  /** Returns all regions that cover the original range, in key order. */
   List<Region> all() {
     List<Region> all = new ArrayList<>(children);
     all.add(remainder);

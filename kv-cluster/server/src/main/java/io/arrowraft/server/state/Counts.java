@@ -7,19 +7,19 @@ import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.WriteBatch;
 
 /**
- * Estimates of a region's data, kept at apply since the engine has no hook that would count there.
- * Overwrites are not recognised; the size checker's scans correct what drifts.
+ * Estimated size statistics of a region. They are maintained during apply, because the engine has
+ * no hook for counting. Overwrites are not detected; split check scans correct the drift.
  *
- * @param bytes keys and values
- * @param keys versions of transactional data plus raw pairs
- * @param deletes delete records among the versions
- * @param garbage versions that may be garbage, or become it: what the last visit of garbage
- *     collection left beside the newest PUT of each key, and all versions written since
+ * @param bytes total size of keys and values
+ * @param keys number of transactional versions plus raw pairs
+ * @param deletes number of versions that are delete records
+ * @param garbage number of versions that are or may become garbage: those that the last garbage
+ *     collection left in addition to each key's newest PUT, plus all versions written since
  */
 public record Counts(long bytes, long keys, long deletes, long garbage) {
   public static final Counts ZERO = new Counts(0, 0, 0);
 
-  /** First byte of a commit record that removes its key. */
+  /** The first byte of a DELETE write record. */
   private static final byte WRITE_DELETE = 'D';
 
   public Counts {
@@ -29,12 +29,12 @@ public record Counts(long bytes, long keys, long deletes, long garbage) {
     garbage = Math.max(0, garbage);
   }
 
-  /** What a scan for size finds: of garbage it says nothing. */
+  /** Creates counts from a size scan, which does not measure garbage. */
   public Counts(long bytes, long keys, long deletes) {
     this(bytes, keys, deletes, 0);
   }
 
-  /** These with another count of garbage. */
+  /** Returns a copy with the given garbage count. */
   public Counts withGarbage(long other) {
     return new Counts(bytes, keys, deletes, other);
   }
@@ -53,7 +53,7 @@ public record Counts(long bytes, long keys, long deletes, long garbage) {
         .build();
   }
 
-  /** An even share, for the parts of a split until they are scanned. */
+  /** Returns an equal share, as an estimate for each part of a split until it is scanned. */
   public Counts dividedBy(int parts) {
     return new Counts(bytes / parts, keys / parts, deletes / parts, (garbage + parts - 1) / parts);
   }
@@ -63,7 +63,7 @@ public record Counts(long bytes, long keys, long deletes, long garbage) {
         bytes + other.bytes, keys + other.keys, deletes + other.deletes, garbage + other.garbage);
   }
 
-  /** The counts after a file has been taken in. */
+  /** Returns the counts after ingesting a file. */
   public Counts after(StagedFile file) {
     boolean counted = file.getFamily() == Family.WRITE || file.getFamily() == Family.RAW;
     return new Counts(
@@ -73,7 +73,7 @@ public record Counts(long bytes, long keys, long deletes, long garbage) {
         garbage + (file.getFamily() == Family.WRITE ? file.getPairs() : 0));
   }
 
-  /** The counts after {@code operation}. */
+  /** Returns the counts after applying {@code operation}. */
   public Counts after(WriteBatch.Operation operation) {
     ColumnFamily family = operation.family();
     if (family == ColumnFamily.LOCK) {

@@ -5,7 +5,7 @@ import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.WriteBatch;
 import java.util.List;
 
-/** The families that hold a region's data, in the order in which they are hashed and sent. */
+/** The column families that hold a region's data, in the order used for hashing and snapshots. */
 public final class DataFamilies {
   private static final List<ColumnFamily> ALL =
       List.of(
@@ -27,7 +27,7 @@ public final class DataFamilies {
     deleteRange(batch, region.getStartKey().toByteArray(), region.getEndKey().toByteArray());
   }
 
-  /** Removes everything from {@code start} up to {@code end}. */
+  /** Removes everything in {@code [start, end)}. */
   public static void deleteRange(WriteBatch batch, byte[] start, byte[] end) {
     for (ColumnFamily family : ALL) {
       batch.deleteRange(family, start, end);

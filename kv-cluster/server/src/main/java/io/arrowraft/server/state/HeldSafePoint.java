@@ -6,18 +6,18 @@ import io.arrowraft.storage.engine.WriteBatch;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Safe point that garbage collection has passed on this store, as far as the store knows: below it
- * no read is served and no transaction writes. It never goes back, also not by a restart.
+ * The highest GC safe point known to this store. Reads and transactional writes below it are
+ * rejected. It never decreases, even across restarts.
  *
- * <p>Whatever removes versions raises it first, and stores it in the same batch: who finds versions
- * missing in a view of the engine also finds the safe point raised that explains it. So a store
- * that has not heard of the placement driver for long, and leads all the same, cannot answer with
- * part of the data. Safe for use by any thread.
+ * <p>Any operation that removes versions raises the safe point first and persists it in the same
+ * batch. A reader whose snapshot lacks those versions therefore also sees the raised safe point. As
+ * a result, a leader cannot return partial data even after a long loss of contact with the
+ * placement driver. Thread-safe.
  */
 public final class HeldSafePoint {
   private final AtomicLong timestamp;
 
-  /** The highest that was written for itself; a later batch need not carry it. */
+  /** The highest safe point persisted in a dedicated write. Later batches need not include it. */
   private final AtomicLong stored;
 
   private HeldSafePoint(long stored) {
@@ -25,20 +25,20 @@ public final class HeldSafePoint {
     this.stored = new AtomicLong(stored);
   }
 
-  /** As stored. */
+  /** Loads the persisted safe point. */
   public static HeldSafePoint of(EngineReader engine) {
     return new HeldSafePoint(RegionRecords.safePoint(engine));
   }
 
-  /** 0 before the first one. */
+  /** Returns the safe point, or 0 if none has been set. */
   public long timestamp() {
     return timestamp.get();
   }
 
   /**
-   * Raises it in memory, to be called before the engine's data says so.
+   * Raises the safe point in memory. Must be called before the corresponding change to the engine.
    *
-   * @return whether it was below
+   * @return whether the safe point increased
    */
   public boolean raise(long safePoint) {
     long known = timestamp.get();
@@ -51,7 +51,7 @@ public final class HeldSafePoint {
     return false;
   }
 
-  /** Raises it, and has it stored with whatever else is in the batch, if it is not stored yet. */
+  /** Raises the safe point and adds it to the batch, unless it is already persisted. */
   public void raise(long safePoint, WriteBatch batch) {
     raise(safePoint);
     if (Long.compareUnsigned(safePoint, stored.get()) > 0) {
@@ -59,7 +59,10 @@ public final class HeldSafePoint {
     }
   }
 
-  /** Raises it and stores it on its own, not synced: writes that follow do not outlive it. */
+  /**
+   * Raises the safe point and persists it in a dedicated write. No sync is needed, because later
+   * writes cannot survive a crash without this one.
+   */
   public void raise(long safePoint, Engine engine) {
     raise(safePoint);
     long before = stored.get();

@@ -4,9 +4,9 @@ import io.arrowraft.proto.store.ApplyState;
 import io.arrowraft.raft.core.RaftStorage;
 
 /**
- * Starting point of the log of a region that was made whole on all its replicas at once, by
- * bootstrap or split: as if entries up to this one had been applied and compacted. It is above zero
- * so that an empty replica, which starts at zero, is seen to lack them and gets a snapshot.
+ * The initial log position of a region that is created on all its replicas at once, by bootstrap or
+ * split. The log behaves as if all entries up to this index had been applied and compacted. The
+ * index is above zero so that an empty replica, which starts at zero, receives a snapshot.
  */
 public final class InitialLog {
   public static final long INDEX = RaftStorage.BOOTSTRAP_INDEX;

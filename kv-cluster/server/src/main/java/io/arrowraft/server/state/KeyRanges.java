@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.arrowraft.proto.metapb.Region;
 import java.util.Arrays;
 
-/** Arithmetic of key ranges whose empty end means the end of the key space. */
+/** Operations on key ranges. An empty end key means the end of the key space. */
 public final class KeyRanges {
   private KeyRanges() {}
 
@@ -13,13 +13,13 @@ public final class KeyRanges {
         && (region.getEndKey().isEmpty() || compare(region.getEndKey(), key) > 0);
   }
 
-  /** Whether the key lies inside and is not the start: where a split can be. */
+  /** Returns whether the key is in the region and is not its start key, as a split key must be. */
   public static boolean containsInside(Region region, byte[] key) {
     return compare(region.getStartKey(), key) < 0
         && (region.getEndKey().isEmpty() || compare(region.getEndKey(), key) > 0);
   }
 
-  /** Whether some key from {@code start} up to {@code end} lies inside. */
+  /** Returns whether the region overlaps {@code [start, end)}. */
   public static boolean overlap(Region region, byte[] start, byte[] end) {
     return overlap(
         region,
@@ -29,7 +29,7 @@ public final class KeyRanges {
             .build());
   }
 
-  /** Whether {@code right} begins where {@code left} ends. */
+  /** Returns whether {@code right} starts where {@code left} ends. */
   public static boolean adjoin(Region left, Region right) {
     return !left.getEndKey().isEmpty() && left.getEndKey().equals(right.getStartKey());
   }
@@ -38,12 +38,12 @@ public final class KeyRanges {
     return beginsBeforeEnd(left, right) && beginsBeforeEnd(right, left);
   }
 
-  /** Unsigned order. */
+  /** Compares two keys as unsigned bytes. */
   public static int compare(ByteString left, byte[] right) {
     return Arrays.compareUnsigned(left.toByteArray(), right);
   }
 
-  /** Unsigned order. */
+  /** Compares two keys as unsigned bytes. */
   public static int compare(ByteString left, ByteString right) {
     return ByteString.unsignedLexicographicalComparator().compare(left, right);
   }

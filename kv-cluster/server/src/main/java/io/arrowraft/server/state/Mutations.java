@@ -12,7 +12,7 @@ import io.arrowraft.storage.engine.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Engine operations as log entries carry them. */
+/** Converts engine operations to and from their representation in Raft log entries. */
 public final class Mutations {
   private Mutations() {}
 

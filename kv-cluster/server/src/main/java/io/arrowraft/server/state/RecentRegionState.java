@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Reads one region's state again and again, out of one view after the other, and decodes it only
- * when it has changed. Safe for use by any thread.
+ * Reads one region's state from successive engine snapshots, caching the decoded value until it
+ * changes. Thread-safe.
  */
 public final class RecentRegionState {
   private final long regionId;
@@ -19,7 +19,7 @@ public final class RecentRegionState {
     this.regionId = regionId;
   }
 
-  /** As {@link RegionRecords#regionState}. */
+  /** Returns the same result as {@link RegionRecords#regionState}. */
   public Optional<RegionState> in(EngineReader engine) {
     byte[] stored = RegionRecords.storedRegionState(engine, regionId);
     if (stored == null) {

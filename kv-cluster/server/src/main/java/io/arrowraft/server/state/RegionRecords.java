@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 
-/** Reads and writes the store's own records. */
+/** Reads and writes the store's metadata records. */
 public final class RegionRecords {
   private static final ColumnFamily FAMILY = ColumnFamily.RAFT;
 
@@ -41,8 +41,8 @@ public final class RegionRecords {
   }
 
   /**
-   * The first region, if this store has prepared to bootstrap the cluster and not heard how that
-   * ended.
+   * Returns the first region if this store has prepared to bootstrap the cluster and the outcome is
+   * still unknown.
    */
   public static Optional<Region> preparedBootstrap(EngineReader engine) {
     byte[] value = engine.get(FAMILY, StateKeys.bootstrap());
@@ -57,7 +57,7 @@ public final class RegionRecords {
     batch.delete(FAMILY, StateKeys.bootstrap());
   }
 
-  /** What garbage collection has passed on this store; 0 if it has not been here. */
+  /** Returns the store's persisted GC safe point, or 0 if there is none. */
   public static long safePoint(EngineReader engine) {
     IterateOptions range =
         IterateOptions.range(StateKeys.safePointsStart(), StateKeys.safePointsEnd());
@@ -79,7 +79,7 @@ public final class RegionRecords {
     batch.delete(FAMILY, StateKeys.safePoint(safePoint));
   }
 
-  /** Why a replica must not be used; empty if it may. */
+  /** Returns the reason a replica is marked as corrupt, or empty if it is not. */
   public static Optional<String> damageOf(EngineReader engine, long regionId, long peerId) {
     byte[] value = engine.get(FAMILY, StateKeys.damage(regionId));
     return value == null
@@ -100,7 +100,9 @@ public final class RegionRecords {
     batch.delete(FAMILY, StateKeys.damage(regionId));
   }
 
-  /** A file that may be ingested; empty if none of this name is recorded. */
+  /**
+   * Returns the record of a file staged for ingestion, or empty if there is none with this name.
+   */
   public static Optional<StagedFile> stagedFile(EngineReader engine, String name) {
     byte[] value = engine.get(FAMILY, StateKeys.staged(name));
     return value == null
@@ -116,12 +118,12 @@ public final class RegionRecords {
     batch.delete(FAMILY, StateKeys.staged(name));
   }
 
-  /** All files that may be ingested, by name. */
+  /** Returns the records of all files staged for ingestion, ordered by name. */
   public static List<StagedFile> stagedFiles(EngineReader engine) {
     return all(engine, StateKeys.stagedStart(), StateKeys.stagedEnd(), StagedFile.parser());
   }
 
-  /** The positions of all consumers of change streams. */
+  /** Returns the checkpoints of all change stream consumers. */
   public static List<StreamCheckpoint> checkpoints(EngineReader engine) {
     return all(
         engine,
@@ -182,7 +184,10 @@ public final class RegionRecords {
     batch.delete(FAMILY, StateKeys.applyState(regionId));
   }
 
-  /** Removes all records of a region that nobody else has ever heard of. */
+  /**
+   * Removes all records of a region without leaving a tombstone. Only for a region that no other
+   * node has seen.
+   */
   public static void deleteRegion(WriteBatch batch, long regionId) {
     batch.delete(FAMILY, StateKeys.regionState(regionId));
     batch.delete(FAMILY, StateKeys.applyState(regionId));
@@ -196,7 +201,7 @@ public final class RegionRecords {
     batch.deleteRange(FAMILY, StateKeys.chunksStart(regionId), StateKeys.chunksEnd(regionId));
   }
 
-  /** One of the staged chunks, which are numbered from 0 without a gap. */
+  /** Returns a staged snapshot chunk. Chunks are numbered consecutively from 0. */
   public static Optional<SnapshotChunk> chunk(EngineReader engine, long regionId, int number) {
     byte[] value = engine.get(FAMILY, StateKeys.chunk(regionId, number));
     return value == null
@@ -204,7 +209,7 @@ public final class RegionRecords {
         : Optional.of(Versioned.decode(value, SnapshotChunk.parser()));
   }
 
-  /** What to say of a staged chunk that is not there though it should be. */
+  /** Creates the exception for a staged chunk that is missing. */
   public static CorruptDataException missingChunk(long regionId, int number, int staged) {
     return CorruptDataException.at(
         new CorruptDataException.Damage(
@@ -214,8 +219,8 @@ public final class RegionRecords {
   }
 
   /**
-   * The states of all regions ever seen here, tombstones included, by id. Of a region's other
-   * records none is touched: one that cannot be read concerns that region alone.
+   * Returns the states of all regions that this store has ever held, including tombstones, ordered
+   * by id. Reads no other region records, so that an unreadable one affects only its own region.
    */
   public static List<RegionState> allRegionStates(EngineReader engine) {
     List<RegionState> states = new ArrayList<>();
@@ -232,12 +237,15 @@ public final class RegionRecords {
     return states;
   }
 
-  /** Regions with staged chunks, by id. */
+  /** Returns the ids of the regions that have staged chunks, in order. */
   public static List<Long> regionsWithChunks(EngineReader engine) {
     return regionsWithChunks(engine, regionId -> false);
   }
 
-  /** The same without looking at the chunks of some. */
+  /**
+   * Returns the ids of the regions that have staged chunks, skipping the regions that match {@code
+   * passedOver}.
+   */
   public static List<Long> regionsWithChunks(EngineReader engine, LongPredicate passedOver) {
     List<Long> regions = new ArrayList<>();
     try (EngineIterator records = regionRecords(engine)) {
@@ -258,12 +266,15 @@ public final class RegionRecords {
     return regions;
   }
 
-  /** Whether damage was met among the store's own records, and not among data. */
+  /** Returns whether the corruption is in the store's metadata rather than in user data. */
   public static boolean areHere(CorruptDataException.Damage damage) {
     return damage.family() == FAMILY;
   }
 
-  /** The region whose records alone are damaged; empty if it is data, or others' may be too. */
+  /**
+   * Returns the single region whose metadata is corrupt. Empty if the corruption is in user data or
+   * may affect other regions.
+   */
   public static OptionalLong regionOf(CorruptDataException.Damage damage) {
     return areHere(damage)
         ? StateKeys.regionOf(damage.start(), damage.end())

@@ -6,9 +6,10 @@ import java.util.Arrays;
 import java.util.OptionalLong;
 
 /**
- * Keys of the store's own records. Layout: one byte of kind; for staged files their name; for
- * checkpoints the region's id and the consumer's name; for regions then the id (8 bytes, big
- * endian), one byte of record, and for chunks the number (4 bytes, big endian).
+ * Builds the keys of the store's metadata records. Each key starts with a type byte. A staged file
+ * key continues with the file name, and a checkpoint key with the region id and consumer name. A
+ * region key continues with the region id (8 bytes, big-endian), a record type byte and, for a
+ * chunk, its number (4 bytes, big-endian).
  */
 final class StateKeys {
   private static final byte IDENT = 0x01;
@@ -34,7 +35,8 @@ final class StateKeys {
   }
 
   /**
-   * One key for each safe point, so that writers need not agree on an order: the last one counts.
+   * Returns the key of a safe point. Each value has its own key and the highest is used, so writers
+   * need no ordering.
    */
   static byte[] safePoint(long timestamp) {
     return ByteBuffer.allocate(9).put(SAFE_POINT).putLong(timestamp).array();
@@ -115,7 +117,7 @@ final class StateKeys {
     return region(regionId, (byte) (SNAPSHOT_CHUNK + 1));
   }
 
-  /** The first key after all records of the region. */
+  /** Returns the first key after all records of the region. */
   static byte[] nextRegion(long regionId) {
     return ByteBuffer.allocate(9).put(REGION).putLong(regionId + 1).array();
   }
@@ -124,7 +126,9 @@ final class StateKeys {
     return ByteBuffer.wrap(key, 1, Long.BYTES).getLong();
   }
 
-  /** The region whose records alone the keys from {@code start} to {@code end} can be. */
+  /**
+   * Returns the region whose records contain the whole range {@code [start, end)}, if there is one.
+   */
   static OptionalLong regionOf(byte[] start, byte[] end) {
     if (start.length < REGION_PREFIX || (start[0] != REGION && start[0] != DAMAGE)) {
       return OptionalLong.empty();

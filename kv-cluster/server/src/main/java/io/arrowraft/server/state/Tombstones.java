@@ -7,23 +7,23 @@ import io.arrowraft.raft.core.Entry;
 import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.engine.WriteBatch;
 
-/** The end of a replica. */
+/** Writes the tombstones of destroyed replicas. */
 public final class Tombstones {
   private Tombstones() {}
 
   /**
-   * Removes a replica's data and records and leaves its epoch and peer id, by which older messages
-   * are recognised (correctness rule 18).
+   * Removes a replica's data and records, and leaves a tombstone with its epoch and peer id, which
+   * is used to detect stale messages (correctness rule 18).
    *
-   * @param owned the range whose data is here
-   * @param last the newest description known
+   * @param owned the range whose data is on this store
+   * @param last the latest known region metadata
    */
   public static void write(WriteBatch batch, Region owned, Region last, long peerId) {
     DataFamilies.deleteRange(batch, owned);
     write(batch, last, peerId);
   }
 
-  /** The same, of a replica whose own log says that it is removed. */
+  /** Removes a replica's data and writes its tombstone, when an entry in its own log removes it. */
   public static void write(WriteBatch batch, RegionState last, Entry removal) {
     DataFamilies.deleteRange(batch, last.getRegion());
     write(
@@ -35,10 +35,10 @@ public final class Tombstones {
   }
 
   /**
-   * The same, durably, for a replica without an applier. It may have data all the same, of a
-   * snapshot that was being installed when it closed.
+   * Durably writes the tombstone of a replica that has no applier. The replica may still have data,
+   * from a snapshot that was being installed when it closed; that data is removed.
    *
-   * @return whether it had data
+   * @return whether the replica had data
    */
   public static boolean put(Engine engine, Region last, long peerId) {
     WriteBatch batch = new WriteBatch();
@@ -51,7 +51,7 @@ public final class Tombstones {
     return hadData;
   }
 
-  /** The records alone, of a replica without data. */
+  /** Writes the tombstone of a replica without data. */
   public static void write(WriteBatch batch, Region last, long peerId) {
     write(batch, RegionState.newBuilder().setRegion(last).setPeerId(peerId));
   }

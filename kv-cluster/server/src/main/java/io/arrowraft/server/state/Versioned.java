@@ -5,7 +5,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.arrowraft.runtime.InvariantViolation;
 
-/** The frame of persisted and replicated values: one byte of format version, then a message. */
+/** Frames persisted and replicated values: a format version byte followed by a protobuf message. */
 public final class Versioned {
   private static final byte VERSION = 1;
 
@@ -20,8 +20,10 @@ public final class Versioned {
   }
 
   /**
-   * @throws InvariantViolation if the bytes are damaged or of an unknown version: the node cannot
-   *     go on without what they say
+   * Decodes a framed value.
+   *
+   * @throws InvariantViolation if the bytes are corrupt or have an unknown version; the node cannot
+   *     continue without the value
    */
   public static <T extends MessageLite> T decode(byte[] framed, Parser<T> parser) {
     if (framed.length == 0 || framed[0] != VERSION) {

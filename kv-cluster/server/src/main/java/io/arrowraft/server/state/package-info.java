@@ -1,14 +1,14 @@
 /**
- * What a store remembers about itself and its regions, in the {@code raft} family of the data
- * engine: its identity, the state of each region, how far each has applied, and staged snapshots.
+ * A store's persistent metadata, kept in the {@code raft} column family of the data engine: the
+ * store's identity, each region's state and applied index, and staged snapshots.
  *
  * <ol>
- *   <li>Every value begins with a byte of format version; an unknown version stops the store.
- *   <li>A region's state and apply state change only in the batch that changes its data.
- *   <li>Staged chunks of a snapshot outlive the {@code APPLYING} state that refers to them
- *       (correctness rule 20).
+ *   <li>Every value starts with a format version byte. An unknown version stops the store.
+ *   <li>A region's state and apply state change only in the same batch as its data.
+ *   <li>The staged chunks of a snapshot are kept as long as the {@code APPLYING} state refers to
+ *       them (correctness rule 20).
  * </ol>
  *
- * <p>Threading: pure functions over an engine; callers order their writes.
+ * <p>Threading: these are stateless functions over an engine. Callers must order their own writes.
  */
 package io.arrowraft.server.state;

@@ -26,6 +26,8 @@ public final class OnlineConfig {
   private volatile Configuration current;
 
   /**
+   * Creates the online configuration of a running store.
+   *
    * @param node a store that was started with {@code settings}
    * @param persist durably replaces all online values
    * @param logLevels receives the new value of {@code log.level}

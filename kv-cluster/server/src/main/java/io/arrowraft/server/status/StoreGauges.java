@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Gauges of what a store holds, brought up to date before each scrape. */
+/** Gauges for a store's regions, leaders and data size, refreshed before each scrape. */
 final class StoreGauges {
   private final AtomicLong regions = new AtomicLong();
   private final AtomicLong leaders = new AtomicLong();

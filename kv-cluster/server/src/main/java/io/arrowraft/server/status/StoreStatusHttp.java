@@ -32,16 +32,16 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Answers what is asked at a store's status address. */
+/** Serves the HTTP endpoints on a store's status address. */
 public final class StoreStatusHttp implements HttpHandler {
   private static final int REGIONS_MAX = 10_000;
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
-   * A store that serves.
+   * The state of a running store.
    *
-   * @param clusterId unsigned
-   * @param online its settings that may be changed; empty: none
+   * @param clusterId the cluster id, unsigned
+   * @param online the store's online configuration; empty if settings cannot be changed
    */
   public record Serving(
       long clusterId,
@@ -70,12 +70,14 @@ public final class StoreStatusHttp implements HttpHandler {
   private final HttpRoutes routes;
 
   /**
-   * @param initial the settings that are shown until the store serves
-   * @param version what this store says of its version
-   * @param store asked at each request; empty while the store does not serve
-   * @param meters where what the store holds is registered
-   * @param exposition all metrics of the process in Prometheus' text format
-   * @param pool makes the answers; refuses when it is full
+   * Creates the handler.
+   *
+   * @param initial the settings to report until the store is serving
+   * @param version the version that the store reports
+   * @param store called on each request; returns empty while the store is not serving
+   * @param meters the registry for the store's gauges
+   * @param exposition returns all metrics of the process in the Prometheus text format
+   * @param pool runs the requests; rejects them when it is full
    */
   public StoreStatusHttp(
       Configuration initial,
@@ -140,7 +142,10 @@ public final class StoreStatusHttp implements HttpHandler {
     return store.get().flatMap(Serving::online).map(OnlineConfig::current).orElse(initial);
   }
 
-  /** TiKV's format: its clients read {@code storage} before they write raw data. */
+  /**
+   * Returns the settings in TiKV's format. TiKV clients read {@code storage} before they write raw
+   * data.
+   */
   private HttpAnswer config() {
     return HttpAnswer.json(ConfigJson.tree(settings()).toString());
   }
@@ -149,7 +154,10 @@ public final class StoreStatusHttp implements HttpHandler {
     return HttpAnswer.json(ConfigJson.details(settings()).toString());
   }
 
-  /** Takes {@code {"name": value, ...}}, as TiKV does. A null value resets a setting. */
+  /**
+   * Changes settings. Accepts {@code {"name": value, ...}}, as TiKV does. A null value resets a
+   * setting.
+   */
   private HttpAnswer change(String body) {
     Optional<OnlineConfig> online = store.get().flatMap(Serving::online);
     if (online.isEmpty()) {
@@ -177,7 +185,7 @@ public final class StoreStatusHttp implements HttpHandler {
     ObjectNode status =
         object()
             .put("version", version)
-            // A number of 64 bits, unsigned, is more than most readers of JSON take.
+            // A string, because most JSON parsers cannot represent an unsigned 64-bit number.
             .put("cluster_id", Long.toUnsignedString(serving.clusterId()))
             .put("store_id", serving.storeId())
             .put("address", serving.address())

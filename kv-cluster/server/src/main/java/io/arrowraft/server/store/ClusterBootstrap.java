@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the cluster's first region, if nobody has. The region is written here first, with a mark
- * that says so, then told; the mark goes when the placement driver's answer is known, and with it
- * the region if another store was quicker. A crash in between finds the mark and asks again.
+ * Creates the cluster's first region if it does not exist yet. The region is first written locally
+ * with a "prepared" marker, then reported to the placement driver. The marker is removed once the
+ * outcome is known, along with the region if another store bootstrapped first. After a crash in
+ * between, the store finds the marker and retries.
  */
 final class ClusterBootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
@@ -38,7 +39,7 @@ final class ClusterBootstrap {
     this.worker = worker;
   }
 
-  /** Completes, on the worker, when the cluster has its first region. */
+  /** Bootstraps the cluster if necessary. Completes on the worker once the first region exists. */
   CompletableFuture<Void> run(Store store) {
     return Async.on(worker, pd.isBootstrapped())
         .thenCompose(
@@ -118,7 +119,10 @@ final class ClusterBootstrap {
             });
   }
 
-  /** The cluster has a first region: is it ours, told before a crash or lost answer? */
+  /**
+   * Checks whether the cluster's first region is the one prepared here, which is possible after a
+   * crash or a lost response. Withdraws the prepared region if not.
+   */
   private CompletableFuture<Void> settle(Region prepared) {
     return Async.on(worker, pd.regionById(prepared.getId()))
         .thenAccept(

@@ -1,17 +1,19 @@
 package io.arrowraft.server.store;
 
-/** Probe of how much room there is where a store keeps its data. */
+/** Measures the capacity and free space of the disk that holds a store's data. */
 public interface DiskSpace {
   /**
-   * @param capacityBytes of the whole disk
-   * @param availableBytes that the store could still use
+   * A disk space measurement.
+   *
+   * @param capacityBytes total size of the disk
+   * @param availableBytes free space that the store can use
    */
   record Room(long capacityBytes, long availableBytes) {}
 
   /**
-   * Looks; may block.
+   * Measures the disk. May block.
    *
-   * @throws java.io.UncheckedIOException if the disk does not answer
+   * @throws java.io.UncheckedIOException if the disk cannot be queried
    */
   Room measure();
 }

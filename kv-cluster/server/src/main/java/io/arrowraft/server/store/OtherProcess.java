@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Another process that runs as this store, on a copy of its data directory: each of them would vote
- * for whom it likes, and confirm writes that the other one does not have. The lock of a directory
- * says nothing of its copies, so this process asks at the address where the store was last.
+ * Detects another process running as this store on a copy of its data directory. Two such processes
+ * would vote independently, and each would acknowledge writes that the other lacks. The directory
+ * lock does not cover copies, so this class probes the store's last registered address.
  */
 final class OtherProcess {
   private static final Logger LOG = LoggerFactory.getLogger(OtherProcess.class);

@@ -13,16 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks again while no placement driver answers. A store that belongs to a cluster comes back at the
- * same time as everybody else after a power failure, and must not give up because it is the first.
- * One that has never run gives up soon: its address may be wrong, and somebody is looking. But not
- * at once, since a placement driver that starts on a busy machine takes its time.
+ * Retries startup requests while the placement driver is unreachable. After a power failure all
+ * nodes restart together, so an existing store retries for a long time in case it came up first. A
+ * new store fails sooner, because its placement driver address may be wrong and an operator is
+ * probably watching. It still allows time for a placement driver that starts slowly on a busy
+ * machine.
  */
 final class PlacementPatience {
-  /** For what needs the placement driver, each by itself. */
+  /** Retry timeout for each startup step that needs the placement driver. */
   static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /** The same for a store that has never run. */
+  /** Retry timeout for a store that has never run. */
   static final Duration NEWCOMERS_PATIENCE = Duration.ofSeconds(20);
 
   private static final Logger LOG = LoggerFactory.getLogger(PlacementPatience.class);
@@ -33,7 +34,9 @@ final class PlacementPatience {
   private final BooleanSupplier hasRun;
 
   /**
-   * @param hasRun whether the store has been part of a cluster
+   * Creates the retry helper.
+   *
+   * @param hasRun returns whether the store has already joined a cluster
    */
   PlacementPatience(EventLoop loop, TimeSource time, BooleanSupplier hasRun) {
     this.loop = loop;
@@ -42,7 +45,9 @@ final class PlacementPatience {
   }
 
   /**
-   * @param question may be asked several times, at first here and then on the loop
+   * Runs a request, retrying while the placement driver is unreachable.
+   *
+   * @param question called first on the calling thread, and on the event loop for each retry
    */
   <T> CompletableFuture<T> ask(Supplier<CompletableFuture<T>> question) {
     CompletableFuture<T> answer = new CompletableFuture<>();

@@ -16,13 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at engine and disk from time to time and tells the flow controller. It looks on a worker,
- * since either may stand still; the timer belongs to its loop.
+ * Periodically measures engine pressure and free disk space and reports them to the flow
+ * controller. Measurements run on a worker because they may block. The timer is confined to the
+ * event loop.
  */
 final class PressureProbe {
   private static final Logger LOG = LoggerFactory.getLogger(PressureProbe.class);
 
-  /** The disk is looked at each time the engine was so often. */
+  /** The disk is measured once per this many engine probes. */
   private static final int PROBES_PER_DISK_LOOK = 4;
 
   private final Subject subject;
@@ -34,18 +35,20 @@ final class PressureProbe {
   private boolean stopped;
   private long probes;
 
-  /** Owned by the worker's one task at a time. */
+  /** Accessed only by the measuring task, of which one runs at a time. */
   private boolean lowOnSpace;
 
   /**
-   * What is looked at.
+   * The components to measure.
    *
-   * @param disk empty where there is none
+   * @param disk empty if the store has no disk
    */
   record Subject(Engine data, LogStore logs, Optional<DiskSpace> disk, DiskOptions options) {}
 
   /**
-   * @param spare told how much more the disk takes before new data is refused
+   * Creates the probe.
+   *
+   * @param spare receives the bytes that can still be written before new data is rejected
    */
   PressureProbe(
       Subject subject, FlowController flow, LongConsumer spare, EventLoop loop, WorkerPool worker) {
@@ -81,7 +84,7 @@ final class PressureProbe {
             try {
               measure(diskToo);
             } finally {
-              // Only now: a disk that stands still must not gather looks at it.
+              // Reschedule only now, so that probes do not pile up on a stalled disk.
               loop.execute(this::arm);
             }
           });
@@ -119,7 +122,7 @@ final class PressureProbe {
       return;
     }
     long low = subject.options().lowSpaceBytes(room.capacityBytes());
-    // Taken back later than it was raised, so that it does not flicker.
+    // Hysteresis: clearing the condition takes more free space, to avoid flapping.
     boolean isLow = room.availableBytes() < (lowOnSpace ? low + low / 8 : low);
     if (isLow != lowOnSpace) {
       lowOnSpace = isLow;

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Asks the staged-files service of other stores. */
+/** A client for the staged-files service of other stores. */
 final class RemoteFiles implements ReplicaFiles {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 

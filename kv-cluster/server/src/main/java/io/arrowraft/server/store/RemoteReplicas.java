@@ -15,7 +15,7 @@ import io.arrowraft.server.peer.OtherReplicas;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Asks the admin service of other stores. */
+/** A client for the admin service of other stores. */
 final class RemoteReplicas implements OtherReplicas {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(60);

@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Addresses at which other stores listen, as the placement driver says. What it said is believed
- * for a while: a store that comes back under another address is found again soon. While nobody
- * answers, the last word counts.
+ * Resolves store ids to addresses through the placement driver. Results are cached only briefly, so
+ * a store that restarts at a new address is found quickly. While the placement driver is
+ * unavailable, the last known address is used.
  */
 final class StoreAddressBook implements StoreAddresses {
   private static final Duration BELIEVED = Duration.ofSeconds(1);
@@ -42,7 +42,7 @@ final class StoreAddressBook implements StoreAddresses {
         .handle(
             (found, failure) -> {
               if (failure != null && entry != null) {
-                // Stores must find each other again also while the placement driver is away.
+                // Stores must be able to reconnect while the placement driver is unavailable.
                 return entry.address();
               }
               if (failure != null) {

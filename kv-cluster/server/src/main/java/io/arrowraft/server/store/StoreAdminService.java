@@ -34,7 +34,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Service that answers what operators and tests ask a store about its replicas. */
+/** The admin RPC service, which lets operators and tests inspect and manage a store's replicas. */
 final class StoreAdminService {
   private static final RpcMethod<RegionHashRequest, RegionHashResponse> REGION_HASH =
       RpcMethods.of(StoreAdminGrpc.getRegionHashMethod());
@@ -128,7 +128,10 @@ final class StoreAdminService {
     };
   }
 
-  /** Replicas are compared at an entry of the log, and that may be lost with a leadership. */
+  /**
+   * Converts the outcome of a consistency check to a response. The check is triggered by a log
+   * entry, which can be lost in a leader change.
+   */
   static CompletableFuture<CheckConsistencyResponse> compared(
       CompletionStage<ConsistencyReport> comparison) {
     CompletableFuture<CheckConsistencyResponse> answer = new CompletableFuture<>();

@@ -24,17 +24,18 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Settings of one store.
+ * The configuration of one store.
  *
- * @param listen where it listens
- * @param capacityBytes what the placement driver is told that the store may hold
- * @param storeHeartbeat how often the store reports itself
- * @param regionHeartbeat how often every region led here is reported, beside each change
- * @param threads shared by all regions
- * @param services bounds of what clients may ask
- * @param disk how the disk of the data directory is treated
- * @param gc how garbage is collected
- * @param imports bounds of bulk import
+ * @param listen network addresses, labels and security
+ * @param capacityBytes the maximum capacity reported to the placement driver
+ * @param storeHeartbeat interval between store heartbeats
+ * @param regionHeartbeat interval between heartbeats of each region that this store leads, in
+ *     addition to those sent on changes
+ * @param threads thread counts, shared by all regions
+ * @param services limits on client requests
+ * @param disk settings for the disk of the data directory
+ * @param gc garbage collection settings
+ * @param imports bulk import limits
  */
 @RecordBuilder
 public record StoreConfig(
@@ -53,8 +54,9 @@ public record StoreConfig(
     implements StoreConfigBuilder.With {
 
   /**
-   * Five seconds at the default tick, five election timeouts: a region that is used every few
-   * seconds keeps its lease, and waking costs the first reader one round of heartbeats.
+   * Idle ticks before a region hibernates: five seconds, or five election timeouts, at the default
+   * tick. A region that is used every few seconds keeps its lease. Waking a region costs the first
+   * reader one round of heartbeats.
    */
   private static final int REST_TICKS = 50;
 
@@ -62,12 +64,15 @@ public record StoreConfig(
   private static final long UNLIMITED_CAPACITY_BYTES = 1L << 50;
 
   /**
+   * The network settings of a store.
+   *
    * @param host address to listen on
-   * @param port port to listen on; 0: any free one
-   * @param advertisedHost host that others are told; empty: {@code host}
-   * @param statusAddress {@code host:port} of the store's HTTP endpoint; empty: none
-   * @param labels where the store stands, such as zone and host, for the placement driver
-   * @param security of every connection, those that the store opens among them
+   * @param port port to listen on; 0 for any free port
+   * @param advertisedHost host name advertised to clients and other nodes; empty to use {@code
+   *     host}
+   * @param statusAddress {@code host:port} of the store's HTTP endpoint; empty for none
+   * @param labels the store's location, such as zone and host, for replica placement
+   * @param security security options for all incoming and outgoing connections
    */
   @RecordBuilder
   public record Listen(
@@ -95,12 +100,12 @@ public record StoreConfig(
       }
     }
 
-    /** Refuses to listen at an address that others can't be told. */
+    /** Throws if the listen address cannot be advertised to other nodes. */
     public void requireReachable() {
       AdvertisedAddress.require(host, advertisedHost);
     }
 
-    /** The address that others are told when the server listens at {@code bound}. */
+    /** Returns the address to advertise for a server bound to {@code bound}. */
     String advertise(String bound) {
       return AdvertisedAddress.of(bound, advertisedHost);
     }
@@ -149,7 +154,9 @@ public record StoreConfig(
     }
   }
 
-  /** A store on {@code host:port}, with defaults that do not depend on the machine. */
+  /**
+   * Returns the configuration of a store on {@code host:port}, with machine-independent defaults.
+   */
   public static StoreConfig defaults(String host, int port) {
     return from(StoreSettings.fixed().with(ServerSettings.ADDRESS, host + ":" + port));
   }

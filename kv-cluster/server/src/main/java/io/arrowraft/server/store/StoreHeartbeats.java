@@ -25,7 +25,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports the store, and from time to time all regions it leads. Owned by its loop. */
+/**
+ * Sends periodic heartbeats to the placement driver for the store and for the regions it leads.
+ * Confined to its event loop.
+ */
 final class StoreHeartbeats {
   private static final int LEADERLESS_REGIONS_MAX = 4096;
   private static final Logger LOG = LoggerFactory.getLogger(StoreHeartbeats.class);
@@ -45,7 +48,9 @@ final class StoreHeartbeats {
   private long lastSeconds;
   private final CompletableFuture<PdException> removed = new CompletableFuture<>();
 
-  /** Regions take turns within their interval, so that the reports of many do not come at once. */
+  /**
+   * Number of groups into which regions are divided, to spread their heartbeats over the interval.
+   */
   private final int parts;
 
   private int nextPart;
@@ -54,10 +59,10 @@ final class StoreHeartbeats {
   private boolean stopped;
 
   /**
-   * What is reported.
+   * The store that the heartbeats describe.
    *
-   * @param startSeconds when its process began, as it has told the placement driver
-   * @param disk empty where there is none, and the configuration says all
+   * @param startSeconds the process start time, as registered with the placement driver
+   * @param disk empty if the store has no disk, in which case only the configured capacity is used
    */
   record Subject(
       long storeId,
@@ -67,15 +72,17 @@ final class StoreHeartbeats {
       SlowScore slowness) {}
 
   /**
-   * Who is told, on any thread, what the placement driver answers.
+   * Callbacks for heartbeat responses. They may be called on any thread.
    *
-   * @param clusterVersion what all nodes of the cluster speak at least
-   * @param replaced another process serves as this store
+   * @param clusterVersion receives the lowest protocol version among the cluster's nodes
+   * @param replaced called when another process has taken over as this store
    */
   record News(Consumer<ProtocolVersion> clusterVersion, Consumer<PdException> replaced) {}
 
   /**
-   * @param worker on which the disk is looked at
+   * Creates the heartbeat sender.
+   *
+   * @param worker runs the disk space measurements
    */
   StoreHeartbeats(
       StoreConfig config,
@@ -108,7 +115,10 @@ final class StoreHeartbeats {
         });
   }
 
-  /** Completes, on any thread, when the placement driver says that the store is a tombstone. */
+  /**
+   * Returns a future that completes, on any thread, when the placement driver reports the store as
+   * a tombstone.
+   */
   CompletableFuture<PdException> removed() {
     return removed;
   }
@@ -227,7 +237,10 @@ final class StoreHeartbeats {
     return stats.build();
   }
 
-  /** Requires two consecutive observations, so that an ordinary election is not reported. */
+  /**
+   * Returns the regions that had no leader at two consecutive heartbeats, so that an ordinary
+   * election is not reported.
+   */
   private List<Long> stillLeaderless(List<RegionView> views) {
     List<Long> current =
         views.stream()

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out, once and for ever, which store of which cluster a directory belongs to, and keeps what
- * is known of that cluster's nodes. Safe for use by any thread.
+ * Loads or creates the permanent store id and cluster id of a data directory, and persists the
+ * cluster's protocol version. Thread-safe.
  */
 final class StoreIdentity {
   private static final Logger LOG = LoggerFactory.getLogger(StoreIdentity.class);
@@ -32,12 +32,15 @@ final class StoreIdentity {
     this.worker = worker;
   }
 
-  /** What this store says of itself to others, and demands of them. */
+  /**
+   * Returns the cluster identity that this store sends with its calls and requires of incoming
+   * calls.
+   */
   ClusterIdentity cluster() {
     return cluster;
   }
 
-  /** The identity, made if the directory is new; completes on the worker. */
+  /** Loads the store's identity, or creates it if the directory is new. Completes on the worker. */
   CompletableFuture<StoreIdent> find() {
     return Async.on(worker, pd.clusterId())
         .thenCompose(this::findIn)
@@ -53,8 +56,8 @@ final class StoreIdentity {
   }
 
   /**
-   * All nodes of the cluster speak {@code lowest} or more, and from now on always will. Kept, since
-   * a store that starts again serves before it hears so.
+   * Records that all nodes support at least protocol version {@code lowest}, which never decreases.
+   * It is persisted because a restarted store serves requests before it receives the version again.
    */
   void learn(ProtocolVersion lowest) {
     if (!cluster.isDemanded() && lowest.isAtLeast(ProtocolVersion.NAMES_CLUSTER)) {

@@ -50,14 +50,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One store. A process, an embedded cluster and the simulator are three callers of this
- * constructor.
+ * A store node, as run by a server process, an embedded cluster or the simulator.
  *
- * <p>Order of life: {@link #start}, {@link #leave} if other stores go on, {@link #stop}, then the
- * caller closes the environment's loops, then {@link #close}, then the engines.
+ * <p>Lifecycle: call {@link #start}; {@link #leave} if other stores keep running; and {@link
+ * #stop}. Then close the environment's event loops, call {@link #close}, and finally close the
+ * engines.
  */
 public final class StoreNode implements AutoCloseable {
-  /** Services of our own that clients call; they name the cluster in their requests. */
+  /** Arrowraft-specific services that clients call. Their requests carry the cluster id. */
   private static final Set<String> CALLED_BY_CLIENTS = Set.of(HistoryGrpc.SERVICE_NAME);
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreNode.class);
@@ -67,7 +67,7 @@ public final class StoreNode implements AutoCloseable {
       DESTROY_RANGE = RpcMethods.of(TikvGrpc.getUnsafeDestroyRangeMethod());
   private static final Duration DESTROY_BOUND = Duration.ofSeconds(10);
 
-  /** What is said of our version to clients that ask for 6.1 or later. */
+  /** The version reported to clients, which require 6.1 or later. */
   public static final String PROTOCOL_VERSION = ProtocolVersion.CURRENT.toString();
 
   private final StoreConfig config;
@@ -83,7 +83,7 @@ public final class StoreNode implements AutoCloseable {
   private final EventLoop transportLoop;
   private final List<RegionObserver> observers = new ArrayList<>();
 
-  // Set by start, on its worker, one after the other.
+  // Initialized in sequence by start(), on the worker.
   private volatile long storeId;
   private volatile StoreRegions regions;
   private volatile ChangeStreams streams;
@@ -96,9 +96,9 @@ public final class StoreNode implements AutoCloseable {
   private volatile GcWorker gc;
 
   /**
-   * A store that does nothing before {@link #start}.
+   * Creates a store without a disk. It does nothing until {@link #start}.
    *
-   * @param storage engine and log, opened and later closed by the caller
+   * @param storage the data engine and Raft log, which the caller opens and closes
    */
   public StoreNode(
       StoreConfig config,
@@ -111,10 +111,10 @@ public final class StoreNode implements AutoCloseable {
   }
 
   /**
-   * The same for a store on a disk.
+   * Creates a store. It does nothing until {@link #start}.
    *
-   * @param disk reported to the placement driver, as far as the configured capacity allows; empty:
-   *     the configured capacity alone
+   * @param disk measures the space reported to the placement driver, which is capped by the
+   *     configured capacity; if empty, only the configured capacity is used
    */
   public StoreNode(
       StoreConfig config,
@@ -142,18 +142,21 @@ public final class StoreNode implements AutoCloseable {
             () -> RegionRecords.ident(storage.data()).isPresent());
   }
 
-  /** Tells {@code observer} of everything that is applied here; to be called before the start. */
+  /**
+   * Registers an observer of everything that this store applies. Must be called before {@link
+   * #start}.
+   */
   public void observe(RegionObserver observer) {
     observers.add(observer);
   }
 
   /**
-   * Joins the cluster, or makes it, and serves.
+   * Joins or bootstraps the cluster and starts serving.
    *
-   * @return the store's id, once it serves and the placement driver knows where; fails with {@link
-   *     StoreStartException}, with {@link io.arrowraft.pd.client.PdException} if no placement
-   *     driver answers (soon for a store that never ran, else after two minutes), and with {@link
-   *     io.arrowraft.runtime.rpc.RpcException} if the port is in use
+   * @return the store's id, once the store is serving and registered with the placement driver.
+   *     Fails with {@link StoreStartException}; with {@link io.arrowraft.pd.client.PdException} if
+   *     the placement driver is unreachable (after 20 seconds for a new store, otherwise two
+   *     minutes); or with {@link io.arrowraft.runtime.rpc.RpcException} if the port is in use
    */
   public CompletableFuture<Long> start() {
     CompletableFuture<Long> started = new CompletableFuture<>();
@@ -242,7 +245,7 @@ public final class StoreNode implements AutoCloseable {
     return CompletableFuture.completedFuture(describe());
   }
 
-  /** The store that leads the region with the empty key. */
+  /** Returns the id of the store that leads the first region, which contains the empty key. */
   private CompletableFuture<Long> firstLeader() {
     return pd.region(Bytes.EMPTY)
         .thenApply(
@@ -314,12 +317,14 @@ public final class StoreNode implements AutoCloseable {
             });
   }
 
-  /** Another process serves as this store by now; nothing that this one says may count any more. */
+  /**
+   * Stops this process with a fatal error, because another process has taken over as this store.
+   */
   private void replaced(PdException reason) {
     environment.faults().fatal("store", reason);
   }
 
-  /** {@code host:port} that others use; valid once {@link #start} has completed. */
+  /** Returns the advertised {@code host:port}. Valid once {@link #start} has completed. */
   public String address() {
     RpcServer bound = server;
     if (bound == null) {
@@ -328,49 +333,49 @@ public final class StoreNode implements AutoCloseable {
     return config.listen().advertise(bound.address());
   }
 
-  /** This store's id; 0 before it is known. */
+  /** Returns this store's id, or 0 if it is not known yet. */
   public long storeId() {
     return storeId;
   }
 
   /**
-   * Completes when the placement driver says that this store is a tombstone: nothing is left to
-   * serve, now or later. Valid once {@link #start} has completed.
+   * Returns a future that completes when the placement driver reports this store as a tombstone,
+   * after which it will never serve data again. Valid once {@link #start} has completed.
    */
   public CompletableFuture<PdException> removed() {
     return heartbeats.removed();
   }
 
-  /** The regions of this store; valid once {@link #start} has completed. */
+  /** Returns the store's regions. Valid once {@link #start} has completed. */
   public RegionStore regions() {
     return regions.regions();
   }
 
-  /** Where to subscribe to what its regions apply; valid once {@link #start} has completed. */
+  /** Returns the change streams of the store's regions. Valid once {@link #start} has completed. */
   public ChangeStreams streams() {
     return streams;
   }
 
-  /** All replicas of this store, for who changes their settings; valid once it has started. */
+  /** Returns the store's replicas, for reconfiguration. Valid once {@link #start} has completed. */
   public StoreRegions replicas() {
     return regions;
   }
 
-  /** What this store serves, with its counters; valid once {@link #start} has completed. */
+  /** Returns the store's services and their counters. Valid once {@link #start} has completed. */
   public StoreServices services() {
     return services;
   }
 
   /**
-   * Hands leadership of its regions to other stores, as long as {@code patience} lasts, while it
-   * still serves. To be called before {@link #stop} when the others go on.
+   * Transfers leadership of this store's regions to other stores while still serving, for at most
+   * {@code patience}. Call before {@link #stop} if the other stores keep running.
    */
   public CompletableFuture<Void> leave(Duration patience) {
     StoreRegions present = regions;
     return present == null ? CompletableFuture.completedFuture(null) : present.leave(patience);
   }
 
-  /** Stops serving and lets all replicas come to rest. Also after a start that failed. */
+  /** Stops serving and shuts down all replicas. May also be called after a failed start. */
   public CompletableFuture<Void> stop() {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     worker.execute(
@@ -408,7 +413,7 @@ public final class StoreNode implements AutoCloseable {
     return stopped;
   }
 
-  /** Frees what outlives the loops. */
+  /** Frees the resources that outlive the event loops. */
   @Override
   public void close() {
     if (services != null) {

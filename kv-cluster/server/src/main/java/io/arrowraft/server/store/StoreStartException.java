@@ -1,16 +1,18 @@
 package io.arrowraft.server.store;
 
-/** A store that cannot start as it is; the message names the remedy. */
+/** Thrown when a store cannot start. The message describes the remedy. */
 public final class StoreStartException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Why. */
+  /** The reason the store cannot start. */
   public enum Code {
-    /** The data directory belongs to another cluster than the placement driver's. */
+    /** The data directory and the placement driver belong to different clusters. */
     OTHER_CLUSTER,
-    /** The data directory holds regions, but the placement driver's cluster was never started. */
+    /**
+     * The data directory holds regions, but the placement driver's cluster was never bootstrapped.
+     */
     CLUSTER_LOST,
-    /** A columnar store, which holds no voters, would be the first of its cluster. */
+    /** The store is columnar and holds no voters, so it cannot bootstrap a cluster. */
     COLUMNAR_FIRST,
     /** Another process serves as this store. */
     RUNS_ELSEWHERE

@@ -1,19 +1,19 @@
 /**
- * A store as a whole: identity, bootstrap of the cluster, wiring of regions, services, transport
- * and reports. {@link io.arrowraft.server.store.StoreNode} is what a process, an embedded cluster
- * and the simulator start.
+ * The top level of a store: identity, cluster bootstrap, and the wiring of regions, services,
+ * transport and heartbeats. Server processes, embedded clusters and the simulator all start a
+ * {@link io.arrowraft.server.store.StoreNode}.
  *
  * <ol>
- *   <li>A directory belongs to one cluster and one store for ever; another cluster's is refused
- *       before anything is written.
- *   <li>The first region is durable here before the placement driver hears of it; told twice, or by
- *       two stores at once, it is created once.
- *   <li>A store serves before it tells the placement driver its address, so nobody is sent to a
- *       closed door.
- *   <li>After a stop nothing of the store touches its engines; whoever opened them closes them.
+ *   <li>A data directory permanently belongs to one cluster and one store. Another cluster's
+ *       directory is rejected before anything is written.
+ *   <li>The first region is durable locally before it is reported to the placement driver. Only one
+ *       is created, even if the request is repeated or two stores bootstrap concurrently.
+ *   <li>A store starts listening before it registers its address with the placement driver, so
+ *       clients are never directed to a closed port.
+ *   <li>A stopped store no longer accesses its engines. The caller that opened them closes them.
  * </ol>
  *
- * <p>Threading: {@link io.arrowraft.server.store.StoreNode} may be used from any thread; start and
- * stop happen on a worker of the store.
+ * <p>Threading: {@link io.arrowraft.server.store.StoreNode} may be used from any thread. Start and
+ * stop run on one of the store's workers.
  */
 package io.arrowraft.server.store;

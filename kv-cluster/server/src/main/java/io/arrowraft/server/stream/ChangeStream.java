@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One consumer's cursor over what one replica applies. For one thread at a time, which may wait for
- * the disk; {@link #close} may be called by any.
+ * One consumer's cursor over the entries that one replica applies. Must be used by one thread at a
+ * time, which may block on disk I/O. {@link #close} may be called from any thread.
  */
 public final class ChangeStream implements AutoCloseable {
-  /** What the streams of a store read and write. */
+  /** The storage shared by all streams of a store. */
   record Sources(Engine engine, LogReplay log, Checkpoints checkpoints) {}
 
   private final long regionId;
@@ -30,7 +30,7 @@ public final class ChangeStream implements AutoCloseable {
   private final Consumer<ChangeStream> unsubscribe;
   private final Deque<StreamEvent.Applied> replayed = new ArrayDeque<>();
 
-  /** Null while a snapshot is due. Log compaction reads it. */
+  /** Null if the next event is a snapshot. Also read by log compaction. */
   private volatile StreamPosition position;
 
   private volatile boolean closed;
@@ -53,7 +53,8 @@ public final class ChangeStream implements AutoCloseable {
   }
 
   /**
-   * The next event; empty if there is none until the subscriber is woken, or the stream is closed.
+   * Returns the next event. Returns empty if the stream is closed or has no event yet; the
+   * subscriber is woken when there may be one.
    *
    * @throws io.arrowraft.storage.engine.EngineException if the replica's records cannot be read
    */
@@ -67,14 +68,14 @@ public final class ChangeStream implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** The place after the last event; empty while a snapshot is due. */
+  /** Returns the position after the last event, or empty if the next event is a snapshot. */
   public Optional<StreamPosition> position() {
     return Optional.ofNullable(position);
   }
 
   /**
-   * Lets polling get as far as a view of the region without waiting: readers see an entry a moment
-   * before streams hear of it.
+   * Lets {@link #poll} catch up to a region snapshot without waiting. Readers see an applied entry
+   * slightly before streams are notified of it.
    */
   public void reach(RegionSnapshot view) {
     Invariant.check(
@@ -82,22 +83,24 @@ public final class ChangeStream implements AutoCloseable {
     reach(view.appliedIndex());
   }
 
-  /** The same for an entry that the replica is known to have applied. */
+  /** Lets {@link #poll} catch up to an entry that the replica is known to have applied. */
   public void reach(long appliedIndex) {
     buffer.reach(appliedIndex);
   }
 
-  /** Goes on with a new {@link StreamEvent.Snapshot}. */
+  /** Restarts the stream with a new {@link StreamEvent.Snapshot}. */
   public void restart() {
     position = null;
     replayed.clear();
   }
 
   /**
-   * Stores the position, for {@link ChangeStreams#checkpointOf}. A crash may leave an earlier one.
+   * Persists the current position for {@link ChangeStreams#checkpointOf}. After a crash, an earlier
+   * checkpoint may be found.
    *
-   * @param state what the consumer keeps in the data engine; written with it, both or neither
-   * @throws IllegalStateException while a snapshot is due
+   * @param state the consumer's own changes to the data engine, written atomically with the
+   *     checkpoint
+   * @throws IllegalStateException if the next event is a snapshot
    */
   public void checkpoint(WriteBatch state) {
     if (position == null) {
@@ -107,7 +110,7 @@ public final class ChangeStream implements AutoCloseable {
     sources.checkpoints().put(subscriber.name(), position, state);
   }
 
-  /** Ends the subscription; its checkpoint stays. Idempotent. */
+  /** Closes the subscription but keeps its checkpoint. Idempotent. */
   @Override
   public void close() {
     closed = true;
@@ -119,7 +122,10 @@ public final class ChangeStream implements AutoCloseable {
     return regionId;
   }
 
-  /** Takes events, and the news that the replica has applied {@code index}. Any thread. */
+  /**
+   * Enqueues events and records that the replica has applied {@code index}. May be called from any
+   * thread.
+   */
   void offer(long index, List<StreamEvent> events) {
     buffer.reach(index);
     events.forEach(buffer::offer);
@@ -128,7 +134,7 @@ public final class ChangeStream implements AutoCloseable {
 
   private Optional<StreamEvent> next() {
     if (!begun) {
-      // Of what was applied before the subscription no event comes.
+      // Entries applied before the subscription are not buffered, so record the applied index.
       RegionRecords.applyState(sources.engine(), regionId)
           .ifPresentOrElse(applied -> buffer.reach(applied.getAppliedIndex()), this::restart);
       begun = true;
@@ -147,7 +153,10 @@ public final class ChangeStream implements AutoCloseable {
     return replayed.isEmpty() ? snapshot() : Optional.of(replayed.remove());
   }
 
-  /** Moves past an event; false if it tells nothing. */
+  /**
+   * Advances the position past an event. Returns false if the event is obsolete and should be
+   * skipped.
+   */
   private boolean accept(StreamEvent event) {
     if (event instanceof StreamEvent.Logged entry) {
       position = position.after(entry);
@@ -164,7 +173,10 @@ public final class ChangeStream implements AutoCloseable {
     return true;
   }
 
-  /** Data, range and applied index change in one batch, so any view of the engine will do. */
+  /**
+   * Restarts the stream from an engine snapshot. Any snapshot is consistent, because data, range
+   * and applied index change in the same batch.
+   */
   private Optional<StreamEvent> snapshot() {
     restart();
     EngineSnapshot data = sources.engine().snapshot();

@@ -16,24 +16,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The change streams of one store: where consumers subscribe, and the observer that feeds them.
- * Safe for use by any thread.
+ * Manages the change streams of one store: registers subscribers and feeds them region events.
+ * Thread-safe.
  */
 public final class ChangeStreams implements RegionObserver {
-  /** Of the writes in all buffers together. */
+  /** Maximum total size of the writes buffered for all streams. */
   static final int BUFFER_BYTES_MAX = 32 << 20;
 
   private final ChangeStream.Sources sources;
   private final long lagEntriesMax;
   private final Semaphore bufferBytes = new Semaphore(BUFFER_BYTES_MAX);
 
-  /** By region; the lists are replaced, never changed. */
+  /** Open streams by region id. The lists are immutable. */
   private final ConcurrentMap<Long, List<ChangeStream>> open = new ConcurrentHashMap<>();
 
   /**
-   * Reads the checkpoints; to be registered before the store's replicas start.
+   * Loads the checkpoints. The instance must be registered as an observer before the store's
+   * replicas start.
    *
-   * @param lagEntriesMax the log is not kept for who is further behind
+   * @param lagEntriesMax the log is not retained for consumers that lag by more entries than this
    */
   public ChangeStreams(Engine engine, LogStore logs, long lagEntriesMax) {
     this.sources =
@@ -41,30 +42,36 @@ public final class ChangeStreams implements RegionObserver {
     this.lagEntriesMax = lagEntriesMax;
   }
 
-  /** A stream that begins with a snapshot, or ends at once if the region is not here. */
+  /**
+   * Opens a stream that starts with a snapshot, or ends immediately if the region is not on this
+   * store.
+   */
   public ChangeStream subscribe(long regionId, Subscriber subscriber) {
     return add(regionId, Optional.empty(), subscriber);
   }
 
   /**
-   * A stream that goes on after a position, or from a snapshot if the log no longer leads on from
-   * there.
+   * Opens a stream that resumes after a position, or starts with a snapshot if the log no longer
+   * has the following entries.
    */
   public ChangeStream subscribe(StreamPosition from, Subscriber subscriber) {
     return add(from.regionId(), Optional.of(from), subscriber);
   }
 
-  /** What a subscriber last stored by {@link ChangeStream#checkpoint}; it ends with the replica. */
+  /**
+   * Returns the position that a subscriber last saved with {@link ChangeStream#checkpoint}.
+   * Checkpoints are removed with the replica.
+   */
   public Optional<StreamPosition> checkpointOf(String subscriber, long regionId) {
     return sources.checkpoints().find(subscriber, regionId);
   }
 
-  /** All checkpoints of a subscriber, by region. */
+  /** Returns all checkpoints of a subscriber, ordered by region id. */
   public List<StreamPosition> checkpointsOf(String subscriber) {
     return sources.checkpoints().ofConsumer(subscriber);
   }
 
-  /** Removes a checkpoint, so that the log is no longer kept for it. */
+  /** Removes a checkpoint, so that the log is no longer retained for it. */
   public void forgetCheckpoint(String subscriber, long regionId) {
     sources.checkpoints().forget(subscriber, regionId);
   }
@@ -140,8 +147,9 @@ public final class ChangeStreams implements RegionObserver {
   }
 
   /**
-   * Observers hear of an admin entry twice: that it was applied, then what it did. Here the second
-   * replaces the first, so that no position lies between the two.
+   * Converts region events to stream events. An admin entry produces two region events, one for
+   * being applied and one for its effect. The second replaces the first, so that no stream position
+   * falls between them.
    */
   private static List<StreamEvent> translate(List<RegionEvent> events) {
     List<StreamEvent> told = new ArrayList<>(events.size());

@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * The durable positions of a store's consumers. Each is written to the data engine before it
- * counts, and not synced: it cannot outlive the entries applied before it, and log compaction syncs
- * the engine before it relies on one. Safe for use by any thread.
+ * The persistent positions of a store's change stream consumers. A checkpoint is written to the
+ * data engine before it takes effect. It needs no sync: it cannot survive a crash without the
+ * entries applied before it, and log compaction syncs the engine before relying on it. Thread-safe.
  */
 final class Checkpoints {
   private record Key(long regionId, String consumer) {}
@@ -68,7 +68,7 @@ final class Checkpoints {
     forgetIfEnded(position.regionId());
   }
 
-  /** Removes those of a replica that has ended. */
+  /** Removes all checkpoints of a destroyed replica. */
   void forget(long regionId) {
     of(regionId).keySet().forEach(key -> forget(key.consumer(), regionId));
   }
@@ -80,7 +80,10 @@ final class Checkpoints {
     positions.remove(new Key(regionId, consumer));
   }
 
-  /** The end may have come just before a checkpoint, or just before a crash. */
+  /**
+   * Removes a region's checkpoints if its replica no longer exists. It may have been destroyed just
+   * before a checkpoint or a crash.
+   */
   private void forgetIfEnded(long regionId) {
     if (RegionRecords.regionState(engine, regionId)
         .filter(state -> state.getPhase() != RegionPhase.TOMBSTONE)

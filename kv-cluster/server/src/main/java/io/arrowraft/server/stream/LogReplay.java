@@ -15,9 +15,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reader of applied entries from the Raft log, for streams that are behind. Safe for any thread.
- */
+/** Reads applied entries from the Raft log for streams that have fallen behind. Thread-safe. */
 final class LogReplay {
   private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
   private static final long READ_BYTES_MAX = 1 << 20;
@@ -31,9 +29,9 @@ final class LogReplay {
   }
 
   /**
-   * Some of the entries after a position, at most up to {@code last}, which is applied.
+   * Returns a batch of the entries after a position, up to at most the applied entry {@code last}.
    *
-   * @return none if the log cannot tell what the next one did
+   * @return an empty list if the effect of the next entry cannot be determined from the log
    */
   List<StreamEvent.Applied> after(StreamPosition position, long last) {
     List<StreamEvent.Applied> replayed = new ArrayList<>();
@@ -57,7 +55,7 @@ final class LogReplay {
           ? logs.entries(regionId, after + 1, last + 1, READ_BYTES_MAX)
           : List.of();
     } catch (CorruptDataException missing) {
-      // Compacted or destroyed since it was looked at, or damaged: a snapshot does without it.
+      // The log was just compacted or destroyed, or is corrupt. Fall back to a snapshot.
       LOG.atInfo()
           .addKeyValue("region", regionId)
           .addKeyValue("reason", missing.getMessage())
@@ -67,8 +65,9 @@ final class LogReplay {
   }
 
   /**
-   * A snapshot, or what a merge carries, takes a replica past entries of its log that were never
-   * committed. Raft's log matching tells whether that may be so.
+   * Checks that the log holds the entries that were applied. A snapshot, or the entries carried by
+   * a merge, can move a replica past uncommitted entries in its own log. Raft's log matching
+   * property detects this.
    */
   private boolean matches(long regionId, long after, ApplyState applied) {
     long index = applied.getAppliedIndex();

@@ -7,19 +7,21 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
 /**
- * The events that wait for one consumer, as far as there is room for them. Writes are counted in
- * bytes and all else in events, so a flood of writes, which the log can bring back, does not crowd
- * out a split, which it cannot. Safe for use by any thread; nothing slow happens under its lock.
+ * A bounded queue of events for one consumer. Writes are limited by size and other events by count.
+ * A flood of writes, which can be replayed from the log, therefore cannot displace a split, which
+ * cannot. Thread-safe; no slow work is done under its lock.
  */
 final class StreamBuffer {
   static final int SMALL_EVENTS_MAX = 256;
 
-  /** What the objects around a mutation's bytes take. */
+  /** Estimated object overhead per mutation. */
   private static final int MUTATION_OVERHEAD_BYTES = 128;
 
   /**
-   * @param after the entry that the consumer must have before it
-   * @param bytes 0 for all but writes
+   * A queued event.
+   *
+   * @param after index of the entry that the consumer must have received before this event
+   * @param bytes the size of a write; 0 for other events
    */
   private record Queued(long after, StreamEvent event, long bytes) {}
 
@@ -32,21 +34,23 @@ final class StreamBuffer {
   private boolean ended;
 
   /**
-   * @param storeBytes the room that all buffers of the store share
+   * Creates a buffer.
+   *
+   * @param storeBytes the byte budget shared by all buffers of the store
    */
   StreamBuffer(long bytesMax, Semaphore storeBytes) {
     this.bytesMax = bytesMax;
     this.storeBytes = storeBytes;
   }
 
-  /** Notes that the replica has applied an entry, whether its event comes or not. */
+  /** Records that the replica has applied an entry, whether or not its event is buffered. */
   synchronized void reach(long index) {
     if (!ended) {
       appliedIndex = Math.max(appliedIndex, index);
     }
   }
 
-  /** Puts an event behind all that is known to be applied, or leaves it out. */
+  /** Enqueues an event after all entries known to be applied, or drops it if the buffer is full. */
   synchronized void offer(StreamEvent event) {
     if (ended) {
       return;
@@ -79,7 +83,10 @@ final class StreamBuffer {
     return smallEvents < SMALL_EVENTS_MAX || ended;
   }
 
-  /** The next event for who has the entries up to {@code index}, unless some are missing first. */
+  /**
+   * Returns the next event for a consumer at {@code index}, or empty if there is none or earlier
+   * entries are missing.
+   */
   synchronized Optional<StreamEvent> take(long index) {
     while (!queue.isEmpty() && queue.peek().after() <= index) {
       StreamEvent event = remove();
@@ -90,12 +97,12 @@ final class StreamBuffer {
     return Optional.empty();
   }
 
-  /** The entry that the consumer must have before anything here is of use to it. */
+  /** Returns the index that the consumer must reach before it can continue from this buffer. */
   synchronized long continuesAfter() {
     return queue.isEmpty() ? appliedIndex : queue.peek().after();
   }
 
-  /** Gives its room back, and takes nothing more. */
+  /** Releases the buffer's memory budget and rejects further events. */
   synchronized void close() {
     ended = true;
     while (!queue.isEmpty()) {

@@ -8,68 +8,72 @@ import java.util.List;
 /** An element of a region's {@link ChangeStream}. */
 public sealed interface StreamEvent {
   /**
-   * The region as of an entry; it replaces all that the consumer knew, its range and its resolved
-   * timestamp included. It may already show the files of an {@link Ingested} that comes next.
+   * The state of the region as of an entry. It replaces all of the consumer's state, including the
+   * range and the resolved timestamp. It may already contain the files of an {@link Ingested} event
+   * that follows.
    *
-   * @param data of the whole store: the consumer keeps to the region's range, and closes it
+   * @param data a snapshot of the whole store; the consumer must read only the region's range and
+   *     must close it
    */
   record Snapshot(Region region, long index, EngineSnapshot data) implements StreamEvent {}
 
-  /** An entry of the log: it moves the stream's position by one. */
+  /** An event for a log entry. It advances the stream's position by one. */
   sealed interface Logged extends StreamEvent {
     long index();
   }
 
   /**
-   * An entry that left the region's range alone.
+   * An entry that did not change the region's range.
    *
-   * @param mutations keys and values as stored, not to be changed; none if the entry was refused or
-   *     carries no data
+   * @param mutations keys and values in storage format, which must not be modified; empty if the
+   *     entry was rejected or has no data
    */
   record Applied(long index, List<WriteBatch.Operation> mutations) implements Logged {}
 
   /**
-   * A split. The streams of the new regions go on from {@link StreamPosition#startOf}.
+   * A split. The streams of the new regions start at {@link StreamPosition#startOf}.
    *
-   * @param region what is left of this one
+   * @param region this region after the split
    */
   record Split(long index, Region region, List<Region> children) implements Logged {}
 
-  /** The preparation to become part of a neighbour, or its rollback. No data changes. */
+  /** The region prepared to merge into a neighbour, or rolled that back. No data changes. */
   record MergeStateChanged(long index, Region region, boolean merging) implements Logged {}
 
   /**
-   * A merge into this region. Who has followed the source up to its last entry has all the data;
-   * others {@link ChangeStream#restart}. Earlier resolved timestamps say nothing of the new range.
+   * A merge into this region. A consumer that has followed the source region to its last entry has
+   * all the data; any other must call {@link ChangeStream#restart}. Earlier resolved timestamps do
+   * not apply to the new range.
    *
-   * @param region with the range of both
-   * @param sourceIndex the last entry of the source
+   * @param region the merged region, covering both ranges
+   * @param sourceIndex index of the source region's last entry
    */
   record Merged(long index, Region region, Region source, long sourceIndex) implements Logged {}
 
   /**
-   * An import of files, whose versions may lie below the resolved timestamp. Who needs them calls
-   * {@link ChangeStream#restart}.
+   * A file import, whose versions may be below the resolved timestamp. A consumer that needs them
+   * must call {@link ChangeStream#restart}.
    */
   record Ingested(long index) implements Logged {}
 
   /**
-   * The beginning or end of this replica's leadership; the stream goes on either way. A consumer
-   * that is far behind may hear only of the last change.
+   * This replica gained or lost leadership. The stream continues in both cases. A consumer that is
+   * far behind may receive only the last change.
    */
   record LeaderChanged(boolean leads, long term) implements StreamEvent {}
 
   /**
-   * The promise that the stream has brought all that transactions ever commit in {@code region} at
-   * or below {@code timestamp}. A commit record may still come again, rewritten with a GC fence.
+   * Guarantees that the stream has delivered every transactional commit in {@code region} at or
+   * below {@code timestamp}. A commit record may still be delivered again when it is rewritten with
+   * a GC fence.
    */
   record Resolved(Region region, long timestamp) implements StreamEvent {}
 
   /**
-   * The last event: the store has no such replica. Its log goes with it, so a consumer that was
-   * behind may not have got every entry.
+   * The final event: the store has no replica of the region. The log is deleted with the replica,
+   * so a lagging consumer may have missed entries.
    *
-   * @param mergedInto the region here that has its data now; 0 if the data is gone
+   * @param mergedInto the local region that now holds the data; 0 if the data is gone
    */
   record Ended(long mergedInto) implements StreamEvent {}
 }

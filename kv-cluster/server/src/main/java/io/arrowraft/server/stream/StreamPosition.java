@@ -5,15 +5,15 @@ import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.state.InitialLog;
 
 /**
- * A place in a region's log, with what decides whether the writes that follow it take effect. It
- * means the same on every replica.
+ * A position in a region's log, with the state that determines whether subsequent writes take
+ * effect. It has the same meaning on every replica.
  *
- * @param index the last entry that the consumer has
- * @param version of the region's epoch after that entry
- * @param merging whether the region was prepared to become part of another one then
+ * @param index the last entry that the consumer has received
+ * @param version the region's epoch version after that entry
+ * @param merging whether the region was prepared to merge into another at that entry
  */
 public record StreamPosition(long regionId, long index, long version, boolean merging) {
-  /** The place of a view that was taken for a read. */
+  /** Returns the position of a read snapshot. */
   public static StreamPosition of(RegionSnapshot snapshot) {
     return of(snapshot.region(), snapshot.appliedIndex(), false);
   }
@@ -22,7 +22,7 @@ public record StreamPosition(long regionId, long index, long version, boolean me
     return new StreamPosition(region.getId(), index, region.getRegionEpoch().getVersion(), merging);
   }
 
-  /** The beginning of a region that a {@link StreamEvent.Split} has made. */
+  /** Returns the initial position of a region created by a {@link StreamEvent.Split}. */
   public static StreamPosition startOf(Region part) {
     return of(part, InitialLog.INDEX, false);
   }

@@ -3,12 +3,13 @@ package io.arrowraft.server.stream;
 import java.util.Objects;
 
 /**
- * The consumer of a change stream, as the stream sees it.
+ * Describes the consumer of a change stream.
  *
- * @param name under which its checkpoints are kept
- * @param bufferBytesMax of writes that wait for it in memory; further ones are read from the log
- * @param wakeUp called when there may be more to poll than at the subscription, often, and on apply
- *     loops: it must neither block nor throw
+ * @param name the name under which its checkpoints are stored
+ * @param bufferBytesMax maximum size of the writes buffered in memory; further writes are read from
+ *     the log
+ * @param wakeUp called when new events may be available after the subscription. It is called often
+ *     and on apply loops, so it must not block or throw
  */
 public record Subscriber(String name, int bufferBytesMax, Runnable wakeUp) {
   public Subscriber {

@@ -32,21 +32,21 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Source of resolved timestamps, on any replica (correctness rule 48). To transactions it is a
- * reader of the whole region, which stays below the locks that it meets instead of waiting for
- * them:
+ * Computes resolved timestamps on any replica (correctness rule 48). It acts as a reader of the
+ * whole region that lowers its timestamp below any blocking lock instead of waiting:
  *
  * <ol>
- *   <li>The leader notes the read, so what it times from now on (asynchronous and one-phase
- *       commits) lies above it. What it has timed below and not yet applied is a lock in its
- *       memory: then nothing is resolved.
- *   <li>A view is taken by lease or read index. A later leader, and a client whose prewrite comes
- *       later, fetch later timestamps.
- *   <li>All else that may commit at or below the timestamp has a lock in that view.
- *   <li>The result enters the stream behind the view's last entry.
+ *   <li>The leader records the read, so any commit timestamp that it chooses later (async and
+ *       one-phase commit) is higher. A lower one that it has chosen but not yet applied appears as
+ *       an in-memory lock, in which case nothing is resolved.
+ *   <li>A snapshot is taken under the lease or by read index. A later leader, or a client that
+ *       prewrites later, fetches later timestamps.
+ *   <li>Every other transaction that may commit at or below the timestamp has a lock in that
+ *       snapshot.
+ *   <li>The result is added to the stream after the snapshot's last entry.
  * </ol>
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class TimestampResolver {
   private final RegionStore regions;
@@ -54,7 +54,9 @@ public final class TimestampResolver {
   private final WorkerPool workers;
 
   /**
-   * @param workers where locks are read
+   * Creates the resolver.
+   *
+   * @param workers the pool that scans locks
    */
   public TimestampResolver(RegionStore regions, MemoryLocks memoryLocks, WorkerPool workers) {
     this.regions = regions;
@@ -63,12 +65,12 @@ public final class TimestampResolver {
   }
 
   /**
-   * Has a {@link StreamEvent.Resolved} put into a stream, unless it tells nothing new by then, or
-   * the consumer is far behind.
+   * Computes a resolved timestamp and adds a {@link StreamEvent.Resolved} to the stream. The event
+   * is dropped if it is obsolete by then or the consumer is far behind.
    *
-   * @param timestamp the most that may come of it; one that the placement driver has given out
-   * @return what was resolved. Fails as a read of the region does. After a {@link
-   *     ReadBlockedException} ask again with the same timestamp: no new commit gets in its way
+   * @param timestamp the upper limit for the result; must have been issued by the placement driver
+   * @return the resolved timestamp. Fails like a read of the region. After a {@link
+   *     ReadBlockedException}, retry with the same timestamp, which no new commit can block
    */
   public CompletableFuture<Long> resolve(ChangeStream stream, long timestamp, Deadline deadline) {
     if (timestamp == Timestamps.MAX) {
@@ -134,7 +136,7 @@ public final class TimestampResolver {
     done.complete(resolved);
   }
 
-  /** The latest timestamp, up to the given one, at which no lock blocks a reader. */
+  /** Returns the highest timestamp, up to the given one, at which no lock blocks a reader. */
   private static long belowLocks(RegionSnapshot view, long timestamp) {
     Region region = view.region();
     IterateOptions range =

@@ -15,9 +15,11 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Function;
 
-/** Reads what was committed in one region between two timestamps. Keys are plain. */
+/**
+ * Reads the changes committed in one region between two timestamps. Keys are unencoded user keys.
+ */
 public final class ChangeReads {
-  /** A page takes some milliseconds, however little of what it looks at has changed. */
+  /** Limits a page to a few milliseconds of scanning, even if few of the records have changed. */
   private static final long RECORDS_MAX = 1 << 18;
 
   private static final int LOCKS_MAX = 256;
@@ -25,25 +27,26 @@ public final class ChangeReads {
   private ChangeReads() {}
 
   /**
-   * A request.
+   * A request for one page of changes.
    *
    * @param start inclusive; empty for the region's start
    * @param end exclusive; empty for the region's end
-   * @param from where it goes on, at {@code start}; empty at its beginning
+   * @param from the resume position, whose key is {@code start}; empty for the first page
    */
   public record Request(
       Bytes start, Bytes end, ChangeScan.Wanted wanted, Optional<ChangeScan.Position> from) {}
 
-  /** What was found, or the locks that stand in the way, and then no change. */
+  /** One page of changes, or the locks that block the read and no changes. */
   public record Answer(
       List<LockedKey> locks, List<MvccChange> changes, Optional<ChangeScan.Position> rest) {}
 
   /**
-   * One page.
+   * Reads one page.
    *
-   * @param view at the upper timestamp: whose locks matter
-   * @param bytesMax a page is full when it has so many; the change that reaches it is still in
-   * @param changedKeys of an encoded range, if they are known without a scan
+   * @param view a view at the upper timestamp, which determines the blocking locks
+   * @param bytesMax the size at which a page is full; the change that reaches it is included
+   * @param changedKeys returns the changed keys in an encoded range, if they are known without a
+   *     scan
    */
   public static Answer read(
       RegionSnapshot snapshot,
@@ -52,7 +55,7 @@ public final class ChangeReads {
       long bytesMax,
       Function<KeyRange, Optional<SortedSet<Bytes>>> changedKeys) {
     ChangeScan.Wanted wanted = request.wanted();
-    // Everything that there is at a timestamp has nothing before it that could be missing.
+    // Reading the full state at a timestamp does not depend on older, possibly collected versions.
     snapshot.requireReadable(isWholeState(wanted) ? wanted.upTo() : wanted.after());
     RegionBounds bounds = RegionBounds.of(snapshot.region());
     if (!request.start().isEmpty()) {
@@ -68,7 +71,7 @@ public final class ChangeReads {
             wanted,
             request.from(),
             new ChangeScan.Limits(bytesMax, RECORDS_MAX));
-    // The key where the next page begins may have been read in part.
+    // Include the next page's first key, which may have been partly read.
     KeyRange read =
         page.rest()
             .map(rest -> KeyRange.point(Memcomparable.encode(rest.key())).end())

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/** The memory locks of one command. Passed from thread to thread with the command. */
+/** The in-memory locks held by one command. Moves between threads with the command. */
 final class HeldLocks implements EarlyLocks {
   private final MemoryLocks memoryLocks;
   private final long regionId;
@@ -26,7 +26,8 @@ final class HeldLocks implements EarlyLocks {
   /**
    * {@inheritDoc}
    *
-   * <p>Refused while this leader does not know the reads that earlier ones have served (rule 36).
+   * <p>Fails until this leader has synchronised its maximum timestamp to cover the reads served by
+   * earlier leaders (rule 36).
    */
   @Override
   public Lock hold(Bytes key, LongFunction<Lock> lock) {

@@ -4,7 +4,7 @@ import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.rpc.RpcCall;
 import java.util.Optional;
 
-/** The store's own work, where a call of a client is expected: nobody cancels it. */
+/** A placeholder {@link RpcCall} for the store's internal work. It is never cancelled. */
 public enum InternalCall implements RpcCall {
   INSTANCE;
 
@@ -25,7 +25,7 @@ public enum InternalCall implements RpcCall {
 
   @Override
   public void onCancel(Runnable action) {
-    // Never.
+    // Internal calls are never cancelled.
   }
 
   @Override

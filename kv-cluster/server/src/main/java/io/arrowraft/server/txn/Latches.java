@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Serialises commands whose keys meet. Each key that is wanted has a queue whose head holds it,
- * together with those right behind it if they may all share it. A command joins the queues of its
- * keys in ascending order and stops where it does not hold one, so that two commands never wait for
- * each other, and commands on one key run in the order in which they came.
+ * Serialises commands with overlapping keys. Each requested key has a FIFO queue. The head of the
+ * queue holds the latch, together with any directly following commands if all of them use shared
+ * mode. A command joins the queues in ascending key order and stops at the first latch that it
+ * cannot get. This prevents deadlocks and runs the commands on a key in arrival order.
  *
- * <p>Keys are not hashed to a fixed number of slots: commands of a thousand keys would then all
- * wait for each other, and small ones behind them.
+ * <p>Keys are not hashed to a fixed number of slots, because commands with thousands of keys would
+ * then all block each other and the small commands behind them.
  *
- * <p>Owned by the scheduler's loop; not safe for other threads.
+ * <p>Confined to the scheduler's loop; not thread-safe.
  */
 final class Latches {
 
@@ -26,7 +26,7 @@ final class Latches {
     private final List<Bytes> keys;
     private final boolean shares;
     private final Runnable granted;
-    // Keys [0, joined) have this ticket in their queue; it holds all of them but perhaps the last.
+    // The ticket is queued on keys [0, joined) and holds all of them, except possibly the last.
     private int joined;
     private boolean waiting;
 
@@ -40,18 +40,18 @@ final class Latches {
       return waiting && keys.get(joined - 1).equals(key);
     }
 
-    /** Whether it is for no key, so that nobody has to wait for it. */
+    /** Returns whether the ticket has no keys and therefore blocks no other command. */
     boolean isEmpty() {
       return keys.isEmpty();
     }
   }
 
-  /** Those who have joined a key's queue, in order. */
+  /** The tickets that hold or wait for one key, in arrival order. */
   private static final class Queue {
     private final ArrayDeque<Ticket> tickets = new ArrayDeque<>(2);
     private int alone;
 
-    /** Whether the newcomer holds the key at once. */
+    /** Appends a ticket and returns whether it holds the latch immediately. */
     boolean join(Ticket ticket) {
       tickets.addLast(ticket);
       alone += ticket.shares ? 0 : 1;
@@ -63,7 +63,7 @@ final class Latches {
       return tickets.remove(ticket);
     }
 
-    /** Adds those who wait here although they hold the key by now. */
+    /** Adds to {@code granted} the waiting tickets that can now hold this latch. */
     void addGranted(Bytes key, List<Grant> granted) {
       Ticket first = tickets.peekFirst();
       for (Ticket ticket : tickets) {
@@ -85,31 +85,32 @@ final class Latches {
   private final Map<Bytes, Queue> queues = new HashMap<>();
 
   /**
-   * A ticket for {@code keys}, which joins no queue yet. Callable from any thread.
+   * Creates an exclusive ticket for {@code keys} without queueing it. May be called from any
+   * thread.
    *
-   * @param granted runs on the loop when a ticket that had to wait holds everything
+   * @param granted runs on the loop when a ticket that had to wait holds all its latches
    */
   Ticket ticket(List<Bytes> keys, Runnable granted) {
     return ticket(keys, false, granted);
   }
 
   /**
-   * As {@link #ticket(List, Runnable)}.
+   * Creates a ticket like {@link #ticket(List, Runnable)}.
    *
-   * @param shares whether others that share may hold the same keys
+   * @param shares whether to use shared mode, in which other shared tickets may hold the same keys
    */
   Ticket ticket(List<Bytes> keys, boolean shares, Runnable granted) {
     List<Bytes> inOrder = keys.size() < 2 ? keys : keys.stream().sorted().distinct().toList();
     return new Ticket(inOrder, shares, granted);
   }
 
-  /** Joins the queues; {@code true} if the ticket holds everything at once. */
+  /** Queues the ticket. Returns {@code true} if it holds all its latches immediately. */
   boolean acquire(Ticket ticket) {
     Invariant.check(ticket.joined == 0, "ticket acquires twice", "joined", ticket.joined);
     return advance(ticket);
   }
 
-  /** Leaves all queues, whether the ticket holds its keys or waits, and lets others go on. */
+  /** Removes a holding or waiting ticket from all its queues and wakes its successors. */
   void release(Ticket ticket) {
     List<Grant> next = new ArrayList<>();
     for (int i = 0; i < ticket.joined; i++) {
@@ -125,7 +126,7 @@ final class Latches {
     ticket.joined = 0;
     ticket.waiting = false;
     for (Grant grant : next) {
-      // Whoever went on just now may have let this one go on as well.
+      // A ticket woken earlier in this loop may already have advanced this one.
       if (grant.ticket().waitsAt(grant.key()) && advance(grant.ticket())) {
         grant.ticket().granted.run();
       }
@@ -134,7 +135,7 @@ final class Latches {
 
   private boolean advance(Ticket ticket) {
     if (ticket.waiting) {
-      // It waited in the last queue that it joined and holds that key now.
+      // The ticket now holds the last key that it queued for.
       ticket.waiting = false;
     }
     while (ticket.joined < ticket.keys.size()) {

@@ -9,11 +9,11 @@ import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.LockType;
 import io.arrowraft.storage.mvcc.LockedKey;
 
-/** Locks as protocol messages. */
+/** Converts locks to protocol messages. */
 public final class LockInfos {
   private LockInfos() {}
 
-  /** The lock as clients resolve it. */
+  /** Returns the {@code LockInfo} that a client needs to resolve the lock. */
   public static LockInfo of(LockedKey locked) {
     Lock lock = locked.lock();
     LockInfo.Builder info =
@@ -35,7 +35,7 @@ public final class LockInfos {
     return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
   }
 
-  /** As what clients know a kind of lock. */
+  /** Returns the protocol operation that corresponds to a lock type. */
   public static Op op(LockType type) {
     return switch (type) {
       case PUT -> Op.Put;

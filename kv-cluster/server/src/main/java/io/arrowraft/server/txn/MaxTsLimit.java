@@ -13,14 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Up to which timestamp requests are believed: that of the placement driver, and a drift on top
- * (TiKV's {@code storage.max-ts.max-drift}). A read at a later one would raise the greatest read
- * timestamp ({@link MemoryLocks#maxTimestamp}) past everything, and commits that the store times
- * after it would be readable to nobody, at keys that nobody could write again.
+ * The upper limit for timestamps in requests: the placement driver's timestamp plus an allowed
+ * drift (TiKV's {@code storage.max-ts.max-drift}). A read beyond it would push the maximum read
+ * timestamp ({@link MemoryLocks#maxTimestamp}) into the future. Async and one-phase commits would
+ * then get timestamps that no reader can see, and their keys could not be written again.
  *
- * <p>The placement driver's timestamp is the last one heard, moved on by the monotonic clock. While
- * requests come it is heard again from time to time; a store that nobody uses asks nothing. Safe
- * for use by any thread.
+ * <p>The placement driver's timestamp is estimated from the last one fetched plus the elapsed
+ * monotonic time. It is refreshed periodically while requests arrive; an idle store does not
+ * refresh it. Thread-safe.
  */
 public final class MaxTsLimit {
   /** TiKV's {@code storage.max-ts.cache-sync-interval}. */
@@ -34,11 +34,13 @@ public final class MaxTsLimit {
   private volatile Heard heard;
   private volatile Duration maxDrift = StoreSettings.fixed().get(ServerSettings.MAX_TS_DRIFT);
 
-  /** What the placement driver said, and when by the monotonic clock. */
+  /** The physical time of a fetched timestamp, and the monotonic time at which it was received. */
   private record Heard(long physicalMillis, long nanos) {}
 
   /**
-   * @param timestamps asks the placement driver for a new timestamp
+   * Creates the limit and starts fetching the first timestamp.
+   *
+   * @param timestamps fetches a new timestamp from the placement driver
    */
   public MaxTsLimit(TimeSource time, Supplier<? extends CompletionStage<Long>> timestamps) {
     this.time = time;
@@ -46,7 +48,7 @@ public final class MaxTsLimit {
     ask(); // so that the first request need not wait for it
   }
 
-  /** How far a timestamp may be ahead of the placement driver's. */
+  /** Returns how far a timestamp may be ahead of the placement driver's. */
   public Duration maxDrift() {
     return maxDrift;
   }
@@ -59,8 +61,8 @@ public final class MaxTsLimit {
   }
 
   /**
-   * Whether {@code timestamp} is within the limit as far as is known here. The placement driver may
-   * know of later ones, if its clock has jumped: {@link #ask} before you refuse.
+   * Returns whether {@code timestamp} is within the locally estimated limit. The placement driver's
+   * clock may have jumped ahead, so call {@link #ask} before rejecting a request.
    */
   public boolean covers(long timestamp) {
     Heard last = heard;
@@ -75,7 +77,10 @@ public final class MaxTsLimit {
     return Timestamps.physicalMillis(timestamp) <= limit;
   }
 
-  /** Hears the placement driver again: false if it does not answer. Never fails. */
+  /**
+   * Refreshes the placement driver's timestamp. Completes with false if that fails, and never
+   * completes exceptionally.
+   */
   public CompletionStage<Boolean> ask() {
     return timestamps
         .get()

@@ -18,26 +18,25 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /**
- * Concurrency state that readers and writers of a store share outside of the data: the greatest
- * timestamp that anybody has read at, and the locks of asynchronous commits that are not applied
- * yet.
+ * In-memory concurrency control shared by a store's readers and writers: the maximum read
+ * timestamp, and the locks of async commits that are not applied yet.
  *
- * <p>A reader raises the maximum, then looks for memory locks, then takes its snapshot. A writer
- * registers its key, then derives its lock from the maximum and keeps the key registered until the
- * lock is applied. Whichever comes second sees the first: either the lock commits past the read, or
- * the read meets the lock (in memory, or in the snapshot).
+ * <p>A reader raises the maximum, checks the in-memory locks and then takes its snapshot. A writer
+ * registers its key, derives its lock from the maximum, and keeps the key registered until the lock
+ * is applied. Whichever runs second observes the first: either the transaction commits after the
+ * read timestamp, or the reader sees the lock in memory or in its snapshot.
  *
- * <p>Safe for use by any thread; one of the few structures that threads of a store share.
+ * <p>Thread-safe. This is one of the few structures that a store's threads share.
  */
 public final class MemoryLocks {
   private static final int SYNCED_MAX = 1 << 17;
 
   private final AtomicLong maxTimestamp = new AtomicLong();
 
-  /** By region, for which term and version the maximum covers the reads of all before. */
+  /** For each region, the term and version for which the maximum covers all earlier reads. */
   private final ConcurrentMap<Long, Synced> synced = new ConcurrentHashMap<>();
 
-  /** A version of its own for every range: what a merge brings in was read under other leaders. */
+  /** Includes the epoch version, because a range added by a merge was read under other leaders. */
   private record Synced(long term, long version) {
     private Synced later(Synced other) {
       return other.term > term || (other.term == term && other.version > version) ? other : this;
@@ -46,7 +45,7 @@ public final class MemoryLocks {
 
   private final ConcurrentNavigableMap<Bytes, Entry> entries = new ConcurrentSkipListMap<>();
 
-  /** A registered key; closing it ends the registration. */
+  /** An in-memory lock on a key. Closing it releases the lock. */
   public final class Held implements AutoCloseable {
     private final Bytes key;
     private final Entry entry;
@@ -58,7 +57,7 @@ public final class MemoryLocks {
       this.lock = lock;
     }
 
-    /** The lock as registered. */
+    /** Returns the registered lock. */
     public Lock lock() {
       return lock;
     }
@@ -72,16 +71,13 @@ public final class MemoryLocks {
   private static final class Entry {
     private Lock lock;
 
-    /** Waits until the lock is made; null if it was not to be. */
+    /** Blocks until the lock has been built. Returns null if building it failed. */
     synchronized Lock lock() {
       return lock;
     }
   }
 
-  /**
-   * Notes that somebody reads at {@code readTs}. The maximum timestamp means "latest" and counts
-   * for nothing.
-   */
+  /** Records a read at {@code readTs}. Ignores {@link Timestamps#MAX}, which means "latest". */
   public void observeRead(long readTs) {
     if (readTs == Timestamps.MAX) {
       return;
@@ -93,13 +89,13 @@ public final class MemoryLocks {
   }
 
   /**
-   * Notes that this store, which leads a region in a term and with a version, has raised the
-   * maximum to a timestamp that the placement driver gave out after both began: every read of an
-   * earlier leader, also of a region that has become part of this one, is below.
+   * Records that this store, as a region's leader in the given term and version, has raised the
+   * maximum to a timestamp issued by the placement driver after both began. All reads served by
+   * earlier leaders, including those of merged regions, are below that timestamp.
    */
   public void synced(long regionId, long term, long version) {
     if (synced.size() >= SYNCED_MAX) {
-      synced.clear(); // of regions that have gone, for the most part; others sync again
+      synced.clear(); // mostly removed regions; live ones sync again
     }
     synced.merge(regionId, new Synced(term, version), Synced::later);
   }
@@ -109,22 +105,23 @@ public final class MemoryLocks {
     return new Synced(term, version).equals(synced.get(regionId));
   }
 
-  /** The greatest timestamp read at so far; asynchronous commits must commit after it. */
+  /** Returns the highest read timestamp so far. Async commits must commit after it. */
   public long maxTimestamp() {
     return maxTimestamp.get();
   }
 
   /**
-   * Registers a key whose latch the caller holds, with a lock made from the maximum timestamp.
+   * Locks a key in memory. The caller must hold the key's latch.
    *
-   * @param lock makes the lock from the maximum; its minCommitTs must be past it
+   * @param lock builds the lock from the maximum timestamp; its minCommitTs must be greater than
+   *     that
    */
   public Held hold(Bytes key, LongFunction<Lock> lock) {
     Entry entry = new Entry();
     Entry other = entries.putIfAbsent(key, entry);
     Invariant.check(other == null, "a key is locked in memory twice", "key", key);
-    // A reader that finds the entry waits here until it knows the lock; one that does not find it
-    // raised the maximum before.
+    // A reader that finds the entry blocks on this monitor until the lock is built. A reader that
+    // does not find it has already raised the maximum.
     synchronized (entry) {
       try {
         long seen = maxTimestamp.get();
@@ -146,16 +143,16 @@ public final class MemoryLocks {
     }
   }
 
-  /** The memory lock that blocks a read of a user key. */
+  /** Returns the in-memory lock that blocks a read of a user key, if any. */
   public Optional<LockedKey> blocking(Bytes key, ReadView view) {
     Entry entry = entries.get(key);
     return entry == null ? Optional.empty() : judge(key, entry, view);
   }
 
   /**
-   * The first memory lock that blocks a read of a range of user keys.
+   * Returns the first in-memory lock that blocks a read of a range of user keys.
    *
-   * @param end exclusive; empty for none
+   * @param end exclusive; empty for unbounded
    */
   public Optional<LockedKey> blocking(Bytes start, Bytes end, ReadView view) {
     if (entries.isEmpty() || (!end.isEmpty() && start.compareTo(end) >= 0)) {
@@ -173,10 +170,10 @@ public final class MemoryLocks {
   }
 
   /**
-   * A memory lock in a range of user keys whose transaction started at or before {@code maxTs},
-   * whatever it may mean to a read.
+   * Returns an in-memory lock in a range of user keys whose transaction started at or before {@code
+   * maxTs}, whether or not it would block a read.
    *
-   * @param end exclusive; empty for none
+   * @param end exclusive; empty for unbounded
    */
   public Optional<LockedKey> startedBy(Bytes start, Bytes end, long maxTs) {
     if (entries.isEmpty() || (!end.isEmpty() && start.compareTo(end) >= 0)) {
@@ -194,7 +191,8 @@ public final class MemoryLocks {
   }
 
   /**
-   * A memory lock on one of certain user keys whose transaction started at or before {@code maxTs}.
+   * Returns an in-memory lock whose user key matches {@code wanted} and whose transaction started
+   * at or before {@code maxTs}.
    */
   public Optional<LockedKey> startedBy(Predicate<Bytes> wanted, long maxTs) {
     for (Map.Entry<Bytes, Entry> held : entries.entrySet()) {

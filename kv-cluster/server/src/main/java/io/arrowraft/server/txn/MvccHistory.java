@@ -21,17 +21,17 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Everything that is stored of a key, for those who look into what happened.
+ * All stored MVCC records of one key, for debugging.
  *
- * @param lock null if there is none
- * @param writes newest first
- * @param values long values, newest start first
+ * @param lock null if the key is not locked
+ * @param writes the write records, newest first
+ * @param values the long values, in descending order of start timestamp
  */
 public record MvccHistory(Lock lock, List<CommittedWrite> writes, List<StoredValue> values) {
-  /** Records looked at between two questions whether anybody still waits. */
+  /** Number of records scanned between cancellation checks. */
   private static final int RECORDS_PER_LOOK = 1024;
 
-  /** A long value, by the start of its transaction. */
+  /** A long value and the start timestamp of its transaction. */
   public record StoredValue(long startTs, Bytes value) {}
 
   public MvccHistory {
@@ -41,9 +41,9 @@ public record MvccHistory(Lock lock, List<CommittedWrite> writes, List<StoredVal
   }
 
   /**
-   * The history of a user key.
+   * Reads the history of a user key.
    *
-   * @throws ResponseTooLargeException if its values and records take more than {@code bytesMax}
+   * @throws ResponseTooLargeException if its values and records exceed {@code bytesMax}
    */
   public static MvccHistory of(RegionSnapshot snapshot, Bytes key, long bytesMax) {
     byte[] encoded = Memcomparable.encode(key);
@@ -85,10 +85,10 @@ public record MvccHistory(Lock lock, List<CommittedWrite> writes, List<StoredVal
   }
 
   /**
-   * A user key of the region that the transaction has locked or written; the first found. Looks at
-   * every record of the region if need be.
+   * Returns the first user key found in the region that the transaction has locked or written. May
+   * scan every record of the region.
    *
-   * @throws ReadCancelledException if nobody waits for the answer any more
+   * @throws ReadCancelledException if the caller cancels the read
    */
   public static Optional<Bytes> keyOf(
       RegionSnapshot snapshot, long startTs, BooleanSupplier cancelled) {

@@ -11,10 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A command on its way through the scheduler. Mutable fields belong to the scheduler's loop, except
- * that whoever decides the command notes the decision before the loop hears of it again.
+ * The scheduler's state for one command. Mutable fields are confined to the scheduler's loop,
+ * except that the evaluating thread stores the outcome before it hands the command back to the
+ * loop.
  *
- * @param <R> the command's answer
+ * @param <R> the command's result type
  */
 final class PendingWrite<R> {
   enum State {
@@ -32,15 +33,17 @@ final class PendingWrite<R> {
   State state = State.WAITING;
   Timer timer;
 
-  /** What the command decided; null before that, and if it failed. */
+  /** The outcome of the evaluation; null before it and if it failed. */
   WriteOutcome<R> outcome;
 
-  /** Why it failed; null if it did not. */
+  /** The reason the evaluation failed, or null. */
   Throwable undecided;
 
   /**
-   * @param byteSize that of the command
-   * @param granted told on the loop when a command that had to wait has its latches
+   * Creates the state for a command.
+   *
+   * @param byteSize the size of the command
+   * @param granted called on the loop when a command that had to wait has acquired its latches
    */
   PendingWrite(
       RegionContext request,
@@ -69,9 +72,9 @@ final class PendingWrite<R> {
   }
 
   /**
-   * Decides a command that needs no snapshot.
+   * Evaluates a command without a snapshot.
    *
-   * @return false if it needs one
+   * @return false if the command needs a snapshot
    */
   boolean decideBlindly(Region region) {
     try {
@@ -84,12 +87,15 @@ final class PendingWrite<R> {
     }
   }
 
-  /** Whether the command has something to write. */
+  /** Returns whether the command has mutations to write. */
   boolean writes() {
     return outcome != null && !outcome.mutations().isEmpty();
   }
 
-  /** Ends what it holds beside its latches, once its mutations are applied or never will be. */
+  /**
+   * Releases the command's resources other than latches, once its mutations are applied or have
+   * definitely failed.
+   */
   void letGo() {
     if (outcome != null) {
       outcome.afterwards().run();

@@ -8,18 +8,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * All versions, locks and values of a range: data that nobody uses any more, such as that of a
- * dropped table. To remove it is no transaction; raw data under the same keys stays.
+ * Removes all versions, locks and values in a range that is no longer used, such as that of a
+ * dropped table. The removal is not transactional. Raw data under the same keys is kept.
  *
  * @param start encoded, inclusive; empty for the beginning of the key space
  * @param end encoded, exclusive; empty for the end of the key space
- * @param clamped what lies outside of the region is left out, and not refused
+ * @param clamped whether a range that extends beyond the region is clamped instead of rejected
  */
 public record RangeRemoval(byte[] start, byte[] end, boolean clamped) {
   private static final List<ColumnFamily> FAMILIES =
       List.of(ColumnFamily.LOCK, ColumnFamily.WRITE, ColumnFamily.DEFAULT);
 
-  /** What removes the part of it that lies in a region. */
+  /** Returns the operations that remove the part of the range within a region. */
   public List<WriteBatch.Operation> in(Region region) {
     RegionBounds bounds = RegionBounds.of(region);
     if (!clamped) {

@@ -1,6 +1,6 @@
 package io.arrowraft.server.txn;
 
-/** A read stopped because its caller gave up. */
+/** Thrown when a read stops because its caller cancelled it or timed out. */
 public final class ReadCancelledException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -5,14 +5,14 @@ import io.arrowraft.storage.mvcc.ReadView;
 import java.util.HashSet;
 import java.util.Optional;
 
-/** Factory of read views: what a request's context lets a read see. */
+/** Creates a {@link ReadView} from a request's context. */
 public final class ReadViews {
   private ReadViews() {}
 
   /**
-   * The view of a read at {@code readTs}; empty for an isolation level that is not served.
+   * Returns the view for a read at {@code readTs}, or empty if the isolation level is unsupported.
    *
-   * @param readTs timestamp; its maximum value means the latest data
+   * @param readTs the read timestamp; the maximum value means the latest data
    */
   public static Optional<ReadView> of(Context context, long readTs) {
     return isolation(context)

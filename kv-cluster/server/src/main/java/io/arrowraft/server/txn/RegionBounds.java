@@ -6,10 +6,10 @@ import io.arrowraft.server.region.RegionErrors;
 import java.util.Arrays;
 
 /**
- * A region's range in region keys (as stored), with the checks that a request's keys must pass
- * after its epoch has.
+ * A region's range of storage keys, with the key checks that a request must pass after the epoch
+ * check.
  *
- * @param range the region's own
+ * @param range the region's key range
  */
 public record RegionBounds(Region region, KeyRange range) {
 
@@ -18,14 +18,14 @@ public record RegionBounds(Region region, KeyRange range) {
         region, KeyRange.of(region.getStartKey().toByteArray(), region.getEndKey().toByteArray()));
   }
 
-  /** Refuses a key outside of the region with {@code KeyNotInRegion}. */
+  /** Rejects a key outside the region with {@code KeyNotInRegion}. */
   public void requireContains(byte[] key) {
     if (!range.contains(key)) {
       throw RegionErrors.keyNotInRegion(key, region);
     }
   }
 
-  /** Refuses an exclusive upper bound that lies outside of the region; its own end is inside. */
+  /** Rejects an exclusive upper bound outside the region. The region's end key is allowed. */
   public void requireContainsAsEnd(byte[] key) {
     byte[] end = range.end().unsafeArray();
     if (isBelowStart(key) || (end.length > 0 && Arrays.compareUnsigned(key, end) > 0)) {
@@ -33,12 +33,18 @@ public record RegionBounds(Region region, KeyRange range) {
     }
   }
 
-  /** The later of {@code key} and the region's start; an empty key is the beginning. */
+  /**
+   * Returns the greater of {@code key} and the region's start. An empty key means the start of the
+   * key space.
+   */
   public byte[] clampStart(byte[] key) {
     return isBelowStart(key) ? range.start().unsafeArray() : key;
   }
 
-  /** The earlier of {@code key} and the region's end; an empty key is the end of the key space. */
+  /**
+   * Returns the lesser of {@code key} and the region's end. An empty key means the end of the key
+   * space.
+   */
   public byte[] clampEnd(byte[] key) {
     byte[] end = range.end().unsafeArray();
     boolean endsFirst = end.length == 0 || Arrays.compareUnsigned(key, end) < 0;

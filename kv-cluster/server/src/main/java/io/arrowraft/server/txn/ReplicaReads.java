@@ -18,10 +18,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Question of a replica's reader to the leader, and the leader's answer (correctness rule 37): the
- * leader raises its maximum read timestamp, so that no later commit that it times can be below the
- * read, and then looks for memory locks in the way. Both happen before the read index is confirmed,
- * so what was decided earlier is in the log up to that index. Safe for use by any thread.
+ * Implements the check that the leader performs for a replica read (correctness rule 37). The
+ * leader raises its maximum read timestamp, so that no later async or one-phase commit falls below
+ * the read, and then checks for blocking in-memory locks. Both happen before the read index is
+ * confirmed, so all earlier commits are in the log up to that index. Thread-safe.
  */
 public final class ReplicaReads implements ReadGuard {
   private final MemoryLocks memoryLocks;
@@ -30,14 +30,14 @@ public final class ReplicaReads implements ReadGuard {
     this.memoryLocks = memoryLocks;
   }
 
-  /** Asks for single keys, in plain. */
+  /** Encodes the leader check for a read of individual unencoded keys. */
   public static byte[] questionOfKeys(List<Bytes> keys, ReadView view) {
     ReadQuestion.Builder question = question(view);
     keys.forEach(key -> question.addKeys(ByteString.copyFrom(key.unsafeArray())));
     return Versioned.encode(question.build());
   }
 
-  /** Asks for ranges, in plain keys. */
+  /** Encodes the leader check for a read of unencoded key ranges. */
   public static byte[] questionOfRanges(List<KeyRange> ranges, ReadView view) {
     ReadQuestion.Builder question = question(view);
     for (KeyRange range : ranges) {
@@ -94,7 +94,7 @@ public final class ReplicaReads implements ReadGuard {
     return LockInfos.of(blocking).toByteArray();
   }
 
-  /** The lock in an answer of {@link #check}. */
+  /** Decodes the lock in a response from {@link #check}. */
   public static LockInfo lockIn(byte[] answer) {
     try {
       return LockInfo.parseFrom(answer);

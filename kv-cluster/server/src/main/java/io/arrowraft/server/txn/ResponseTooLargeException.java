@@ -3,7 +3,7 @@ package io.arrowraft.server.txn;
 import io.arrowraft.keys.Bytes;
 import java.util.Optional;
 
-/** An answer would pass the bound on response size; asking for less succeeds. */
+/** Thrown when a response would exceed the size limit. A request for less data can succeed. */
 public final class ResponseTooLargeException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -14,8 +14,10 @@ public final class ResponseTooLargeException extends RuntimeException {
   }
 
   /**
-   * @param middle a key of the region, as stored, with about half of the answer on each side; null
-   *     if there is none
+   * Creates the exception.
+   *
+   * @param middle a storage key in the region that divides the response roughly in half; null if
+   *     there is none
    */
   public ResponseTooLargeException(String request, long bytesMax, Bytes middle) {
     super(
@@ -30,7 +32,7 @@ public final class ResponseTooLargeException extends RuntimeException {
     this.middle = middle;
   }
 
-  /** Where the region could be divided to make smaller answers of it. */
+  /** Returns a key at which splitting the region would reduce the response size. */
   public Optional<Bytes> middle() {
     return Optional.ofNullable(middle);
   }

@@ -5,11 +5,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Buffers of finished scans, kept for the next ones: they lie outside of the heap, where a fresh
- * pair for every short scan would be freed too late. Safe for use by any thread.
+ * A pool of scan buffers. They are off-heap, so allocating new ones for every short scan would
+ * retain memory for too long. Thread-safe.
  */
 public final class ScanBuffers {
-  /** A batch that a long scan has grown past this is not kept. */
+  /** A batch that has grown beyond this size is not returned to the pool. */
   private static final int KEPT_BYTES_MAX = 4 << 20;
 
   private final int bytesMax;
@@ -17,8 +17,10 @@ public final class ScanBuffers {
   private final Deque<KeyValueBatch> kept = new ArrayDeque<>();
 
   /**
-   * @param bytesMax at which a batch is full
-   * @param keptMax how many are kept while nobody uses them
+   * Creates the pool.
+   *
+   * @param bytesMax the size at which a batch is full
+   * @param keptMax maximum number of idle batches to keep
    */
   public ScanBuffers(int bytesMax, int keptMax) {
     this.bytesMax = bytesMax;
@@ -29,7 +31,7 @@ public final class ScanBuffers {
     return bytesMax;
   }
 
-  /** An empty batch, which is the caller's until it gives it back. */
+  /** Returns an empty batch, which the caller owns until it calls {@link #give}. */
   public KeyValueBatch take() {
     synchronized (kept) {
       KeyValueBatch batch = kept.pollLast();
@@ -40,7 +42,7 @@ public final class ScanBuffers {
     return new KeyValueBatch(bytesMax);
   }
 
-  /** Takes a batch back, whose contents nobody uses any more. */
+  /** Returns a batch to the pool. Its contents must no longer be in use. */
   public void give(KeyValueBatch batch) {
     batch.clear();
     if (batch.keys().capacity() + (long) batch.values().capacity() > KEPT_BYTES_MAX) {

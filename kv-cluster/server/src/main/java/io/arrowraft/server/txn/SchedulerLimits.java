@@ -7,12 +7,12 @@ import io.arrowraft.server.settings.StoreSettings;
 import java.util.Objects;
 
 /**
- * Bounds of the write scheduler. A command beyond them is refused as "server is busy".
+ * Limits of the write scheduler. A command that exceeds them is rejected with {@code ServerIsBusy}.
  *
- * @param pendingCommandsMax commands that wait or run
- * @param pendingBytesMax bytes of the commands that wait or run; a single command may exceed it
- *     when nothing else is pending
- * @param flow when commands are slowed down and refused for the sake of the engine
+ * @param pendingCommandsMax maximum number of waiting or running commands
+ * @param pendingBytesMax maximum total size of waiting or running commands; a single command may
+ *     exceed it when nothing else is pending
+ * @param flow the thresholds at which commands are throttled or rejected to protect the engine
  */
 public record SchedulerLimits(int pendingCommandsMax, long pendingBytesMax, FlowLimits flow) {
   public SchedulerLimits {

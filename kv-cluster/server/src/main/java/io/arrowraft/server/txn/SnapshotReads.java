@@ -22,7 +22,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Runs reads on a worker over a snapshot that is closed behind them. Safe for any thread. */
+/**
+ * Runs reads on a worker against a region snapshot, and closes the snapshot afterwards.
+ * Thread-safe.
+ */
 public final class SnapshotReads {
   private final RegionStore regions;
   private final WorkerPool workers;
@@ -35,10 +38,11 @@ public final class SnapshotReads {
   }
 
   /**
-   * Runs {@code work} on a snapshot of the request's region, unless the caller has given up by
-   * then.
+   * Runs {@code work} on a snapshot of the request's region, unless the call is cancelled or has
+   * timed out by then.
    *
-   * @return fails as {@link RegionStore#snapshot} does, or with what {@code work} throws
+   * @return the result; fails like {@link RegionStore#snapshot}, or with the exception that {@code
+   *     work} throws
    */
   public <R> CompletableFuture<R> read(
       RegionContext request, RpcCall call, Function<RegionSnapshot, R> work) {
@@ -46,10 +50,10 @@ public final class SnapshotReads {
   }
 
   /**
-   * The same for data about which the leader is asked, if a replica is to be read.
+   * Runs a read that, if it is a replica read, is first checked by the leader.
    *
-   * @param question made only if it is needed
-   * @return fails as {@link RegionStore#snapshot(RegionContext, byte[])} does, too
+   * @param question encodes the leader check; called only for a replica read
+   * @return the result; can also fail like {@link RegionStore#snapshot(RegionContext, byte[])}
    */
   public <R> CompletableFuture<R> read(
       RegionContext request,

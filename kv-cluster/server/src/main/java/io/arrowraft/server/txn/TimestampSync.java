@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a leader that is new in its term, or whose region has just taken in another, learn of the
- * reads before it: a timestamp fetched now is after all that earlier leaders have served (rule 36).
- * Done when the first commit asks to be timed by the store. Safe for use by any thread.
+ * Synchronises the maximum read timestamp after a leader change or a merge. A newly fetched
+ * timestamp is greater than that of every read served by earlier leaders (rule 36). This is done
+ * lazily, on the first async or one-phase commit. Thread-safe.
  */
 public final class TimestampSync {
   private static final Logger LOG = LoggerFactory.getLogger(TimestampSync.class);
@@ -22,7 +22,9 @@ public final class TimestampSync {
   private final Supplier<? extends CompletionStage<Long>> timestamps;
 
   /**
-   * @param timestamps asks the placement driver for a new timestamp
+   * Creates the synchroniser.
+   *
+   * @param timestamps fetches a new timestamp from the placement driver
    */
   public TimestampSync(
       RegionStore regions,
@@ -34,15 +36,15 @@ public final class TimestampSync {
   }
 
   /**
-   * Complete once it is settled for the term in which this store leads the region; never fails. A
-   * command that finds the region not synced after that refuses.
+   * Synchronises the region for its current leader term, if necessary. Never completes
+   * exceptionally: if synchronisation fails, the subsequent command is rejected.
    */
   public CompletionStage<Void> ensure(long regionId) {
     Optional<RegionView> leading = regions.region(regionId).filter(RegionView::isLeader);
     if (leading.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    // These come first: a timestamp fetched for older ones says nothing of what came between.
+    // Read these before fetching: the timestamp must be issued after the term and version began.
     long term = leading.get().term();
     long version = leading.get().region().getRegionEpoch().getVersion();
     if (memoryLocks.isSynced(regionId, term, version)) {

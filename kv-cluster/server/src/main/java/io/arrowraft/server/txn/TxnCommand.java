@@ -27,10 +27,10 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * A transaction command on its way through the scheduler.
+ * Adapts a transaction command to the write scheduler.
  *
- * @param memoryLocks told of the timestamps that the command reads at, while its latches are held
- * @param unlocked told of the keys that the command has unlocked
+ * @param memoryLocks records the timestamps at which the command reads, while its latches are held
+ * @param unlocked receives the keys that the command has unlocked
  */
 record TxnCommand<V>(
     Command<V> command, long byteSize, MemoryLocks memoryLocks, Consumer<List<Bytes>> unlocked)
@@ -63,7 +63,10 @@ record TxnCommand<V>(
     return command.latchKeys();
   }
 
-  /** A prewrite brings values; all others are small, and most of them end something. */
+  /**
+   * Only prewrites and flushes carry values. The other commands are small, and most of them finish
+   * a transaction.
+   */
   @Override
   public boolean addsData() {
     return command instanceof Prewrite || command instanceof Flush;
@@ -100,7 +103,10 @@ record TxnCommand<V>(
     }
   }
 
-  /** Commands that take locks must find the records of earlier rollbacks and conflicts. */
+  /**
+   * Returns the start timestamp of a command that takes locks. It is checked against the GC safe
+   * point, because such a command must see the records of earlier rollbacks and conflicts.
+   */
   private OptionalLong lockingStartTs() {
     if (command instanceof Prewrite prewrite) {
       return OptionalLong.of(prewrite.startTs());

@@ -11,10 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Runs transaction commands with all that they share on a store.
+ * Runs transaction commands with the store's shared scheduler and in-memory locks.
  *
- * @param unlocked told of the user keys whose locks a command has removed, once that is applied or
- *     has failed, and before other commands on these keys run
+ * @param unlocked receives the user keys whose locks a command removes. Called after the command is
+ *     applied or has failed, and before other commands on these keys run
  */
 public record TxnCommands(
     WriteScheduler scheduler, MemoryLocks memoryLocks, Consumer<List<Bytes>> unlocked) {
@@ -24,7 +24,7 @@ public record TxnCommands(
     Objects.requireNonNull(unlocked, "unlocked");
   }
 
-  /** As {@link WriteScheduler#submit}. */
+  /** Submits a command; see {@link WriteScheduler#submit}. */
   public <V> CompletableFuture<TxnResult<V>> submit(
       RegionContext request, Command<V> command, long byteSize, RpcCall call) {
     return scheduler.submit(

@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reads of transactional data over one region's snapshot. Keys are plain; those outside of the
- * region are refused, and so are timestamps that garbage collection has passed.
+ * Reads transactional data from one region's snapshot. Keys are unencoded. Keys outside the region
+ * and timestamps below the GC safe point are rejected.
  */
 public final class TxnReads {
   private static final int FIRST_ROWS = 256;
@@ -34,7 +34,7 @@ public final class TxnReads {
 
   private TxnReads() {}
 
-  /** An answer with what it cost. */
+  /** The result of a read and its statistics. */
   public record Read<T>(T answer, ScanStatistics cost) {}
 
   public static Read<GetResult> get(RegionSnapshot snapshot, Bytes key, ReadView view) {
@@ -48,9 +48,9 @@ public final class TxnReads {
   }
 
   /**
-   * Reads several keys; absent ones are left out, locked ones named.
+   * Reads several keys. Absent keys are omitted, and locked keys are returned with their locks.
    *
-   * @throws ResponseTooLargeException past {@code bytesMax}
+   * @throws ResponseTooLargeException if the result exceeds {@code bytesMax}
    */
   public static Read<List<ScanEntry>> batchGet(
       RegionSnapshot snapshot, List<Bytes> keys, ReadView view, long bytesMax) {
@@ -85,9 +85,9 @@ public final class TxnReads {
   }
 
   /**
-   * Reads what a pipelined transaction has flushed itself; other keys are left out.
+   * Reads the values that a pipelined transaction has flushed. Other keys are omitted.
    *
-   * @throws ResponseTooLargeException past {@code bytesMax}
+   * @throws ResponseTooLargeException if the result exceeds {@code bytesMax}
    */
   public static Read<List<ScanEntry>> flushed(
       RegionSnapshot snapshot, List<Bytes> keys, long startTs, long bytesMax) {
@@ -120,21 +120,21 @@ public final class TxnReads {
   }
 
   /**
-   * A scan request in plain keys.
+   * A scan request with unencoded keys.
    *
    * @param lower inclusive; empty for the region's start
    * @param upper exclusive; empty for the region's end
-   * @param sampleStep take the first of every so many rows; 1 for all of them
+   * @param sampleStep returns only the first of every {@code sampleStep} rows; 1 for all rows
    */
   public record Scan(
       Bytes lower, Bytes upper, boolean descending, boolean keysOnly, int limit, int sampleStep) {}
 
   /**
-   * Reads a range, naming locked keys in their places; fewer entries than the limit mean that the
-   * range is exhausted in the region.
+   * Scans a range, returning locked keys as entries in key order. A result with fewer entries than
+   * the limit means that the region has no more data in the range.
    *
-   * @param buffers whose size bounds the answer
-   * @throws ResponseTooLargeException if the answer fills a buffer; it is never shortened
+   * @param buffers their size limits the response
+   * @throws ResponseTooLargeException if the result fills a buffer; it is never truncated
    */
   public static Read<List<ScanEntry>> scan(
       RegionSnapshot snapshot,
@@ -192,7 +192,7 @@ public final class TxnReads {
       return;
     }
     KeyRange read = range;
-    // A scan that its limit cut short did not touch the rest of its range.
+    // A scan that reached its limit did not read the rest of its range.
     if (entries.size() >= scan.limit()
         && entries.get(entries.size() - 1) instanceof ScanEntry.Row last) {
       KeyRange reached = KeyRange.point(Memcomparable.encode(last.key()));
@@ -204,7 +204,7 @@ public final class TxnReads {
     load.sample(read);
   }
 
-  /** Scans past locks, naming each locked key in its place. */
+  /** Collects rows, adding an entry for each locked key instead of stopping at it. */
   private static ScanResult collect(
       MvccScanner scanner,
       KeyValueBatch batch,
@@ -242,7 +242,10 @@ public final class TxnReads {
     }
   }
 
-  /** So many rows that their memory is asked for every so often. */
+  /**
+   * Returns how many rows to read next, so that memory is reserved in steps of about {@link
+   * #STEP_BYTES}.
+   */
   private static long rowsAtOnce(KeyValueBatch batch) {
     return batch.rows() == 0
         ? FIRST_ROWS
@@ -277,14 +280,16 @@ public final class TxnReads {
     }
   }
 
-  /** Reads keys of the region alone; the caller closes it before the snapshot. */
+  /**
+   * Returns a reader limited to the region's keys. The caller must close it before the snapshot.
+   */
   public static MvccReader reader(RegionSnapshot snapshot) {
     return new MvccReader(snapshot.data(), RegionBounds.of(snapshot.region()).range());
   }
 
   private static KeyRange range(RegionSnapshot snapshot, Scan scan) {
     RegionBounds bounds = RegionBounds.of(snapshot.region());
-    // The bound that the scan starts from names the region that the caller meant.
+    // The scan's starting bound must be in the region that the caller addressed.
     Bytes from = scan.descending() ? scan.upper() : scan.lower();
     if (!from.isEmpty()) {
       if (scan.descending()) {

@@ -8,58 +8,58 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A command that reads a snapshot and says what to write.
+ * A command that reads a snapshot and returns the mutations to write.
  *
- * @param <R> its answer
+ * @param <R> the result type
  */
 public interface WriteCommand<R> {
-  /** Keys that no other command may evaluate or write meanwhile; may be empty. */
+  /** Returns the keys that no other command may evaluate or write concurrently. May be empty. */
   List<Bytes> latchKeys();
 
   /**
-   * Whether others that say so too may write the same keys meanwhile: what looks at nothing is in
-   * the way only of those who do.
+   * Returns whether the latches are taken in shared mode. Blind writes may run concurrently on the
+   * same keys; they conflict only with commands that read.
    */
   default boolean sharesLatches() {
     return false;
   }
 
-  /** Memory that the command holds while it is pending. */
+  /** Returns the bytes of memory that the command holds while it is pending. */
   long byteSize();
 
-  /** As what the command is counted, if at all. */
+  /** Returns the category under which the command is counted in load statistics, if any. */
   default Optional<QueryKind> kind() {
     return Optional.empty();
   }
 
   /**
-   * Whether the command makes the store's data grow. What only frees space, or finishes what was
-   * begun, is let through when the disk is nearly full or the engine is behind.
+   * Returns whether the command adds data. Commands that only free space or finish earlier work are
+   * admitted even when the disk is nearly full or the engine has a backlog.
    */
   default boolean addsData() {
     return true;
   }
 
   /**
-   * Whether {@link #evaluate} takes long enough to belong on a worker: because it reads data, or
-   * because it encodes much. Otherwise it runs where the snapshot was taken.
+   * Returns whether {@link #evaluate} must run on a worker because it reads data or does much
+   * encoding. Otherwise it runs on the thread that took the snapshot.
    */
   default boolean needsWorker() {
     return true;
   }
 
   /**
-   * Decides what to write, as a function of the snapshot alone. A failure is the command's answer,
-   * and nothing is written.
+   * Computes the mutations from the snapshot alone. If this throws, the command fails with that
+   * exception and nothing is written.
    */
   WriteOutcome<R> evaluate(RegionSnapshot snapshot);
 
   /**
-   * The mutations of a command that looks at nothing but the region's range, so that it needs no
-   * snapshot, and any term will do; empty for others. A failure is the command's answer, and
-   * nothing is written.
+   * Computes the mutations of a blind write, which depends only on the region's range. Such a write
+   * needs no snapshot and may be proposed in any term. Returns empty for other commands. If this
+   * throws, the command fails with that exception and nothing is written.
    *
-   * @param region with the version that the request names
+   * @param region the region at the epoch version of the request
    */
   default Optional<WriteOutcome<R>> evaluateBlindly(Region region) {
     return Optional.empty();

@@ -11,12 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Commands that share a snapshot, a turn of a worker and an entry of the log. All of them hold
- * their latches, so their keys differ, and none could see what another writes. Passed from thread
- * to thread.
+ * Commands that share a snapshot, a worker task and a log entry. All of them hold their latches, so
+ * their keys are disjoint and none could observe another's writes. Moves between threads.
  */
 final class WriteGroup {
-  /** What requests have in common whose commands may share. */
+  /** The request fields that must be equal for commands to be grouped. */
   record Target(long regionId, RegionEpoch epoch, Peer peer, long term) {
     static Target of(RegionContext request) {
       return new Target(request.regionId(), request.epoch(), request.peer(), request.term());
@@ -29,7 +28,7 @@ final class WriteGroup {
     writes.add(first);
   }
 
-  /** Adds one; how many there are now. */
+  /** Adds a command and returns the new size of the group. */
   int add(PendingWrite<?> write) {
     writes.add(write);
     return writes.size();
@@ -39,7 +38,7 @@ final class WriteGroup {
     return writes;
   }
 
-  /** They have all that they waited for. On the scheduler's loop. */
+  /** Marks the commands as running once they hold their latches. Called on the scheduler's loop. */
   void begin() {
     for (PendingWrite<?> write : writes) {
       write.stopTimer();
@@ -52,7 +51,7 @@ final class WriteGroup {
     return writes.stream().anyMatch(write -> write.command.needsWorker());
   }
 
-  /** That of the most urgent one. */
+  /** Returns the highest priority among the commands. */
   Priority priority() {
     Priority most = Priority.LOW;
     for (PendingWrite<?> write : writes) {
@@ -62,7 +61,7 @@ final class WriteGroup {
     return most;
   }
 
-  /** The request whose caller waits the longest. */
+  /** Returns the request with the latest deadline. */
   RegionContext request(TimeSource time) {
     RegionContext longest = writes.get(0).request;
     for (PendingWrite<?> write : writes) {
@@ -78,7 +77,7 @@ final class WriteGroup {
     return RequestTimes.together(writes.stream().map(write -> write.request.times()).toList());
   }
 
-  /** Takes out those that have nothing to write, or could not decide. */
+  /** Removes and returns the commands that have nothing to write or whose evaluation failed. */
   List<PendingWrite<?>> takeSettled() {
     List<PendingWrite<?>> settled = new ArrayList<>();
     for (PendingWrite<?> write : writes) {
@@ -90,7 +89,7 @@ final class WriteGroup {
     return settled;
   }
 
-  /** What the rest writes. */
+  /** Returns the mutations of the remaining commands. */
   List<WriteBatch.Operation> mutations() {
     List<WriteBatch.Operation> all = new ArrayList<>();
     writes.forEach(write -> all.addAll(write.outcome.mutations()));

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Result of a write command: what it decided.
+ * The outcome of evaluating a write command.
  *
- * @param answer given once the mutations are applied
- * @param mutations keys as stored; empty if nothing is to be written
- * @param afterwards lets go of what the command holds beside its latches, once the mutations are
- *     applied or known never to be
+ * @param answer the result to return once the mutations are applied
+ * @param mutations operations on storage keys; empty if there is nothing to write
+ * @param afterwards releases the command's resources other than latches, once the mutations are
+ *     applied or have definitely failed
  */
 public record WriteOutcome<R>(R answer, List<WriteBatch.Operation> mutations, Runnable afterwards) {
   public WriteOutcome {
@@ -22,7 +22,7 @@ public record WriteOutcome<R>(R answer, List<WriteBatch.Operation> mutations, Ru
     this(answer, mutations, () -> {});
   }
 
-  /** An answer that needs no write. */
+  /** Returns an outcome without mutations. */
   public static <R> WriteOutcome<R> unchanged(R answer) {
     return new WriteOutcome<>(answer, List.of());
   }

@@ -36,30 +36,31 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs write commands: latches on the command's keys, a snapshot of its region, the decision on a
- * worker, the write in the snapshot's term, the answer. Commands that share a key run one after the
- * other; a command keeps its latches until its write is applied or is known never to apply.
+ * Executes write commands. For each command it acquires the latches of its keys, takes a region
+ * snapshot, evaluates the command on a worker, proposes the write in the snapshot's term and
+ * returns the result. Commands that share a key run one at a time. A command holds its latches
+ * until its write is applied or has definitely failed.
  *
- * <p>Small commands to one region that have their latches at the same time share a snapshot, a turn
- * of a worker and an entry of the log: their keys differ, so none of them could see what another
- * writes. Each is still decided by itself.
+ * <p>Small commands for one region that hold their latches at the same time share a snapshot, a
+ * worker task and a log entry. Their keys are disjoint, so none could observe another's writes.
+ * Each is still evaluated separately.
  *
- * <p>{@link #submit} is safe for use by any thread; the queues belong to the loop.
+ * <p>{@link #submit} is thread-safe. The queues are confined to the event loop.
  */
 public final class WriteScheduler {
   private static final int SMALL_COMMAND_BYTES = 1024;
 
   private static final int BATCH_MAX = 128;
 
-  /** Commands that one worker decides one after the other. */
+  /** Maximum number of commands in a group, which one worker evaluates in sequence. */
   private static final int GROUP_MAX = 8;
 
-  /** A command of more bytes is work enough for a worker and an entry of its own. */
+  /** Larger commands are not grouped: each gets its own worker task and log entry. */
   private static final int GROUPED_BYTES_MAX = 4 << 10;
 
   /**
-   * For writes: the caller's deadline ends its wait, and not the proposal's life, which the latches
-   * must outlast.
+   * An effectively unlimited deadline for proposals. The caller's deadline must not end a proposal,
+   * because the latches have to be held until its outcome is known.
    */
   private static final Duration PROPOSAL_BOUND = Duration.ofDays(365);
 
@@ -77,8 +78,10 @@ public final class WriteScheduler {
   private final Counter waited;
 
   /**
-   * @param loop owns the latches; shared with nothing that takes long
-   * @param workers where commands read their snapshots
+   * Creates the scheduler.
+   *
+   * @param loop owns the latches; must not be shared with long-running tasks
+   * @param workers the pool on which commands are evaluated
    */
   public WriteScheduler(
       RegionStore regions,
@@ -104,7 +107,10 @@ public final class WriteScheduler {
         .register(meters);
   }
 
-  /** Decides which commands are taken; to be told of the engine and the disk. */
+  /**
+   * Returns the admission controller, which must be kept informed of engine pressure and disk
+   * space.
+   */
   public FlowController flow() {
     return flow;
   }
@@ -112,10 +118,11 @@ public final class WriteScheduler {
   /**
    * Runs {@code command} on the region of {@code request}.
    *
-   * @return the command's answer once its mutations are applied; fails with {@link
-   *     io.arrowraft.server.region.RegionErrorException} (nothing happened), {@link
-   *     io.arrowraft.server.region.UndeterminedResultException}, {@link RpcException} if the caller
-   *     gave up while the command waited, or with what the command itself threw
+   * @return the command's result once its mutations are applied. Fails with {@link
+   *     io.arrowraft.server.region.RegionErrorException} (the command had no effect), {@link
+   *     io.arrowraft.server.region.UndeterminedResultException}, {@link RpcException} if the call
+   *     was cancelled or timed out while the command waited, or the exception that the command
+   *     threw
    */
   public <R> CompletableFuture<R> submit(
       RegionContext request, WriteCommand<R> command, RpcCall call) {
@@ -172,8 +179,8 @@ public final class WriteScheduler {
   }
 
   /**
-   * Whether the task waits in the inbox now; else it is proposed, refused or has been cancelled
-   * before its turn came.
+   * Enqueues a task in the inbox. Returns false if it was instead proposed directly, rejected or
+   * already cancelled.
    */
   private <R> boolean enter(PendingWrite<R> task) {
     if (task.state == PendingWrite.State.DONE || runBlindly(task)) {
@@ -189,9 +196,10 @@ public final class WriteScheduler {
   }
 
   /**
-   * Proposes what needs neither latches nor a snapshot at once.
+   * Immediately proposes a command that needs neither latches nor a snapshot.
    *
-   * @return false if the command needs more, or if the region is not led here in that version
+   * @return false if the command needs either, or if this store does not lead the region at the
+   *     request's epoch version
    */
   private <R> boolean runBlindly(PendingWrite<R> task) {
     RegionContext request = task.request;
@@ -220,9 +228,9 @@ public final class WriteScheduler {
   }
 
   /**
-   * Decides a command that needs no snapshot. Its range is checked against the version that the
-   * request names, and the write is refused, when it is proposed or when it applies, if the region
-   * has another one; so a leader of any term may propose it.
+   * Tries to evaluate a command without a snapshot. Its keys are checked against the region at the
+   * request's epoch version. The write is rejected at proposal or apply if the version has changed,
+   * so a leader of any term may propose it.
    */
   private boolean decidesBlindly(PendingWrite<?> task) {
     RegionContext request = task.request;
@@ -238,7 +246,7 @@ public final class WriteScheduler {
     return CompletableFuture.failedFuture(refusal(request, byteSize, reason));
   }
 
-  /** What a command is told that is not let in, or not any further. */
+  /** Releases a rejected command's quota and returns the error for its caller. */
   private RegionErrorException refusal(
       RegionContext request, long byteSize, RegionErrorException reason) {
     forget(byteSize);
@@ -247,8 +255,9 @@ public final class WriteScheduler {
   }
 
   /**
-   * A store without room gives its leaderships away. Who is only told to wait comes back here, and
-   * never hears of that.
+   * Returns a {@code NotLeader} error if this store no longer leads the region. A store that is low
+   * on space transfers its leaders away, and a client that only received a busy error would keep
+   * retrying here.
    */
   private Optional<RegionErrorException> ledElsewhere(long regionId) {
     return regions
@@ -279,11 +288,12 @@ public final class WriteScheduler {
   }
 
   /**
-   * Whether a command that has just come may begin; else it waits for its latches, or has ended.
+   * Tries to acquire the latches of a new command. Returns false if it must wait or has already
+   * finished.
    */
   private boolean isGranted(PendingWrite<?> task) {
     if (task.state == PendingWrite.State.DONE) {
-      return false; // cancelled on its way here
+      return false; // cancelled while queued
     }
     if (task.request.deadline().isExpired(time)) {
       finish(task, null, deadlineExceeded());
@@ -299,7 +309,9 @@ public final class WriteScheduler {
     return false;
   }
 
-  /** Gives up a task that still waits for its latches; later ones run to their end. */
+  /**
+   * Fails a task that is still waiting for its latches. A task that has started runs to completion.
+   */
   private void abandon(PendingWrite<?> task, String reason) {
     if (task.state == PendingWrite.State.WAITING) {
       finish(task, null, new RpcException(RpcStatus.DEADLINE_EXCEEDED, reason));
@@ -347,7 +359,7 @@ public final class WriteScheduler {
     propose(group, snapshot.term());
   }
 
-  /** Writes what was decided. */
+  /** Proposes the group's mutations and finishes the commands that have none. */
   private void propose(WriteGroup group, long term) {
     List<PendingWrite<?>> settled = group.takeSettled();
     if (!settled.isEmpty()) {

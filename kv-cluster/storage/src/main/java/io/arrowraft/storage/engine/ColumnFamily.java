@@ -10,13 +10,13 @@ public enum ColumnFamily {
   LOCK("lock"),
   /** Commit and rollback records: {@code encodedKey + commitTs -> write}. */
   WRITE("write"),
-  /** Raw data under plain keys; it can never meet transactional data. */
+  /** Raw key-value data under unencoded keys, kept separate from transactional data. */
   RAW("raw"),
   /** Region metadata and apply state, or, in the log instance, Raft logs and hard states. */
   RAFT("raft"),
-  /** Raw data of clients that name the family "lock"; nothing of a transaction. */
+  /** Raw data written to the column family that clients call "lock". Unrelated to transactions. */
   RAW_LOCK("raw-lock"),
-  /** Raw data of clients that name the family "write"; nothing of a transaction. */
+  /** Raw data written to the column family that clients call "write". Unrelated to transactions. */
   RAW_WRITE("raw-write");
 
   private final String familyName;
@@ -25,22 +25,22 @@ public enum ColumnFamily {
     this.familyName = familyName;
   }
 
-  /** The name under which the family is stored on disk; part of the disk format. */
+  /** Returns the name of the column family on disk. The name is part of the on-disk format. */
   public String familyName() {
     return familyName;
   }
 
-  /** Whether it holds raw data, under plain keys. */
+  /** Returns whether this column family holds raw data under unencoded keys. */
   public boolean isRaw() {
     return this == RAW || this == RAW_LOCK || this == RAW_WRITE;
   }
 
-  /** The families of a store's data instance. */
+  /** Returns the column families of a store's data engine. */
   public static List<ColumnFamily> dataFamilies() {
     return List.of(DEFAULT, LOCK, WRITE, RAW, RAFT, RAW_LOCK, RAW_WRITE);
   }
 
-  /** The families of a store's log instance; every instance has {@link #DEFAULT}. */
+  /** Returns the column families of a store's log engine. Every engine has {@link #DEFAULT}. */
   public static List<ColumnFamily> logFamilies() {
     return List.of(DEFAULT, RAFT);
   }

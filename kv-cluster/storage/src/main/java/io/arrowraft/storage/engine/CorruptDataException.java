@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Stored bytes are not what was written. It says whose they are as far as that is known: a replica
- * that is named stops serving and is replaced; when none is, the whole node is in doubt.
+ * Thrown when stored data is corrupt. Identifies the affected key range or Raft group if known. An
+ * identified replica stops serving and is replaced; if no replica can be identified, the whole node
+ * is suspect.
  */
 public final class CorruptDataException extends EngineException {
   private static final long serialVersionUID = 1L;
@@ -16,10 +17,10 @@ public final class CorruptDataException extends EngineException {
   private final long group;
 
   /**
-   * Where damage was met.
+   * The location of corrupt data.
    *
-   * @param start first key of the damaged range; the key itself when it is known
-   * @param end first key after it; empty: to the end of the family
+   * @param start first key of the corrupt range, or the exact key if known
+   * @param end exclusive end of the range; empty for the end of the column family
    */
   public record Damage(ColumnFamily family, byte[] start, byte[] end) {
     @Override
@@ -37,33 +38,37 @@ public final class CorruptDataException extends EngineException {
     this.damage = damage;
   }
 
-  /** Damage that no key describes. */
+  /** Creates an exception for corruption that cannot be attributed to a key range. */
   public static CorruptDataException unplaced(String message, Throwable cause) {
     return new CorruptDataException(message, cause, false, 0, Optional.empty());
   }
 
-  /** Damage met while reading keys of an engine. */
+  /** Creates an exception for corruption found while reading the given key range. */
   public static CorruptDataException at(Damage damage, String message, Throwable cause) {
     return new CorruptDataException(
         message + ", at " + damage, cause, false, 0, Optional.of(damage));
   }
 
-  /** Damage in the log of one Raft group, whose id is its region's. */
+  /**
+   * Creates an exception for corruption in the log of a Raft group. The group id is the region id.
+   */
   public static CorruptDataException ofGroup(long groupId, String message) {
     return ofGroup(groupId, message, null);
   }
 
-  /** The same, met by the engine below the log. */
+  /** Creates an exception for Raft log corruption detected by the underlying engine. */
   public static CorruptDataException ofGroup(long groupId, String message, Throwable cause) {
     return new CorruptDataException(message, cause, true, groupId, Optional.empty());
   }
 
-  /** The Raft group whose log is damaged; empty if it is not a log, or not known. */
+  /**
+   * Returns the Raft group whose log is corrupt, or empty if it is unknown or no log is affected.
+   */
   public OptionalLong group() {
     return grouped ? OptionalLong.of(group) : OptionalLong.empty();
   }
 
-  /** The keys that cannot be read; empty if they are not known. */
+  /** Returns the unreadable key range, or empty if it is unknown. */
   public Optional<Damage> damage() {
     return damage == null ? Optional.empty() : damage;
   }

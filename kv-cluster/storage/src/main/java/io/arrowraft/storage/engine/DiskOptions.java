@@ -4,17 +4,17 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
 /**
- * Settings for the disk below a node's data directory.
+ * Settings for the disk that holds a node's data directory.
  *
- * @param manualWalFlush the engines keep their logs in the memory of the process until they are
- *     told to sync, so that killing the process loses all that was not synced, as a power cut
- *     would; for crash tests
- * @param reservedBytes size of a file that only takes up room, to be given back to a node whose
- *     disk is full so that it can start; 0: none
- * @param lowSpaceBytesMax room below which the node takes no new data, if that is less than {@code
- *     lowSpacePercent}
- * @param lowSpacePercent the same as a share of the disk
- * @param locks how the remains of old locks are cleared away
+ * @param manualWalFlush whether the engines buffer their write-ahead logs in process memory until a
+ *     sync, so that killing the process loses unsynced writes as a power failure would; for crash
+ *     tests
+ * @param reservedBytes size of a placeholder file that is released when the disk is full so that
+ *     the node can start; 0 for no file
+ * @param lowSpaceBytesMax free space in bytes below which the node rejects new data; the smaller of
+ *     this and {@code lowSpacePercent} applies
+ * @param lowSpacePercent the same threshold as a percentage of disk capacity
+ * @param locks when to compact away the tombstones of released locks
  */
 @RecordBuilder
 public record DiskOptions(
@@ -26,11 +26,12 @@ public record DiskOptions(
     implements DiskOptionsBuilder.With {
 
   /**
-   * When the family of locks is compacted as a whole; the names and defaults are TiKV's {@code
+   * Controls full compaction of the lock column family. Names and defaults follow TiKV's {@code
    * raftstore.lock-cf-compact-interval} and {@code raftstore.lock-cf-compact-bytes-threshold}.
    *
-   * @param interval how often it is looked at
-   * @param bytesThreshold written to it since the last time, before it is worth the work
+   * @param interval time between checks
+   * @param bytesThreshold bytes that must have been written to the column family since the last
+   *     compaction to trigger another
    */
   public record LockCompaction(Duration interval, long bytesThreshold) {
     public LockCompaction {
@@ -62,7 +63,10 @@ public record DiskOptions(
     }
   }
 
-  /** New data is refused when less than 2 GiB or 5 % of the disk is left; no file is made. */
+  /**
+   * Returns the defaults: no placeholder file, and new data is rejected when free space falls below
+   * the smaller of 2 GiB and 5% of the disk.
+   */
   public static DiskOptions defaults() {
     return new DiskOptions(false, 0, 2L << 30, 5, LockCompaction.defaults());
   }
@@ -71,7 +75,7 @@ public record DiskOptions(
     return with().lowSpaceBytesMax(bytesMax).lowSpacePercent(percent).build();
   }
 
-  /** Room below which no new data is taken on a disk of this size. */
+  /** Returns the free space below which new data is rejected on a disk of the given capacity. */
   public long lowSpaceBytes(long capacityBytes) {
     return Math.min(lowSpaceBytesMax, capacityBytes / 100 * lowSpacePercent);
   }

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * An ordered store with column families, atomic batches and snapshots. The package page lists what
- * every engine keeps.
+ * An ordered key-value store with column families, atomic batches and snapshots. The package
+ * documentation lists the guarantees of every implementation.
  */
 public interface Engine extends EngineReader, AutoCloseable {
 
-  /** Freezes the current state; the caller closes it. */
+  /** Takes a snapshot of the current state. The caller must close it. */
   EngineSnapshot snapshot();
 
   /**
@@ -22,35 +22,35 @@ public interface Engine extends EngineReader, AutoCloseable {
   /**
    * Makes everything written before this call durable.
    *
-   * <p>Once a write or a sync has failed for the disk's sake, every later one fails likewise: what
-   * is on the disk is no longer known, and a second sync that succeeds would prove nothing.
+   * <p>After a write or sync fails with a disk error, all later ones fail too. The contents of the
+   * disk are unknown at that point, so a successful retry would not prove durability.
    */
   void sync();
 
-  /** Files that wait to be ingested. */
+  /** Returns the staging area for files awaiting ingestion. */
   SortedFiles sortedFiles();
 
   /**
-   * Makes the pairs of finished files part of the data, over what their keys had before. On return
-   * they are durable and visible to readers, and everything written before the call is durable too;
-   * snapshots and iterators opened before do not see them. A crash within the call may leave each
-   * file ingested or not, in order. The files stay where they are, so that the call can be repeated
-   * with the same effect; {@link SortedFiles#delete} removes them.
+   * Ingests finished files, overwriting existing values of their keys. On return, their entries are
+   * durable and visible to readers, and all earlier writes are durable too. Snapshots and iterators
+   * opened earlier do not see the entries. A crash during the call leaves a prefix of the files
+   * ingested. The files are not removed, so the call can be repeated with the same effect; {@link
+   * SortedFiles#delete} removes them.
    *
-   * @throws EngineException of kind CORRUPTION if a file is not there or not readable: nothing of
-   *     it and of those after it was taken in
+   * @throws EngineException of kind CORRUPTION if a file is missing or unreadable; neither that
+   *     file nor any later one is ingested
    */
   void ingest(List<SortedFiles.Name> files);
 
   /**
-   * Gives up what background work could not read in an earlier run, so that it can go on. To be
-   * called before anybody relies on the data; without a call such an instance rests: it serves, but
-   * is never compacted.
+   * Discards data that background work found corrupt in an earlier run, so that compaction can
+   * resume. Must be called before the data is used. Without this call, an affected engine serves
+   * requests but is never compacted.
    *
-   * @param told of each range of keys, before anything is removed. On return it must be durable
-   *     that the data there is worthless: any of it may be missing afterwards, or be older than it
-   *     was
-   * @throws CorruptDataException if what is damaged cannot be removed
+   * @param told called with each affected key range before anything is removed. Before returning,
+   *     it must durably mark the range as invalid, because any data in it may be missing or stale
+   *     afterwards
+   * @throws CorruptDataException if the corrupt data cannot be removed
    */
   default void discardDamage(Consumer<CorruptDataException.Damage> told) {}
 
@@ -61,21 +61,21 @@ public interface Engine extends EngineReader, AutoCloseable {
   long approximateSize(ColumnFamily family, byte[] start, byte[] end);
 
   /**
-   * How far background work is behind; cheap, but not for an event loop.
+   * Returns the backlog of flushes and compactions. Cheap, but must not be called on an event loop.
    *
-   * @throws EngineException when the engine is closed
+   * @throws EngineException if the engine is closed
    */
   EnginePressure pressure();
 
-  /** Memory held by this instance. */
+  /** Returns the memory used by this engine. */
   MemoryUsage memoryUsage();
 
   /**
-   * Refuses new readers and writers, waits for open ones up to the engine's close deadline, and
-   * releases everything; idempotent.
+   * Rejects new readers and writers, waits for open ones until the engine's close deadline, and
+   * releases all resources. Idempotent.
    *
-   * @throws EngineException of kind BUSY when readers stay open past the deadline; the engine is
-   *     then released when the last of them closes
+   * @throws EngineException of kind BUSY if readers are still open at the deadline; the engine is
+   *     then released when the last reader closes
    */
   @Override
   void close();

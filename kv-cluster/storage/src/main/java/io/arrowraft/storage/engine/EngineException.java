@@ -3,26 +3,28 @@ package io.arrowraft.storage.engine;
 import io.arrowraft.runtime.NodeFailure;
 import java.util.Objects;
 
-/** An engine could not do what was asked; the kind says what the caller may do about it. */
+/**
+ * Thrown when an engine operation fails. The {@link Kind} determines how the caller should react.
+ */
 public sealed class EngineException extends RuntimeException implements NodeFailure
     permits CorruptDataException {
   private static final long serialVersionUID = 1L;
 
-  /** What went wrong. */
+  /** The category of failure. */
   public enum Kind {
     /** The engine, snapshot or iterator is closed or closing: stop using it. */
     CLOSED,
-    /** Stored bytes are not what was written: stop serving this replica. */
+    /** Stored data is corrupt: stop serving this replica. */
     CORRUPTION,
     /** Synced data is missing from a node's directory: the node must not start with its old id. */
     DATA_LOST,
-    /** The disk refused a read, write or sync: stop the node. */
+    /** A disk read, write or sync failed: stop the node. */
     IO,
     /**
      * A file could not be staged for ingestion. The engine is intact; the upload can be retried.
      */
     STAGING,
-    /** No room is left on the device: stop writing. */
+    /** The device has no free space: stop writing. */
     DISK_FULL,
     /** Another process, or another part of this one, has the directory open. */
     IN_USE,
@@ -31,7 +33,7 @@ public sealed class EngineException extends RuntimeException implements NodeFail
     /** Readers were still open when the deadline of close() passed. */
     BUSY;
 
-    /** What an operator can do about it; empty where there is nothing to do. */
+    /** Returns the action an operator should take, or an empty string if there is none. */
     public String remedy() {
       return switch (this) {
         case IO ->
@@ -68,7 +70,7 @@ public sealed class EngineException extends RuntimeException implements NodeFail
     return kind;
   }
 
-  /** True unless the engine was already closed, or only a staged file is affected. */
+  /** Returns true unless the engine was already closed or only a staged file is affected. */
   @Override
   public boolean endsNode() {
     return kind != Kind.CLOSED && kind != Kind.STAGING;

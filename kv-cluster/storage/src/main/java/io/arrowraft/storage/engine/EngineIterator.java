@@ -3,8 +3,9 @@ package io.arrowraft.storage.engine;
 import java.nio.ByteBuffer;
 
 /**
- * A cursor over one column family between the bounds it was opened with. The moving methods return
- * whether the cursor stands on a key afterwards; a moved-off cursor may be positioned again.
+ * A cursor over one column family, limited to the bounds it was opened with. Positioning methods
+ * return whether the cursor is on a key afterwards. An invalid cursor can be repositioned with a
+ * seek.
  */
 public interface EngineIterator extends AutoCloseable {
   /** Moves to the first key at or after {@code key}. */
@@ -16,12 +17,12 @@ public interface EngineIterator extends AutoCloseable {
   boolean seek(ByteBuffer key);
 
   /**
-   * Moves to the first key at or after {@code key} and before {@code end}, which is not empty.
-   * Until the next search the cursor goes no further. What was deleted from {@code end} on costs
-   * nothing, while {@link #seek(byte[])} has to pass it to find the next key that is there.
+   * Moves to the first key at or after {@code key} and before {@code end}, which must not be empty.
+   * {@code end} remains the upper bound until the next seek. Unlike {@link #seek(byte[])}, this
+   * does not scan tombstones at or after {@code end} in search of a live key.
    *
-   * @throws IllegalStateException if the cursor was not opened {@link
-   *     IterateOptions#withNarrowing() for this}
+   * @throws IllegalStateException if the cursor was not opened with {@link
+   *     IterateOptions#withNarrowing()}
    */
   boolean seekWithin(byte[] key, byte[] end);
 
@@ -34,31 +35,35 @@ public interface EngineIterator extends AutoCloseable {
   /** Moves to the last key within the bounds. */
   boolean seekToLast();
 
-  /** Moves one key forward; only when {@link #valid()}. */
+  /** Moves to the next key. The cursor must be {@link #valid()}. */
   boolean next();
 
-  /** Moves one key back; only when {@link #valid()}. */
+  /** Moves to the previous key. The cursor must be {@link #valid()}. */
   boolean prev();
 
-  /** Whether the cursor stands on a key. */
+  /** Returns whether the cursor is positioned on a key. */
   boolean valid();
 
-  /** The current key, in a new array. */
+  /** Returns a copy of the current key. */
   byte[] key();
 
-  /** The current value, in a new array. */
+  /** Returns a copy of the current value. */
   byte[] value();
 
   /**
-   * Copies the current key into {@code target}, direct or backed by an array, without allocating.
-   * When it fits, the position moves past it; otherwise the position is unchanged, the contents
-   * after it are undefined, and the caller retries with more room.
+   * Copies the current key into {@code target}, a direct or array-backed buffer, without
+   * allocating. If the key fits, the buffer position advances past it. Otherwise the position is
+   * unchanged, the contents after it are undefined, and the caller should retry with a larger
+   * buffer.
    *
    * @return the size of the key in bytes
    */
   int key(ByteBuffer target);
 
-  /** Copies the current value into {@code target}, as {@link #key(ByteBuffer)} does the key. */
+  /**
+   * Copies the current value into {@code target}, with the same contract as {@link
+   * #key(ByteBuffer)}.
+   */
   int value(ByteBuffer target);
 
   /** Releases the cursor; idempotent. */

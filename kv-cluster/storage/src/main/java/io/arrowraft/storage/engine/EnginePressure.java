@@ -1,13 +1,13 @@
 package io.arrowraft.storage.engine;
 
 /**
- * Pressure on an engine: how far its background work is behind its writers. Each number is the
- * worst of its families.
+ * The flush and compaction backlog of an engine. Each value is the maximum over its column
+ * families.
  *
- * @param level0Files tables that were flushed and not sorted into the levels below yet
- * @param fullBuffers write buffers that are full and not flushed yet
- * @param pendingCompactionBytes bytes that compaction has still to rewrite, an estimate
- * @param writesStopped whether the engine itself makes writers wait
+ * @param level0Files number of level-0 SST files awaiting compaction
+ * @param fullBuffers number of full memtables awaiting a flush
+ * @param pendingCompactionBytes estimated bytes that compaction still has to rewrite
+ * @param writesStopped whether the engine itself is stalling writes
  */
 public record EnginePressure(
     int level0Files, int fullBuffers, long pendingCompactionBytes, boolean writesStopped) {

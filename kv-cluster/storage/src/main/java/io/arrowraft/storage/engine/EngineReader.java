@@ -15,11 +15,11 @@ public interface EngineReader {
   /**
    * Copies the value of a key into {@code value} without allocating.
    *
-   * <p>Both buffers are direct, or both are backed by arrays. When the value fits, the position of
-   * {@code value} moves past it. When it does not, the position is unchanged, the contents after it
-   * are undefined, and the caller retries with more room.
+   * <p>The buffers must be both direct or both array-backed. If the value fits, the position of
+   * {@code value} advances past it. Otherwise the position is unchanged, the contents after it are
+   * undefined, and the caller should retry with a larger buffer.
    *
-   * @return the size of the value in bytes, or -1 when the key is absent
+   * @return the size of the value in bytes, or -1 if the key is absent
    */
   int get(ColumnFamily family, ByteBuffer key, ByteBuffer value);
 

@@ -1,7 +1,8 @@
 package io.arrowraft.storage.engine;
 
 /**
- * A frozen state of an engine; cheap to take, and to be closed, since it holds old data on disk.
+ * A point-in-time view of an engine. Cheap to create, but must be closed because it pins old data
+ * on disk.
  */
 public interface EngineSnapshot extends EngineReader, AutoCloseable {
   /** Releases the snapshot; idempotent. Iterators opened from it stay usable until closed. */

@@ -3,12 +3,12 @@ package io.arrowraft.storage.engine;
 import java.util.Objects;
 
 /**
- * Bounds of an iterator.
+ * Bounds and options of an iterator.
  *
- * @param lower first key that may be seen, inclusive; empty for none
- * @param upper first key that may not be seen, exclusive; empty for none
- * @param fillCache whether blocks read may displace others in the block cache; false for long scans
- * @param narrowing whether {@link EngineIterator#seekWithin} is going to be used
+ * @param lower inclusive lower bound; empty for none
+ * @param upper exclusive upper bound; empty for none
+ * @param fillCache whether blocks that are read enter the block cache; false for long scans
+ * @param narrowing whether {@link EngineIterator#seekWithin} may be called
  */
 public record IterateOptions(byte[] lower, byte[] upper, boolean fillCache, boolean narrowing) {
   private static final byte[] UNBOUNDED = new byte[0];
@@ -18,22 +18,22 @@ public record IterateOptions(byte[] lower, byte[] upper, boolean fillCache, bool
     Objects.requireNonNull(upper, "upper");
   }
 
-  /** No bounds. */
+  /** Returns options without bounds. */
   public static IterateOptions all() {
     return range(UNBOUNDED, UNBOUNDED);
   }
 
-  /** Keys from {@code lower} inclusive to {@code upper} exclusive; empty means unbounded. */
+  /** Returns options for the range {@code [lower, upper)}. An empty bound means unbounded. */
   public static IterateOptions range(byte[] lower, byte[] upper) {
     return new IterateOptions(lower, upper, true, false);
   }
 
-  /** The same bounds, leaving the block cache as it is. */
+  /** Returns a copy that does not fill the block cache. */
   public IterateOptions withoutFillingCache() {
     return new IterateOptions(lower, upper, false, narrowing);
   }
 
-  /** The same bounds, for searches that go less far. */
+  /** Returns a copy that allows {@link EngineIterator#seekWithin}. */
   public IterateOptions withNarrowing() {
     return new IterateOptions(lower, upper, fillCache, true);
   }

@@ -3,24 +3,24 @@ package io.arrowraft.storage.engine;
 import java.util.List;
 
 /**
- * Files of sorted pairs that lie beside an engine's data until {@link Engine#ingest} makes them
- * part of it. Writing one costs readers and writers of the engine nothing.
+ * A staging area for files of sorted key-value pairs, stored alongside an engine's data until
+ * {@link Engine#ingest} adds them to it. Writing a file does not affect the engine's readers and
+ * writers.
  *
- * <p>A finished file is durable. One that is not finished is gone after a restart; one that was
- * deleted may be there again after a crash, so whoever keeps files also keeps a record of those
- * that count.
+ * <p>A finished file is durable. An unfinished file is removed on restart. A deleted file may
+ * reappear after a crash, so callers must keep their own record of which files are valid.
  *
- * <p>Safe for use by any thread; a {@link Writer} belongs to one thread at a time.
+ * <p>Thread-safe, but a {@link Writer} must be used by one thread at a time.
  */
 public interface SortedFiles {
   /**
-   * A finished file.
+   * Identifies a finished file.
    *
-   * @param name as it was created under
-   * @param family the only one whose pairs it holds
+   * @param name the name the file was created with
+   * @param family the column family that all its entries belong to
    */
   record Name(String name, ColumnFamily family) {
-    /** Names become file names. */
+    /** Restricted because names are used as file names. */
     private static final String LEGAL = "[a-z0-9-]{1,100}";
 
     public Name {
@@ -31,46 +31,46 @@ public interface SortedFiles {
     }
   }
 
-  /** A file on its way. */
+  /** Writes one file. */
   interface Writer extends AutoCloseable {
     /**
-     * Appends a pair.
+     * Appends a key-value pair.
      *
-     * @param key above the one before
-     * @throws IllegalArgumentException if the key is not
+     * @param key must be greater than the previous key
+     * @throws IllegalArgumentException if the key is out of order
      */
     void put(byte[] key, byte[] value);
 
-    /** About as many bytes as the file takes on disk now. */
+    /** Returns the approximate current size of the file on disk, in bytes. */
     long byteSize();
 
     /**
-     * Ends the file and makes it durable, in place of another of its name.
+     * Completes the file and makes it durable, replacing any file with the same name.
      *
-     * @throws IllegalStateException if nothing was put
+     * @throws IllegalStateException if the file is empty
      */
     void finish();
 
-    /** Gives up what is not finished; idempotent. */
+    /** Discards the file if it is unfinished. Idempotent. */
     @Override
     void close();
   }
 
   /**
-   * Begins a file.
+   * Creates a file.
    *
-   * @throws EngineException when the engine is closed or the disk refuses
+   * @throws EngineException if the engine is closed or a disk error occurs
    */
   Writer create(Name name);
 
-  /** Names of all finished files, in order. */
+  /** Returns the sorted names of all finished files. */
   List<String> names();
 
   boolean contains(String name);
 
-  /** Bytes on disk of all files, finished or not. */
+  /** Returns the total size on disk of all finished and unfinished files, in bytes. */
   long byteSize();
 
-  /** Removes a finished file, if it is there. What was ingested from it stays. */
+  /** Deletes a finished file if it exists. Data already ingested from it is unaffected. */
   void delete(String name);
 }

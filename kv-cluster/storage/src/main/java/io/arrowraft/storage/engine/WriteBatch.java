@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * An ordered list of changes that an engine applies atomically. Not thread-safe. Keys and values
- * are not copied: they belong to the batch once given to it.
+ * An ordered list of changes that an engine applies atomically. Not thread-safe. The batch takes
+ * ownership of keys and values without copying them.
  */
 public final class WriteBatch {
   /**
-   * The longest key that an engine takes. So there is a bound above all keys, and what it costs to
-   * delete up to the end of a family doesn't depend on the data.
+   * Maximum key length. The limit guarantees a fixed upper bound above all keys, so the cost of
+   * deleting to the end of a column family does not depend on the data.
    */
   public static final int KEY_BYTES_MAX = 16 << 10;
 
@@ -35,7 +35,7 @@ public final class WriteBatch {
     }
   }
 
-  /** Removes a key, if it is there. */
+  /** Removes a key if it exists. */
   public record Delete(ColumnFamily family, byte[] key) implements Operation {}
 
   /**
@@ -79,12 +79,14 @@ public final class WriteBatch {
     return this;
   }
 
-  /** The operations in order; a view that must not outlive changes to the batch. */
+  /**
+   * Returns a view of the operations in order. The view must not be used after the batch changes.
+   */
   public List<Operation> operations() {
     return Collections.unmodifiableList(operations);
   }
 
-  /** Bytes of keys and values, without the engine's overhead. */
+  /** Returns the total size of keys and values in bytes, excluding engine overhead. */
   public long byteSize() {
     return byteSize;
   }
@@ -97,7 +99,7 @@ public final class WriteBatch {
     return operations.isEmpty();
   }
 
-  /** Forgets all operations so that the batch can be filled again. */
+  /** Removes all operations so that the batch can be reused. */
   public void clear() {
     operations.clear();
     byteSize = 0;

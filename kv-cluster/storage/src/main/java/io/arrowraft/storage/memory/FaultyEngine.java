@@ -16,8 +16,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * An engine whose disk misbehaves when told to, in front of any other. Faults of writes and syncs
- * last, as the port demands; whoever tests a restart makes a new one on what survived.
+ * Wraps an engine and injects disk faults. Write and sync failures are permanent, as the {@link
+ * Engine} contract requires. To simulate a restart, create a new wrapper around the surviving data.
  */
 public final class FaultyEngine implements Engine {
   private final Engine sound;
@@ -31,33 +31,36 @@ public final class FaultyEngine implements Engine {
     this.sound = sound;
   }
 
-  /** From now on writes have no effect and fail. */
+  /** Makes all later writes fail without effect. */
   public void failWrites(EngineException.Kind kind) {
     failingWrites = kind;
   }
 
   /**
-   * From now on syncs fail; a write that asks for one is seen by readers all the same, and whether
-   * it survives is open.
+   * Makes all later syncs fail. A synchronous write is still visible to readers, but may not
+   * survive a crash.
    */
   public void failSyncs(EngineException.Kind kind) {
     failingSyncs = kind;
   }
 
-  /** Runs before each sync, on its thread: a disk that stands still blocks in it. */
+  /**
+   * Sets a hook that runs on the syncing thread before each sync. A blocking hook simulates a
+   * stalled disk.
+   */
   public void beforeSync(Runnable stall) {
     beforeSync = stall;
   }
 
   /**
-   * From now on reads of this range find damage: those of its keys, and iterators that come upon
-   * what is stored there, in views that are open already as well.
+   * Marks a range as corrupt. Point reads in the range fail, as do iterators that reach a key in
+   * it, including snapshots and iterators that are already open.
    */
   public void damage(ColumnFamily family, byte[] start, byte[] end) {
     damage = new CorruptDataException.Damage(family, start, end);
   }
 
-  /** From now on everything can be read again. */
+  /** Clears the injected corruption. */
   public void repair() {
     damage = null;
   }
@@ -191,7 +194,10 @@ public final class FaultyEngine implements Engine {
     }
   }
 
-  /** Knows of damage what an engine's iterator knows: that it is somewhere within its bounds. */
+  /**
+   * Reports the iterator's whole range as corrupt, because a real engine cannot locate corruption
+   * more precisely.
+   */
   private final class DamagedIterator extends InspectedIterator {
     private final ColumnFamily family;
     private final IterateOptions options;

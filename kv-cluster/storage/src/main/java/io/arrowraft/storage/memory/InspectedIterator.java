@@ -3,7 +3,7 @@ package io.arrowraft.storage.memory;
 import io.arrowraft.storage.engine.EngineIterator;
 import java.nio.ByteBuffer;
 
-/** Iterator of another engine, whose every step is looked at: for faults that tests bring about. */
+/** Wraps an iterator and calls a hook after every move. Used for fault injection in tests. */
 public abstract class InspectedIterator implements EngineIterator {
   private final EngineIterator keys;
 
@@ -12,9 +12,9 @@ public abstract class InspectedIterator implements EngineIterator {
   }
 
   /**
-   * The iterator has come to a key.
+   * Called when the iterator lands on a key.
    *
-   * @throws RuntimeException that the mover is to see
+   * @throws RuntimeException to fail the move; propagates to the caller
    */
   protected abstract void cameTo(byte[] key);
 

@@ -20,21 +20,21 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * An engine in memory whose durability is modelled: what was synced survives {@link #crash}, of the
- * rest a random prefix does. Since states are immutable, remembering the state after each unsynced
- * batch costs only the changed paths.
+ * An in-memory engine that models durability. A {@link #crash} preserves all synced batches and a
+ * random prefix of the unsynced ones. States are immutable and share structure, so retaining the
+ * state after each unsynced batch costs only the modified tree paths.
  */
 public final class MemoryEngine implements Engine {
   /**
-   * How many unsynced batches a crash may choose among; older ones become durable, as a real disk
-   * writes back what has waited long enough.
+   * Maximum number of unsynced batches that a crash can lose. Older batches become durable, like
+   * dirty pages that the operating system eventually writes back.
    */
   private static final int UNSYNCED_STATES_MAX = 8_192;
 
   private final Object writeLock = new Object();
   private final Deque<MemoryState> unsynced = new ArrayDeque<>();
 
-  /** Batches that are not in {@link #unsynced} any more. */
+  /** Number of batches that have become durable and left {@link #unsynced}. */
   private long durableBatches;
 
   private MemoryState durable;
@@ -44,7 +44,7 @@ public final class MemoryEngine implements Engine {
 
   private final MemorySortedFiles sortedFiles;
 
-  /** An empty engine. */
+  /** Creates an empty engine. */
   public MemoryEngine() {
     this(MemoryState.EMPTY, new TreeMap<>());
   }
@@ -124,14 +124,14 @@ public final class MemoryEngine implements Engine {
     return open().tree(family).byteSize(start, end);
   }
 
-  /** There is no background work: what {@link #simulatePressure} was told. */
+  /** Returns the value set by {@link #simulatePressure}. This engine has no background work. */
   @Override
   public EnginePressure pressure() {
     open();
     return pressure;
   }
 
-  /** Makes the engine look as if its background work were behind. */
+  /** Simulates a flush and compaction backlog. */
   public void simulatePressure(EnginePressure simulated) {
     pressure = simulated;
   }
@@ -142,8 +142,8 @@ public final class MemoryEngine implements Engine {
   }
 
   /**
-   * Closes at once: readers hold immutable states, so those open stay usable. Everything written
-   * survives, as it does when a process ends and its machine does not.
+   * Closes the engine immediately. Open readers stay usable because they hold immutable states. All
+   * writes survive, as after a process exit without a machine failure.
    */
   @Override
   public void close() {
@@ -153,8 +153,8 @@ public final class MemoryEngine implements Engine {
   }
 
   /**
-   * Loses power: this instance is closed, and the returned one holds the durable state plus a
-   * random prefix of the batches written since.
+   * Simulates a power failure. Closes this engine and returns a new one with the durable state plus
+   * a random prefix of the unsynced batches.
    */
   public MemoryEngine crash(RandomGenerator random) {
     synchronized (writeLock) {
@@ -169,7 +169,7 @@ public final class MemoryEngine implements Engine {
     }
   }
 
-  /** Opens the data of a closed instance again, with nothing lost. */
+  /** Reopens a closed engine with all its data. */
   public MemoryEngine reopen() {
     synchronized (writeLock) {
       if (!closed) {
@@ -180,14 +180,14 @@ public final class MemoryEngine implements Engine {
     }
   }
 
-  /** How many batches a crash now could lose. */
+  /** Returns the number of batches that a crash could lose now. */
   public int unsyncedBatches() {
     synchronized (writeLock) {
       return unsynced.size();
     }
   }
 
-  /** How many batches were written, for {@link #syncTo}. */
+  /** Returns the number of batches written so far, for use with {@link #syncTo}. */
   public long written() {
     synchronized (writeLock) {
       return durableBatches + unsynced.size();
@@ -195,8 +195,8 @@ public final class MemoryEngine implements Engine {
   }
 
   /**
-   * Makes the first {@code batches} durable: what a sync has done that began when so many were
-   * {@link #written}, and during which others came.
+   * Makes the first {@code batches} batches durable. Models a sync that started when {@link
+   * #written} had that value and ran concurrently with later writes.
    */
   public void syncTo(long batches) {
     synchronized (writeLock) {

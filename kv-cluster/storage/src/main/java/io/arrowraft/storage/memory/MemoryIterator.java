@@ -12,7 +12,7 @@ final class MemoryIterator implements EngineIterator {
   private final IterateOptions options;
   private final byte[] lower;
 
-  /** Of the options, or of a search within less. */
+  /** The current upper bound: that of the options, or a narrower one set by {@link #seekWithin}. */
   private byte[] upper;
 
   private SortedTree.Node current;

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Sorted files in memory. What is finished survives a crash; what was deleted since the last sync
- * may come back with one, as on a disk whose directory was not synced.
+ * In-memory {@link SortedFiles}. Finished files survive a crash. Files deleted since the last sync
+ * may reappear after a crash, as on a disk whose directory was not synced.
  */
 final class MemorySortedFiles implements SortedFiles {
   private final TreeMap<String, List<WriteBatch.Put>> finished;
@@ -21,7 +21,9 @@ final class MemorySortedFiles implements SortedFiles {
   private long unfinishedBytes;
 
   /**
-   * @param finished owned by this object from now on
+   * Creates the staging area.
+   *
+   * @param finished the initial files; this object takes ownership of the map
    * @param requireOpen throws if the engine is closed
    */
   MemorySortedFiles(TreeMap<String, List<WriteBatch.Put>> finished, Runnable requireOpen) {

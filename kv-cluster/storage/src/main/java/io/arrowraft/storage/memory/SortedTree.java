@@ -3,9 +3,9 @@ package io.arrowraft.storage.memory;
 import java.util.Arrays;
 
 /**
- * A persistent treap from byte arrays to byte arrays. Every operation returns a new tree and leaves
- * the old one as it was. Priorities are a hash of the key, so that a set of keys has one shape
- * whatever order they came in (Seidel and Aragon, "Randomized search trees", 1996).
+ * A persistent treap that maps byte arrays to byte arrays. Updates return a new tree and leave the
+ * old one unchanged. A node's priority is a hash of its key, so the shape of the tree is
+ * independent of insertion order (Seidel and Aragon, "Randomized search trees", 1996).
  */
 final class SortedTree {
   static final SortedTree EMPTY = new SortedTree(null);
@@ -66,7 +66,7 @@ final class SortedTree {
     return get(key) == null ? this : new SortedTree(remove(root, key));
   }
 
-  /** Removes keys from start inclusive to end exclusive; an empty end is no bound. */
+  /** Removes the keys in {@code [start, end)}. An empty end means unbounded. */
   SortedTree deleteRange(byte[] start, byte[] end) {
     Split head = split(root, start);
     if (end.length == 0) {
@@ -76,7 +76,7 @@ final class SortedTree {
     return new SortedTree(merge(head.before, tail.from));
   }
 
-  /** Bytes of keys and values in the range. */
+  /** Returns the total size of the keys and values in the range, in bytes. */
   long byteSize(byte[] start, byte[] end) {
     long fromStart = bytes(root) - bytesBefore(start);
     return end.length == 0 ? fromStart : Math.max(0, fromStart - (bytes(root) - bytesBefore(end)));
@@ -86,7 +86,7 @@ final class SortedTree {
     return bytes(root);
   }
 
-  /** The first node at or after the key ({@code inclusive}), or strictly after it; null if none. */
+  /** Returns the first node after the key, or at it if {@code inclusive}; null if there is none. */
   Node atOrAfter(byte[] key, boolean inclusive) {
     Node found = null;
     Node node = root;
@@ -102,9 +102,7 @@ final class SortedTree {
     return found;
   }
 
-  /**
-   * The last node at or before the key ({@code inclusive}), or strictly before it; null if none.
-   */
+  /** Returns the last node before the key, or at it if {@code inclusive}; null if there is none. */
   Node atOrBefore(byte[] key, boolean inclusive) {
     Node found = null;
     Node node = root;
@@ -200,7 +198,7 @@ final class SortedTree {
     return node == null ? 0 : node.byteSize;
   }
 
-  /** A scrambled content hash: neighbouring keys must not have neighbouring priorities. */
+  /** Returns a well-mixed hash of the key, so that adjacent keys do not get adjacent priorities. */
   private static int priority(byte[] key) {
     int hash = Arrays.hashCode(key);
     hash = (hash ^ (hash >>> 16)) * 0x85ebca6b;

@@ -1,14 +1,16 @@
 /**
- * The engine of the simulator and of tests: a persistent sorted tree per column family, so that a
- * snapshot is a reference, and a crash that loses what was not synced.
+ * An in-memory engine for the simulator and tests. Each column family is a persistent sorted tree,
+ * so a snapshot is just a reference. A simulated crash loses unsynced writes.
  *
  * <ol>
- *   <li>A published tree never changes; a write makes a new one that shares structure with the old.
- *   <li>{@code crash(random)} keeps the durable state plus a random prefix of the batches written
- *       since, and nothing else; two instances crash independently of each other.
- *   <li>The same calls in the same order give the same bytes: no clock, no identity, no hash order.
+ *   <li>A published tree is immutable. A write creates a new tree that shares structure with the
+ *       old one.
+ *   <li>{@code crash(random)} preserves exactly the durable state plus a random prefix of the later
+ *       batches. Two instances crash independently.
+ *   <li>The engine is deterministic: results do not depend on clocks, object identity or hash
+ *       order.
  * </ol>
  *
- * <p>Threading: writes are serialised by a lock; readers take one volatile reference and no lock.
+ * <p>Threading: a lock serialises writes. Readers load one volatile reference and take no lock.
  */
 package io.arrowraft.storage.memory;

@@ -4,8 +4,8 @@ import io.arrowraft.keys.Timestamps;
 import java.nio.ByteBuffer;
 
 /**
- * Backward, the versions of a key come oldest first: the last one that is old enough decides. A key
- * with many versions is searched instead of walked.
+ * Row cursor for reverse scans. Versions of a key arrive oldest first, so the last one at or below
+ * the read timestamp is visible. Switches from stepping to seeking for keys with many versions.
  */
 final class BackwardRows extends RowCursor {
   private final WriteView view = new WriteView();
@@ -38,7 +38,9 @@ final class BackwardRows extends RowCursor {
     leaveRow();
   }
 
-  /** Leaves the newest visible PUT or DELETE in the candidate. */
+  /**
+   * Stores the newest visible PUT or DELETE in {@code candidate} and returns whether there is one.
+   */
   private boolean find() {
     boolean found = false;
     for (int steps = 0; inRow(); steps++) {
@@ -74,7 +76,10 @@ final class BackwardRows extends RowCursor {
     return found;
   }
 
-  /** The candidate keeps the array it was parsed from; the cursor goes on with the spare one. */
+  /**
+   * Makes the current record the candidate. Swaps value buffers, so that the candidate keeps the
+   * record's bytes and the cursor continues with the spare buffer.
+   */
   private void keepCandidate() {
     ByteBuffer kept = cursor.valueBuffer();
     cursor.exchangeValue(spareValue);

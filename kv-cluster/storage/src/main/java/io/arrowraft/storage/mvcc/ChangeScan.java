@@ -15,34 +15,34 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * Finds what was committed in a range between two timestamps, page by page: in key order, and of a
- * key the newest first, as versions are stored.
+ * A paginated scan of the changes committed in a key range between two timestamps. Changes are
+ * returned in storage order: by key, then newest first.
  *
- * <p>Of a key with the versions {@code PUT x@10, PUT y@20, LOCK@25, DELETE@30} the changes after 10
- * up to 30 are {@code DELETE@30 (before: y), PUT y@20 (before: x)}, or the first one alone, {@code
- * DELETE@30 (before: x)}, if only the newest are wanted.
+ * <p>For example, for a key with versions {@code PUT x@10, PUT y@20, LOCK@25, DELETE@30}, the
+ * changes in (10, 30] are {@code DELETE@30 (before: y), PUT y@20 (before: x)}. If only the newest
+ * change is requested, the result is {@code DELETE@30 (before: x)}.
  *
- * <p>This is complete as long as garbage collection has not passed the lower timestamp. Locks are
- * not looked at: who needs to know that nothing more will be committed up to the upper timestamp
- * finds out about those first.
+ * <p>The result is complete only if garbage collection has not passed the lower timestamp. The scan
+ * ignores locks: a caller that must be sure that nothing more can commit at or below the upper
+ * timestamp has to check locks first.
  */
 public final class ChangeScan {
   /**
-   * Which changes are wanted.
+   * Selects the changes to return.
    *
-   * @param after those committed later than this
-   * @param upTo and at this timestamp or before
-   * @param previousValues whether to read what each change replaced, too
-   * @param newestOnly of each key the last change alone; what it replaced is then the value as of
-   *     {@code after}
+   * @param after exclusive lower bound on the commit timestamp
+   * @param upTo inclusive upper bound on the commit timestamp
+   * @param previousValues whether to also read the value that each change replaced
+   * @param newestOnly whether to return only the last change of each key; its previous value is
+   *     then the value as of {@code after}
    */
   public record Wanted(long after, long upTo, boolean previousValues, boolean newestOnly) {}
 
   /**
-   * How much one page does. It goes over by one change at most.
+   * Limits for one page. A page exceeds them by at most one change.
    *
-   * @param bytesMax keys and values found
-   * @param recordsMax records looked at
+   * @param bytesMax maximum size of the returned keys and values
+   * @param recordsMax maximum number of records to scan
    */
   public record Limits(long bytesMax, long recordsMax) {
     public Limits {
@@ -54,10 +54,10 @@ public final class ChangeScan {
   }
 
   /**
-   * Where a page begins.
+   * The start position of a page.
    *
-   * @param key plain
-   * @param upTo of this key, newer versions have been dealt with
+   * @param key the unencoded user key
+   * @param upTo versions of this key above this timestamp have already been processed
    */
   public record Position(Bytes key, long upTo) {
     public Position {
@@ -66,9 +66,9 @@ public final class ChangeScan {
   }
 
   /**
-   * What was found.
+   * One page of results.
    *
-   * @param rest where the next page begins; empty at the end of the range
+   * @param rest start position of the next page; empty at the end of the range
    */
   public record Page(List<MvccChange> changes, Optional<Position> rest, ScanStatistics statistics) {
     public Page {
@@ -87,7 +87,7 @@ public final class ChangeScan {
   private final List<MvccChange> changes = new ArrayList<>();
   private long bytes;
 
-  /** The encoded key whose versions are looked at, in the first {@link #keyLength} bytes. */
+  /** The encoded key being scanned, in the first {@link #keyLength} bytes. */
   private byte[] key = new byte[256];
 
   private int keyLength;
@@ -106,10 +106,11 @@ public final class ChangeScan {
   }
 
   /**
-   * One page over one state of an engine.
+   * Reads one page from the given engine state.
    *
-   * @param range encoded, as keys are stored
-   * @param from the rest of the page before; empty for the beginning of the range
+   * @param range the range of encoded keys
+   * @param from the position returned by the previous page; empty to start at the beginning of the
+   *     range
    */
   public static Page run(
       EngineReader engine, KeyRange range, Wanted wanted, Optional<Position> from, Limits limits) {
@@ -117,9 +118,10 @@ public final class ChangeScan {
   }
 
   /**
-   * The same for who may know where to look.
+   * Reads one page, optionally restricted to known candidate keys.
    *
-   * @param keys encoded, in the range and not before {@code from}: no others are looked at
+   * @param keys if present, the only keys to examine; they must be encoded, within the range and
+   *     not before {@code from}
    */
   public static Page run(
       EngineReader engine,
@@ -184,7 +186,10 @@ public final class ChangeScan {
     return result(Optional.empty());
   }
 
-  /** Moves to a position; returns up to which timestamp the versions there are still to be seen. */
+  /**
+   * Seeks to a position and returns the highest timestamp still to be scanned for the key found
+   * there.
+   */
   private long seek(Position from) {
     byte[] encoded = Memcomparable.encode(from.key());
     records.seek(MvccKeys.withTimestamp(encoded, from.upTo()));
@@ -196,8 +201,8 @@ public final class ChangeScan {
   }
 
   /**
-   * Takes the changes of one key at or below {@code upTo}; where to go on if the page is full in
-   * their midst.
+   * Collects the changes of the current key at or below {@code upTo}. Returns the resume position
+   * if the page fills up before the key is finished.
    */
   private Optional<Position> takeKey(long upTo) {
     MvccChange change = newest(upTo, wanted.after());
@@ -214,12 +219,12 @@ public final class ChangeScan {
     return Optional.empty();
   }
 
-  /** The newest PUT or DELETE of the key at or below {@code upTo} and after {@code after}. */
+  /** Returns the newest PUT or DELETE of the current key in {@code (after, upTo]}, or null. */
   private MvccChange newest(long upTo, long after) {
     while (standAt(upTo) && Timestamps.isAfter(records.timestamp(), after)) {
       records.parse(view);
       if (view.type().changesData()) {
-        // Below a fence that lies here, a DELETE was collected that hid this record.
+        // A GC fence at or below upTo means that a DELETE hiding this record was collected.
         return view.countsAt(upTo) ? change() : null;
       }
       records.next();
@@ -262,7 +267,10 @@ public final class ChangeScan {
     System.arraycopy(records.key(), 0, key, 0, keyLength);
   }
 
-  /** Moves on to the newest version of the key at or below {@code upTo}; false if it has none. */
+  /**
+   * Advances to the newest version of the key at or below {@code upTo}. Returns false if there is
+   * none.
+   */
   private boolean standAt(long upTo) {
     int steps = 0;
     while (records.isVersionOf(key, keyLength) && Timestamps.isAfter(records.timestamp(), upTo)) {

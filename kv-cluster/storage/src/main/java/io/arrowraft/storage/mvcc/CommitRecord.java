@@ -1,6 +1,6 @@
 package io.arrowraft.storage.mvcc;
 
-/** Fate of one transaction, as the write records of a key tell it. */
+/** The outcome of a transaction according to the write records of one key. */
 public sealed interface CommitRecord {
   /** The transaction's own record: a commit, or a rollback. */
   record Found(CommittedWrite record) implements CommitRecord {
@@ -9,15 +9,18 @@ public sealed interface CommitRecord {
     }
   }
 
-  /** Rolled back, as marked on the commit record of another transaction with the same key. */
+  /**
+   * The transaction was rolled back. The rollback is a flag on another transaction's commit record,
+   * which occupies the same storage key.
+   */
   record OverlappedRollback(long commitTs) implements CommitRecord {}
 
-  /** Nothing, and no record is in the way of a rollback. */
+  /** The transaction has no record, and no other record occupies the key of its rollback record. */
   record None() implements CommitRecord {}
 
   /**
-   * Nothing, but another transaction committed at the transaction's start timestamp: a rollback
-   * record would have the same key (rule 34).
+   * The transaction has no record, but another transaction committed at its start timestamp, so a
+   * rollback record would collide with that commit record (rule 34).
    *
    * @param nextChangeTs commit timestamp of the next newer PUT or DELETE; 0 if there is none
    */

@@ -2,7 +2,10 @@ package io.arrowraft.storage.mvcc;
 
 import io.arrowraft.keys.Timestamps;
 
-/** Forward, the versions of a key come newest first: the first one that is old enough decides. */
+/**
+ * Row cursor for forward scans. Versions of a key arrive newest first, so the first one at or below
+ * the read timestamp is visible.
+ */
 final class ForwardRows extends RowCursor {
   private final WriteView view = new WriteView();
 
@@ -21,7 +24,7 @@ final class ForwardRows extends RowCursor {
     markRow();
     WriteView visible = find();
     if (visible != null) {
-      cursor.next(); // it stands on that version: no need to compare keys
+      cursor.next(); // still on the visible version, so no key comparison is needed
     }
     leaveRow();
     return visible;

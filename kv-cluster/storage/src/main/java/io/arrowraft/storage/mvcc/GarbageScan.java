@@ -13,23 +13,24 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Finds the versions in a range that no read at or above a safe point can see, page by page.
+ * A paginated scan for versions that are invisible to every read at or above a safe point.
  *
- * <p>Of the records of a key at or below the safe point the newest PUT stays, unless a newer DELETE
- * at or below it hides that; LOCK and ROLLBACK records are passed over in the search, and go. A
- * DELETE goes last, after everything that it hides, so that a page which is never applied cannot
- * bring anything back to life. A PUT whose fence says that a newer version was removed already
- * counts as removed with it (rule 34).
+ * <p>Among the records of a key at or below the safe point, only the newest PUT is kept, and only
+ * if no newer DELETE at or below the safe point hides it. LOCK and ROLLBACK records are ignored
+ * when choosing that PUT and are removed. A DELETE is removed after all the versions it hides, so
+ * that an unapplied page cannot resurrect deleted data. A PUT whose GC fence shows that a newer
+ * version was already removed is treated as removed too (rule 34).
  *
- * <p>This relies on what is true below a safe point: no transaction that started at or before it
- * has a lock, takes one, or commits there any more, and nobody reads below.
+ * <p>The scan relies on the safe point's guarantees: no transaction that started at or before it
+ * still holds a lock, acquires one or commits at or below it, and there are no reads below it.
  */
 public final class GarbageScan {
   /**
-   * How much one page does.
+   * Limits for one page.
    *
-   * @param removalsMax records found, at most
-   * @param recordsMax records looked at; the page ends with the key at which it is reached
+   * @param removalsMax maximum number of records to remove
+   * @param recordsMax number of scanned records after which the page ends, once the current key is
+   *     finished
    */
   public record Limits(int removalsMax, int recordsMax) {
     public Limits {
@@ -41,33 +42,35 @@ public final class GarbageScan {
   }
 
   /**
-   * Where a page begins.
+   * The start position of a page.
    *
-   * @param from a stored key
-   * @param newerChange of a key in whose midst it begins: there is a PUT or DELETE above the safe
+   * @param from a storage key
+   * @param newerChange when resuming within a key, whether it has a PUT or DELETE above the safe
    *     point
-   * @param counted of such a key: its PUT that stays has been counted
+   * @param counted when resuming within a key, whether its retained PUT has already been counted
    */
   public record Position(Bytes from, boolean newerChange, boolean counted) {
     public Position {
       Objects.requireNonNull(from, "from");
     }
 
-    /** The beginning of a range. */
+    /** Returns the position at the start of a range. */
     public static Position startOf(KeyRange range) {
       return new Position(range.start(), false, false);
     }
   }
 
   /**
-   * What was found.
+   * One page of results.
    *
-   * @param writes stored keys of records to remove, in an order in which any prefix may be applied
-   * @param values stored keys of the long values that belong to them
-   * @param left records that stay beside the newest PUT of each key: garbage of a later safe point,
-   *     perhaps
-   * @param scanned records looked at
-   * @param rest where the next page begins, once this one is applied; empty at the end
+   * @param writes storage keys of the write records to remove, ordered so that any prefix can
+   *     safely be applied
+   * @param values storage keys of the long values of those records
+   * @param left number of remaining records other than each key's newest PUT; they may become
+   *     garbage at a later safe point
+   * @param scanned number of records scanned
+   * @param rest start position of the next page, valid once this page is applied; empty at the end
+   *     of the range
    */
   public record Page(
       List<byte[]> writes, List<byte[]> values, long left, long scanned, Optional<Position> rest) {
@@ -86,7 +89,7 @@ public final class GarbageScan {
   private long left;
   private long scanned;
 
-  // Of the key at which the scan stands.
+  // State for the key being scanned.
   private byte[] key;
   private boolean newerChange;
   private boolean counted;
@@ -99,7 +102,7 @@ public final class GarbageScan {
     this.limits = limits;
   }
 
-  /** One page over one state of an engine. */
+  /** Scans one page of the given engine state. */
   public static Page run(
       EngineReader engine, KeyRange range, long safePoint, Position from, Limits limits) {
     IterateOptions options =
@@ -120,7 +123,7 @@ public final class GarbageScan {
         key = Arrays.copyOf(records.key(), records.userLength());
         boolean midway = from.from().length() == key.length + MvccKeys.TIMESTAMP_BYTES;
         if (!midway || !from.from().startsWith(Bytes.wrap(key))) {
-          newerChange = false; // the key in whose midst the scan was to go on has no more records
+          newerChange = false; // the key on which the scan was to resume has no more records
           counted = false;
         }
         first = false;
@@ -132,7 +135,7 @@ public final class GarbageScan {
         }
         beginKey(next);
       } else if (isFull()) {
-        // What hides the rest of the key stays until the rest is gone.
+        // Keep the record that hides the key's older versions until they are removed.
         byte[] midway = MvccKeys.withTimestamp(key, safePoint);
         return result(Optional.of(new Position(Bytes.wrap(midway), newerChange, counted)));
       }
@@ -218,7 +221,10 @@ public final class GarbageScan {
     return Arrays.copyOf(records.key(), records.keyLength());
   }
 
-  /** Null if the record has no value, or holds it itself. */
+  /**
+   * Returns the storage key of the record's long value, or null if it has no value or an inline
+   * one.
+   */
   private byte[] valueKey() {
     return view.type() == WriteType.PUT && !view.hasShortValue()
         ? MvccKeys.withTimestamp(key, view.startTs())

@@ -7,7 +7,7 @@ public sealed interface GetResult {
   /**
    * The key has a value.
    *
-   * @param commitTs when it was committed; 0 when it was read from a lock
+   * @param commitTs commit timestamp of the value; 0 if it was read from a lock
    */
   record Found(Bytes value, long commitTs) implements GetResult {}
 

@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Rows as two direct buffers with offsets, reused from fill to fill. Row {@code i} has its user key
- * at {@code keys[keyOffsets[i] .. keyOffsets[i + 1])} and its value likewise. Not thread-safe.
+ * A reusable batch of rows, stored as two direct buffers with offset arrays. The user key of row
+ * {@code i} is at {@code keys[keyOffsets[i] .. keyOffsets[i + 1])}, and values use the same layout.
+ * Not thread-safe.
  */
 public final class KeyValueBatch {
   private static final int INITIAL_BYTES = 64 * 1024;
@@ -21,10 +22,10 @@ public final class KeyValueBatch {
   private int rows;
 
   /**
-   * An empty batch.
+   * Creates an empty batch.
    *
-   * @param bytesMax the batch is full when its keys and values reach this size; the row that
-   *     reaches it is still in
+   * @param bytesMax total size of keys and values at which the batch is full; the row that reaches
+   *     the limit is included
    */
   public KeyValueBatch(int bytesMax) {
     if (bytesMax <= 0) {
@@ -37,42 +38,42 @@ public final class KeyValueBatch {
     return rows;
   }
 
-  /** The user keys; valid up to the last offset until the next fill. */
+  /** Returns the user keys. The buffer is valid up to the last offset, until the next fill. */
   public ByteBuffer keys() {
     return keys;
   }
 
-  /** {@link #rows()} + 1 offsets into the keys are in use. */
+  /** Returns the key offsets. The first {@link #rows()} + 1 entries are valid. */
   public int[] keyOffsets() {
     return keyOffsets;
   }
 
-  /** The values; valid up to the last offset until the next fill. */
+  /** Returns the values. The buffer is valid up to the last offset, until the next fill. */
   public ByteBuffer values() {
     return values;
   }
 
-  /** {@link #rows()} + 1 offsets into the values are in use. */
+  /** Returns the value offsets. The first {@link #rows()} + 1 entries are valid. */
   public int[] valueOffsets() {
     return valueOffsets;
   }
 
-  /** When each row was committed; 0 for one that was read through its lock. */
+  /** Returns the commit timestamp of each row, or 0 for a row that was read from its lock. */
   public long[] commitTimestamps() {
     return commitTimestamps;
   }
 
-  /** A copy of one key. */
+  /** Returns a copy of a row's key. */
   public Bytes key(int row) {
     return copy(keys, keyOffsets, row);
   }
 
-  /** A copy of one value. */
+  /** Returns a copy of a row's value. */
   public Bytes value(int row) {
     return copy(values, valueOffsets, row);
   }
 
-  /** Bytes of keys and values. */
+  /** Returns the total size of keys and values in bytes. */
   public long byteSize() {
     return keyOffsets[rows] + (long) valueOffsets[rows];
   }
@@ -81,24 +82,24 @@ public final class KeyValueBatch {
     return byteSize() >= bytesMax;
   }
 
-  /** Forgets all rows and keeps the memory. */
+  /** Removes all rows but retains the buffers. */
   public void clear() {
     rows = 0;
     keys.clear();
     values.clear();
   }
 
-  /** Forgets all rows but the first {@code count}. */
+  /** Keeps only the first {@code count} rows. */
   void truncate(int count) {
     rows = count;
     keys.position(keyOffsets[rows]);
     values.position(valueOffsets[rows]);
   }
 
-  /** Starts a row by decoding its key; {@link #endRow} makes it count. */
+  /** Starts a row by decoding its key. {@link #endRow} completes the row. */
   void appendKey(byte[] encodedKey, int encodedLength) {
     int size = MvccKeys.decodedLength(encodedKey, encodedLength);
-    // A word for each group; the padding of the last lies where the next key will.
+    // Copies each 8-byte group as one word. The next key overwrites the last group's padding.
     keys = room(keys, size + Long.BYTES);
     int end = keyOffsets[rows] + size;
     for (int at = keyOffsets[rows], group = 0;
@@ -114,7 +115,7 @@ public final class KeyValueBatch {
     values.put(source, offset, length);
   }
 
-  /** The value buffer, with at least {@code size} bytes of room after its position. */
+  /** Returns the value buffer, with at least {@code size} bytes remaining. */
   ByteBuffer valueRoom(int size) {
     values = room(values, size);
     return values;

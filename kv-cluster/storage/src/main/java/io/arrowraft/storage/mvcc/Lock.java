@@ -7,25 +7,25 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A lock record, in the format of TiKV's {@code txn_types::Lock}: a type byte, primary, start
- * timestamp and TTL, then optional fields, each behind a tag byte and in a fixed order.
+ * A lock record in the format of TiKV's {@code txn_types::Lock}: type byte, primary key, start
+ * timestamp and TTL, followed by tagged optional fields in a fixed order.
  *
  * @param primary user key of the transaction's primary lock
- * @param ttlMillis how long after the physical part of startTs the lock may be taken for abandoned;
- *     unsigned, so that -1 is for ever
- * @param shortValue the value to commit, when it is short; null otherwise
+ * @param ttlMillis time after the physical part of startTs at which the lock expires; unsigned, so
+ *     -1 never expires
+ * @param shortValue the value to commit if it is short enough to inline; null otherwise
  * @param forUpdateTs 0 unless the transaction is pessimistic
- * @param txnSize number of keys in the transaction, as its client estimated
- * @param minCommitTs the least timestamp at which the lock may commit; 0 when it was not asked for
- * @param asyncCommit whether the transaction commits asynchronously
- * @param secondaries the other keys, on the primary of an asynchronous commit
+ * @param txnSize the client's estimate of the number of keys in the transaction
+ * @param minCommitTs minimum commit timestamp; 0 if none was requested
+ * @param asyncCommit whether the transaction uses async commit
+ * @param secondaries the transaction's other keys; set only on the primary lock of an async commit
  * @param rollbackTs protected rollbacks of other transactions that the commit must not overwrite
  * @param txnSource origin of the write for change feeds; 0 for none
- * @param lockedWithConflict whether a pessimistic lock was taken in spite of a newer version
- * @param generation of a pipelined transaction's flush; 0 for none
+ * @param lockedWithConflict whether a pessimistic lock was acquired despite a newer version
+ * @param generation flush generation of a pipelined transaction; 0 for none
  * @param otherFlushes the latest flush of this key by each other writer of the same transaction; an
  *     extension of TiKV's format
- * @param unknownTail fields that this version does not know, kept as they came
+ * @param unknownTail unrecognized trailing fields, preserved verbatim
  */
 public record Lock(
     LockType type,
@@ -45,7 +45,7 @@ public record Lock(
     List<Flushed> otherFlushes,
     Bytes unknownTail) {
 
-  /** A flush of a key, and the kind of lock that it would leave on its own. */
+  /** A flush of a key, with the lock type that this flush alone would produce. */
   public record Flushed(long generation, LockType type) {}
 
   /** The longest value that is stored inside lock and write records. */
@@ -72,7 +72,7 @@ public record Lock(
     Objects.requireNonNull(unknownTail, "unknownTail");
   }
 
-  /** A lock of an ordinary two-phase commit. */
+  /** Creates a lock for an ordinary two-phase commit. */
   public static Lock twoPhase(
       LockType type,
       Bytes primary,
@@ -101,10 +101,11 @@ public record Lock(
   }
 
   /**
-   * A lock that a pessimistic transaction takes before it knows what it will write.
+   * Creates a pessimistic lock, which a transaction acquires before prewrite and which carries no
+   * value.
    *
-   * @param conflicting whether a version newer than the client has read was passed over, so that
-   *     forUpdateTs is that version's
+   * @param conflicting whether the lock was acquired despite a version newer than the client's
+   *     read; forUpdateTs is then the timestamp of that version
    */
   public static Lock pessimistic(
       Bytes primary,
@@ -136,12 +137,12 @@ public record Lock(
     return type == LockType.PESSIMISTIC;
   }
 
-  /** Whether the lock's time to live has passed at {@code currentTs}, judged by physical time. */
+  /** Returns whether the lock's TTL has expired at the physical time of {@code currentTs}. */
   public boolean isExpiredAt(long currentTs) {
     return Timestamps.isExpired(startTs, ttlMillis, currentTs);
   }
 
-  /** The longer one of two times to live, which are unsigned. */
+  /** Returns the greater of two TTLs, compared as unsigned numbers. */
   public static long longerTtl(long left, long right) {
     return Long.compareUnsigned(left, right) >= 0 ? left : right;
   }
@@ -154,14 +155,19 @@ public record Lock(
     return copy(ttlMillis, timestamp, rollbackTs);
   }
 
-  /** The same lock, remembering a protected rollback that its commit must not overwrite. */
+  /**
+   * Returns a copy that records a protected rollback, which the lock's commit must not overwrite.
+   */
   public Lock withRollback(long rolledBackStartTs) {
     List<Long> all = new ArrayList<>(rollbackTs);
     all.add(rolledBackStartTs);
     return copy(ttlMillis, minCommitTs, all);
   }
 
-  /** The same lock, of a pessimistic transaction unless the timestamp is 0. */
+  /**
+   * Returns a copy with the given for-update timestamp. A nonzero value marks a pessimistic
+   * transaction.
+   */
   public Lock withForUpdateTs(long timestamp) {
     return new Lock(
         type,
@@ -182,7 +188,7 @@ public record Lock(
         unknownTail);
   }
 
-  /** The same lock, left by one of the flushes of a pipelined transaction. */
+  /** Returns a copy with the flush generations of a pipelined transaction. */
   public Lock withFlushes(long flush, List<Flushed> others) {
     return new Lock(
         type,
@@ -203,7 +209,7 @@ public record Lock(
         unknownTail);
   }
 
-  /** The same lock, of an asynchronous commit; secondaries are given on its primary. */
+  /** Returns a copy marked for async commit. Only the primary lock lists the secondary keys. */
   public Lock withAsyncCommit(long least, List<Bytes> otherKeys) {
     return new Lock(
         type,
@@ -244,7 +250,7 @@ public record Lock(
         unknownTail);
   }
 
-  /** The stored form. */
+  /** Serializes the lock to its storage format. */
   public byte[] encode() {
     RecordWriter out = new RecordWriter();
     out.raw(type.tag()).compactBytes(primary).varint(startTs).varint(ttlMillis);
@@ -283,9 +289,10 @@ public record Lock(
   }
 
   /**
-   * Reads the stored form.
+   * Parses a lock from its storage format.
    *
-   * @throws io.arrowraft.storage.engine.EngineException of kind CORRUPTION when it is malformed
+   * @throws io.arrowraft.storage.engine.EngineException of kind CORRUPTION if the record is
+   *     malformed
    */
   public static Lock decode(byte[] stored) {
     RecordReader in = new RecordReader("lock").open(stored, 0, stored.length);
@@ -299,7 +306,7 @@ public record Lock(
     return new Fields().read(in).toLock(type, primary, startTs, ttl);
   }
 
-  /** The optional fields while they are being read. */
+  /** Accumulates the optional fields during decoding. */
   private static final class Fields {
     private Bytes shortValue;
     private long forUpdateTs;
@@ -388,7 +395,7 @@ public record Lock(
     }
   }
 
-  /** The approximate size of the keys that this lock names: its primary and its secondaries. */
+  /** Returns the approximate size in bytes of the lock's primary and secondary keys. */
   public long keyBytes() {
     long bytes = primary.length();
     for (Bytes secondary : secondaries) {

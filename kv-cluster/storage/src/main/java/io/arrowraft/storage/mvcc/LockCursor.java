@@ -8,8 +8,8 @@ import io.arrowraft.storage.engine.EngineReader;
 import io.arrowraft.storage.engine.IterateOptions;
 
 /**
- * Walks the locks of a range that matter to a view, in the direction of the scan. A scan merges it
- * with the write records, so that a lock is met where its key would be, even if the key has no
+ * Iterates in scan direction over the locks in a range that affect a {@link ReadView}. The scanner
+ * merges it with the write records, so a lock is encountered in key order even if its key has no
  * committed version.
  */
 final class LockCursor implements AutoCloseable {
@@ -33,7 +33,7 @@ final class LockCursor implements AutoCloseable {
     settle(reverse ? iterator.seekToLast() : iterator.seekToFirst());
   }
 
-  /** Whether the cursor stands on a lock that matters. */
+  /** Returns whether the cursor is on a lock that affects the read. */
   boolean valid() {
     return locked != null;
   }

@@ -1,10 +1,10 @@
 package io.arrowraft.storage.mvcc;
 
-/** Kind of lock, by what it will do when it commits. */
+/** The type of a lock, which determines the effect of committing it. */
 public enum LockType {
   PUT('P'),
   DELETE('D'),
-  /** Guards a key without changing it. */
+  /** Locks a key without changing its value. */
   LOCK('L'),
   /** Held by a pessimistic transaction before its prewrite. */
   PESSIMISTIC('S');
@@ -19,7 +19,7 @@ public enum LockType {
     return tag;
   }
 
-  /** The type with this tag, or null. */
+  /** Returns the type with this tag, or null. */
   static LockType ofTag(int tag) {
     return switch (tag) {
       case 'P' -> PUT;

@@ -3,7 +3,7 @@ package io.arrowraft.storage.mvcc;
 import io.arrowraft.keys.Bytes;
 import java.util.Objects;
 
-/** A lock and the user key it is on: all that a client needs to resolve it. */
+/** A lock and its user key, which together let a client resolve the lock. */
 public record LockedKey(Bytes key, Lock lock) {
   public LockedKey {
     Objects.requireNonNull(key, "key");

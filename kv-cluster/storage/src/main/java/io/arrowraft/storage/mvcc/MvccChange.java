@@ -7,9 +7,10 @@ import java.util.Optional;
 /**
  * A committed PUT or DELETE of a key.
  *
- * @param key plain
- * @param value empty if the key was deleted
- * @param previous the value that the change replaced; empty if there was none, or nobody asked
+ * @param key the unencoded user key
+ * @param value the new value; empty if the key was deleted
+ * @param previous the value that the change replaced; empty if there was none or it was not
+ *     requested
  * @param txnSource origin of the write for change feeds; 0 for none
  */
 public record MvccChange(
@@ -31,7 +32,7 @@ public record MvccChange(
     return new MvccChange(key, startTs, commitTs, value, replaced, txnSource);
   }
 
-  /** About how much memory it takes. */
+  /** Returns the approximate memory footprint in bytes. */
   long byteSize() {
     return FIXED_BYTES
         + key.length()

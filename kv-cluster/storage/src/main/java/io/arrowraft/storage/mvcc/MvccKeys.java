@@ -11,12 +11,13 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Keys of versions, as TiKV stores them: the {@link Memcomparable} encoding of the user key,
- * followed by a timestamp.
+ * Encodes and decodes versioned keys in TiKV's format: the {@link Memcomparable} encoding of the
+ * user key, followed by a timestamp.
  */
 public final class MvccKeys {
   /**
-   * Bytes of the version suffix: the timestamp, big-endian and inverted, so that newer sorts first.
+   * Length of the timestamp suffix. It is big-endian and inverted, so that newer versions sort
+   * first.
    */
   public static final int TIMESTAMP_BYTES = 8;
 
@@ -25,13 +26,13 @@ public final class MvccKeys {
 
   private MvccKeys() {}
 
-  /** Eight bytes of a key, big-endian. */
+  /** Reads eight bytes of a key as a big-endian long. */
   static long word(byte[] key, int at) {
     return (long) WORD.get(key, at);
   }
 
   /**
-   * Refuses a limit of plain keys whose versions an engine could not store.
+   * Checks that user keys of the given maximum length fit the engine's key limit once versioned.
    *
    * @throws IllegalArgumentException if the limit is too high
    */
@@ -49,9 +50,9 @@ public final class MvccKeys {
   }
 
   /**
-   * Decodes a key without version suffix.
+   * Decodes a key that has no timestamp suffix.
    *
-   * @throws EngineException of kind CORRUPTION when it is no encoded key
+   * @throws EngineException of kind CORRUPTION if the encoding is invalid
    */
   public static Bytes decode(byte[] encoded) {
     return decode(encoded, encoded.length);
@@ -65,7 +66,10 @@ public final class MvccKeys {
     }
   }
 
-  /** The length of the user key in the first {@code length} bytes, having checked their form. */
+  /**
+   * Validates the encoding in the first {@code length} bytes and returns the length of the user
+   * key.
+   */
   static int decodedLength(byte[] encoded, int length) {
     try {
       return Memcomparable.decodedLength(encoded, length);
@@ -74,14 +78,14 @@ public final class MvccKeys {
     }
   }
 
-  /** The stored key of one version of an encoded key. */
+  /** Appends a timestamp to an encoded key to form the storage key of that version. */
   public static byte[] withTimestamp(byte[] encoded, long timestamp) {
     byte[] key = Arrays.copyOf(encoded, encoded.length + TIMESTAMP_BYTES);
     putTimestamp(key, encoded.length, timestamp);
     return key;
   }
 
-  /** Greater than every version of an encoded key, and less than those of all greater keys. */
+  /** Returns a key that sorts after all versions of {@code encoded} and before all greater keys. */
   static byte[] afterVersions(byte[] encoded) {
     return afterVersions(encoded, encoded.length);
   }
@@ -99,14 +103,14 @@ public final class MvccKeys {
     }
   }
 
-  /** Refuses what is too short to be the key of a version. */
+  /** Throws if the key is too short to be a versioned key. */
   static void checkVersioned(byte[] key, int length) {
     if (length <= TIMESTAMP_BYTES) {
       throw malformed(key, length);
     }
   }
 
-  /** The timestamp at the end of a version's key, of which {@code length} bytes are in use. */
+  /** Returns the timestamp of the versioned key in the first {@code length} bytes. */
   static long timestamp(byte[] key, int length) {
     if (length < TIMESTAMP_BYTES) {
       throw malformed(key, length);
@@ -114,12 +118,12 @@ public final class MvccKeys {
     return ~word(key, length - TIMESTAMP_BYTES);
   }
 
-  /** The timestamp at the end of a version's key. */
+  /** Returns the timestamp of a versioned key. */
   public static long timestamp(byte[] key) {
     return timestamp(key, key.length);
   }
 
-  /** The encoded key within a version's key. */
+  /** Returns a versioned key without its timestamp suffix. */
   public static byte[] withoutTimestamp(byte[] key) {
     if (key.length < TIMESTAMP_BYTES) {
       throw malformed(key, key.length);

@@ -17,11 +17,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Reads single keys and their histories over one state of an engine. It keeps an iterator between
- * calls, so reading keys in order is cheap; the caller closes it before the snapshot.
+ * Reads individual keys and their version histories from one engine state. Reuses an iterator
+ * across calls, so reading keys in order is cheap. The caller must close the reader before the
+ * snapshot.
  */
 public final class MvccReader implements AutoCloseable {
-  /** Stepping costs a fraction of searching: take this many steps before a search. */
+  /** Number of iterator steps to try before seeking. A step is much cheaper than a seek. */
   static final int STEPS_BEFORE_SEEK = 8;
 
   private final EngineReader engine;
@@ -30,15 +31,16 @@ public final class MvccReader implements AutoCloseable {
   private final WriteView view = new WriteView();
   private RecordCursor writes;
 
-  /** The key that was searched last, while the cursor stands where that search ended; or null. */
+  /** The key of the last seek, as long as the cursor has not moved since; null otherwise. */
   private byte[] sought;
 
   private long soughtTs;
 
   /**
-   * Reads over {@code engine}, a snapshot as a rule, which stays the caller's to close.
+   * Creates a reader over {@code engine}, usually a snapshot. The caller remains responsible for
+   * closing the snapshot.
    *
-   * @param range where all keys that are read lie: damage that is met is named by it
+   * @param range contains all keys that will be read; reported as the location of any corruption
    */
   public MvccReader(EngineReader engine, KeyRange range) {
     this.engine = Objects.requireNonNull(engine, "engine");
@@ -47,7 +49,7 @@ public final class MvccReader implements AutoCloseable {
             .withNarrowing();
   }
 
-  /** The lock on a user key, or null. */
+  /** Returns the lock on a user key, or null. */
   public Lock lock(Bytes key) {
     byte[] stored = engine.get(ColumnFamily.LOCK, Memcomparable.encode(key));
     if (stored == null) {
@@ -57,7 +59,7 @@ public final class MvccReader implements AutoCloseable {
     return Lock.decode(stored);
   }
 
-  /** Reads a user key as the view allows. */
+  /** Reads a user key under the given view. */
   public GetResult get(Bytes key, ReadView readView) {
     if (readView.isolation() == ReadView.Isolation.SNAPSHOT) {
       Lock lock = lock(key);
@@ -70,7 +72,7 @@ public final class MvccReader implements AutoCloseable {
             return readThrough(key, lock);
           }
           case IGNORE -> {
-            // goes on to the committed versions
+            // continue with the committed versions
           }
         }
       }
@@ -83,8 +85,8 @@ public final class MvccReader implements AutoCloseable {
   }
 
   /**
-   * What a pipelined transaction has flushed for a key of its own so far: empty if nothing, and an
-   * empty value if the key is deleted.
+   * Returns the value that a pipelined transaction has flushed for a key. The result is absent if
+   * nothing was flushed, and a zero-length value if the key was deleted.
    */
   public Optional<Bytes> flushed(Bytes key, long startTs) {
     Lock lock = lock(key);
@@ -113,16 +115,16 @@ public final class MvccReader implements AutoCloseable {
     return new GetResult.Found(value, commitTs);
   }
 
-  /** The PUT that a read at {@code ts} sees, or null when it sees nothing. */
+  /** Returns the PUT visible at {@code ts}, or null if there is none. */
   public CommittedWrite put(Bytes key, long ts) {
     return put(key, ts, ts);
   }
 
   /**
-   * The PUT that is visible at {@code ts}, or null.
+   * Returns the PUT visible at {@code ts}, or null if there is none.
    *
-   * @param fenceTs a record fenced at or below this is taken for garbage-collected; there must be
-   *     no PUT or DELETE between it and ts
+   * @param fenceTs a record whose GC fence is at or below this timestamp is treated as
+   *     garbage-collected; there must be no PUT or DELETE between it and {@code ts}
    */
   public CommittedWrite put(Bytes key, long ts, long fenceTs) {
     byte[] encoded = Memcomparable.encode(key);
@@ -145,7 +147,7 @@ public final class MvccReader implements AutoCloseable {
   }
 
   /**
-   * The newest record of a user key, of any type, at or below {@code ts}; null if there is none.
+   * Returns the newest write record of any type at or below {@code ts}, or null if there is none.
    */
   public CommittedWrite newestWrite(Bytes key, long ts) {
     if (!standAt(Memcomparable.encode(key), ts)) {
@@ -154,7 +156,7 @@ public final class MvccReader implements AutoCloseable {
     return new CommittedWrite(writes.timestamp(), writes.parse(view).toWrite());
   }
 
-  /** The value of a PUT of the user key, wherever it is stored. */
+  /** Returns the value of a PUT, whether it is inline or in the DEFAULT column family. */
   public Bytes value(Bytes key, Write write) {
     return write.shortValue() != null ? write.shortValue() : longValue(key, write.startTs());
   }
@@ -182,8 +184,8 @@ public final class MvccReader implements AutoCloseable {
   }
 
   /**
-   * Finds what became of the transaction {@code startTs} on a user key. All records down to startTs
-   * are searched: a transaction that starts earlier may commit later than one that starts after it.
+   * Looks up the outcome of transaction {@code startTs} on a user key. Searches all records down to
+   * startTs, because commit order can differ from start order.
    */
   public CommitRecord commitRecord(Bytes key, long startTs) {
     byte[] encoded = Memcomparable.encode(key);
@@ -214,7 +216,7 @@ public final class MvccReader implements AutoCloseable {
   /**
    * Lists locks in key order.
    *
-   * @param limit how many at most; 0 for all in the range
+   * @param limit maximum number of locks; 0 for no limit
    */
   public List<LockedKey> locks(KeyRange range, int limit, Predicate<Lock> wanted) {
     List<LockedKey> found = new ArrayList<>();
@@ -241,8 +243,8 @@ public final class MvccReader implements AutoCloseable {
   /**
    * Lists the locks that block reads of a range, in key order.
    *
-   * @param range encoded, as keys are stored
-   * @param limit how many at most
+   * @param range the range of encoded keys
+   * @param limit maximum number of locks
    */
   public List<LockedKey> blocking(KeyRange range, int limit, ReadView readView) {
     List<LockedKey> found = new ArrayList<>();
@@ -259,7 +261,7 @@ public final class MvccReader implements AutoCloseable {
     return found;
   }
 
-  /** What reading has cost so far. */
+  /** Returns the statistics accumulated so far. */
   public ScanStatistics statistics() {
     return counters.statistics();
   }
@@ -272,8 +274,8 @@ public final class MvccReader implements AutoCloseable {
   }
 
   /**
-   * Moves to the newest record at or below {@code ts}; false if the key has none. The search ends
-   * with the key: on the way to the next one there may be any number of deleted ones.
+   * Moves to the newest record at or below {@code ts} and returns false if the key has none. The
+   * seek is bounded to this key, because any number of tombstones may precede the next one.
    */
   private boolean standAt(byte[] encoded, long ts) {
     if (writes == null) {
@@ -302,7 +304,10 @@ public final class MvccReader implements AutoCloseable {
     return writes.isVersionOf(encoded, encoded.length);
   }
 
-  /** A command may ask for the newest record of a key more than once. */
+  /**
+   * Returns whether the last seek already answers this lookup. A command may look up the newest
+   * record of a key several times.
+   */
   private boolean standsAlready(byte[] encoded, long ts) {
     return sought != null
         && !Timestamps.isAfter(ts, soughtTs)

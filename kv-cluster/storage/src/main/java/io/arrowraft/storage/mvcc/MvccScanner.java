@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Scans a range at a timestamp, in either direction, into reused buffers.
+ * Scans a range at a timestamp, forward or backward, into reusable buffers.
  *
- * <p>Two cursors are merged: one over the user keys with write records, one over the locks that
- * matter to the view. Since both are in key order, a lock stops the scan where its key stands, and
- * every row before it is final.
+ * <p>The scanner merges two cursors: one over the user keys that have write records, and one over
+ * the locks that affect the view. Both are in key order, so a lock stops the scan at its key and
+ * all earlier rows are final.
  *
- * <p>The second cursor is opened only once there is such a lock. Until then rows are taken first,
- * and the stretch of keys that they come from is searched for locks afterwards: every lock that
- * ever was leaves a trace that the engine steps over one by one, and to look for the next lock
- * without a bound is to step over those of the whole range, however few rows are wanted.
+ * <p>The lock cursor is opened only after such a lock is found. Until then, the scanner reads rows
+ * first and then checks only the key range they cover for locks. Every released lock leaves a
+ * tombstone that the engine must skip, so an unbounded search for the next lock would skip the
+ * tombstones of the whole range, however few rows are requested.
  */
 public final class MvccScanner implements AutoCloseable {
   private static final int KEYS_BETWEEN_CANCEL_CHECKS = 64;
@@ -33,23 +33,23 @@ public final class MvccScanner implements AutoCloseable {
   private final ReadCounters counters = new ReadCounters();
   private final RowCursor rows;
 
-  /** Where locks have not been searched for yet: from here on in the direction of the scan. */
+  /** The key from which, in scan direction, locks have not been checked yet. */
   private Bytes unsearched;
 
-  /** Whether locks matter and it is not yet known that there is one, or that there is none. */
+  /** True while locks must be honoured, none has been found, and part of the range is unchecked. */
   private boolean searching;
 
-  /** Open once there is a lock that matters. */
+  /** Null until a lock that affects the read is found. */
   private LockCursor locks;
 
   private ByteBuffer longValueKey = ByteBuffer.allocateDirect(256);
   private int keysSinceCancelCheck;
 
-  /** Visible rows to pass over before the next one is taken. */
+  /** Number of visible rows to skip before the next sampled row. */
   private int unsampled;
 
   /**
-   * Opens a scan over {@code engine}, a snapshot as a rule, which stays the caller's to close after
+   * Opens a scan over {@code engine}, usually a snapshot. The caller must close the snapshot after
    * the scanner.
    */
   public MvccScanner(EngineReader engine, KeyRange range, ScanOptions options) {
@@ -76,8 +76,8 @@ public final class MvccScanner implements AutoCloseable {
   }
 
   /**
-   * Appends rows to the batch until it has {@code maxRows} rows or is full, a lock is met, the
-   * range ends or the scan is cancelled. Goes on where the last call stopped.
+   * Appends rows to the batch until it has {@code maxRows} rows or is full, a lock blocks the scan,
+   * the range ends or the scan is cancelled. Resumes where the previous call stopped.
    */
   public ScanResult fill(KeyValueBatch batch, int maxRows) {
     if (!searching) {
@@ -131,7 +131,7 @@ public final class MvccScanner implements AutoCloseable {
     }
   }
 
-  /** Up to where all rows have been taken, in the direction of the scan. */
+  /** Returns the key up to which, in scan direction, all rows have been read. */
   private Bytes reached() {
     if (!rows.valid()) {
       return options.reverse() ? range.start() : range.end();
@@ -157,7 +157,9 @@ public final class MvccScanner implements AutoCloseable {
     return new LockCursor(engine, stretch, options.view(), options.reverse(), counters);
   }
 
-  /** After {@link ScanResult.Locked}: leaves out the locked key and goes on behind it. */
+  /**
+   * Skips the locked key after a {@link ScanResult.Locked} result, so that the scan can continue.
+   */
   public void skipLocked() {
     int order = nextSource();
     if (order != LOCK_FIRST && order != SAME_KEY) {
@@ -170,11 +172,11 @@ public final class MvccScanner implements AutoCloseable {
   }
 
   /**
-   * Scans past locks, naming each locked key in its place, until there are {@code limit} entries or
-   * {@code bytesMax} bytes.
+   * Scans until there are {@code limit} entries or {@code bytesMax} bytes. A locked key becomes an
+   * entry instead of stopping the scan.
    *
-   * @param entries takes the entries
-   * @return why it stopped; never Locked
+   * @param entries receives the entries
+   * @return the reason the scan stopped; never {@code Locked}
    */
   public ScanResult collect(List<ScanEntry> entries, int limit, int bytesMax) {
     KeyValueBatch batch = new KeyValueBatch(bytesMax);
@@ -194,7 +196,7 @@ public final class MvccScanner implements AutoCloseable {
     }
   }
 
-  /** What scanning has cost so far. */
+  /** Returns the statistics accumulated so far. */
   public ScanStatistics statistics() {
     return counters.statistics();
   }
@@ -214,7 +216,7 @@ public final class MvccScanner implements AutoCloseable {
   private static final int LOCK_FIRST = 2;
   private static final int SAME_KEY = 3;
 
-  /** Which cursor stands on the next key in the direction of the scan. */
+  /** Returns which cursor is on the next key in scan direction. */
   private int nextSource() {
     boolean hasRow = rows != null && rows.valid();
     boolean hasLock = locks != null && locks.valid();
@@ -249,7 +251,7 @@ public final class MvccScanner implements AutoCloseable {
     endRow(batch, before, rows.commitTs);
   }
 
-  /** Whether a visible row is one of those to take; to be asked once for each. */
+  /** Returns whether the next visible row is in the sample. Must be called once per row. */
   private boolean isSampled() {
     if (unsampled > 0) {
       unsampled--;
@@ -282,7 +284,7 @@ public final class MvccScanner implements AutoCloseable {
 
   private void startRow(KeyValueBatch batch, byte[] key, int length) {
     if (options.valueOnly()) {
-      counters.valueBytes += Memcomparable.claimedLength(key, length); // it was read all the same
+      counters.valueBytes += Memcomparable.claimedLength(key, length); // still counts as read
     } else {
       batch.appendKey(key, length);
     }
@@ -299,7 +301,7 @@ public final class MvccScanner implements AutoCloseable {
     if (longValueKey.capacity() < size) {
       longValueKey = ByteBuffer.allocateDirect(size * 2);
     }
-    // All bits of the timestamp are stored inverted, which putLong of the complement does.
+    // Timestamps are stored bitwise inverted.
     longValueKey.clear().put(key, 0, length).putLong(~startTs).flip();
     ByteBuffer target = batch.valueRoom(Lock.SHORT_VALUE_BYTES_MAX + 1);
     int room = target.remaining();
@@ -312,7 +314,7 @@ public final class MvccScanner implements AutoCloseable {
     }
   }
 
-  /** The lock the scan stands on, and others behind it up to the limit. */
+  /** Returns the current lock and the blocking locks after it, up to the limit. */
   private List<LockedKey> blockingLocks() {
     List<LockedKey> blocking = new ArrayList<>();
     blocking.add(locks.locked());

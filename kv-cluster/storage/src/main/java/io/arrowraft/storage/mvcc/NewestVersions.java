@@ -10,10 +10,10 @@ import io.arrowraft.storage.engine.IterateOptions;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** A cursor over the newest committed PUT or DELETE of each key of a range. It looks at no lock. */
+/** A cursor over the newest committed PUT or DELETE of each key in a range. Ignores locks. */
 public final class NewestVersions implements AutoCloseable {
   /**
-   * What all reads of a user key see from a timestamp on.
+   * The value that all reads of a user key see at or after {@code sinceTs}.
    *
    * @param value empty if the key is deleted
    */
@@ -23,12 +23,10 @@ public final class NewestVersions implements AutoCloseable {
   private final MvccReader values;
   private boolean begun;
 
-  /** The stored key at which the iterator stands; null at the end. */
+  /** The storage key at the iterator's position; null at the end. */
   private byte[] standing;
 
-  /**
-   * @param range encoded, as keys are stored
-   */
+  /** Opens a cursor over a range of encoded keys. */
   public NewestVersions(EngineReader engine, KeyRange range) {
     this.values = new MvccReader(engine, range);
     this.records =
@@ -38,7 +36,7 @@ public final class NewestVersions implements AutoCloseable {
                 .withoutFillingCache());
   }
 
-  /** That of the next key; empty at the end. */
+  /** Returns the newest version of the next key, or empty at the end. */
   public Optional<Version> next() {
     if (!begun) {
       begun = true;
@@ -56,7 +54,10 @@ public final class NewestVersions implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** A newest record with a fence was followed by a version that has been collected. */
+  /**
+   * Converts a key's newest record. A GC fence on it means that a later version has been collected,
+   * so the key is reported as deleted.
+   */
   private Version versionOf(Bytes key, long commitTs, Write write) {
     long fence = write.gcFence().orElse(0);
     return write.type() == WriteType.PUT && fence == 0

@@ -1,6 +1,8 @@
 package io.arrowraft.storage.mvcc;
 
-/** The running totals behind {@link ScanStatistics}; plain fields, as one thread owns a read. */
+/**
+ * Mutable counters for {@link ScanStatistics}. Not synchronized, because one thread owns a read.
+ */
 final class ReadCounters {
   long processedKeys;
   long scannedVersions;

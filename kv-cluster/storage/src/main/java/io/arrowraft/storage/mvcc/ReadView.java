@@ -8,33 +8,35 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * View of a read: what it may see.
+ * Determines which versions a read sees and how it treats locks.
  *
- * @param readTs reads the state as of this timestamp; {@link Timestamps#MAX} for the latest
+ * @param readTs the read timestamp; {@link Timestamps#MAX} for the latest data
  * @param isolation whether locks are honoured
- * @param bypassLocks start timestamps of transactions whose locks the reader may ignore: they are
- *     rolled back, or can only commit after readTs ("resolved locks")
- * @param accessLocks start timestamps of transactions known to have committed at or below readTs:
- *     their locks are read as if committed ("committed locks")
+ * @param bypassLocks start timestamps of transactions whose locks can be ignored because they were
+ *     rolled back or can only commit after readTs ("resolved locks")
+ * @param accessLocks start timestamps of transactions known to have committed at or below readTs,
+ *     whose locks are read as committed values ("committed locks")
  */
 public record ReadView(
     long readTs, Isolation isolation, Set<Long> bypassLocks, Set<Long> accessLocks) {
 
-  /** How much a read respects transactions that are still under way. */
+  /** The isolation level of a read. */
   public enum Isolation {
-    /** Locks block the read: the answer is exactly the state as of the timestamp. */
+    /** Locks block the read, so the result is exactly the state as of the timestamp. */
     SNAPSHOT,
-    /** Locks are ignored: committed data only, but not of one moment. */
+    /**
+     * Locks are ignored. The result contains only committed data but is not a consistent snapshot.
+     */
     READ_COMMITTED
   }
 
-  /** What a lock means for a read of its key. */
+  /** The effect of a lock on a read of its key. */
   public enum Verdict {
-    /** The lock cannot affect the answer. */
+    /** The lock cannot affect the result. */
     IGNORE,
-    /** The lock's value is the answer. */
+    /** The read returns the lock's value. */
     READ_THROUGH,
-    /** The fate of the lock must be known first. */
+    /** The lock must be resolved first. */
     BLOCKED
   }
 
@@ -44,20 +46,20 @@ public record ReadView(
     accessLocks = copyOf(accessLocks);
   }
 
-  /** A snapshot read without knowledge of any lock. */
+  /** Returns a snapshot-isolation view with no resolved or committed locks. */
   public static ReadView at(long readTs) {
     return new ReadView(readTs, Isolation.SNAPSHOT, Set.of(), Set.of());
   }
 
   /**
-   * The same view of committed versions alone, for who asks when they were committed: a lock that
-   * is read through does not say.
+   * Returns a copy that reads only committed versions. For callers that need commit timestamps,
+   * which a value read from a lock does not have.
    */
   public ReadView withoutAccessLocks() {
     return new ReadView(readTs, isolation, bypassLocks, Set.of());
   }
 
-  /** Judges a lock on the user key. */
+  /** Returns the effect of a lock on a read of the user key. */
   public Verdict judge(Bytes key, Lock lock) {
     if (isolation == Isolation.READ_COMMITTED
         || Timestamps.isAfter(lock.startTs(), readTs)
@@ -78,7 +80,10 @@ public record ReadView(
     return Verdict.BLOCKED;
   }
 
-  /** {@link Set#copyOf} probes linearly: timestamps chosen to collide would take quadratic time. */
+  /**
+   * Avoids {@link Set#copyOf}, whose linear probing takes quadratic time on timestamps crafted to
+   * collide.
+   */
   private static Set<Long> copyOf(Set<Long> timestamps) {
     return timestamps.isEmpty() ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(timestamps));
   }

@@ -60,7 +60,7 @@ final class RecordCursor implements AutoCloseable {
     return valid;
   }
 
-  /** The array that holds the current key in its first {@link #keyLength()} bytes. */
+  /** Returns the array that holds the current key in its first {@link #keyLength()} bytes. */
   byte[] key() {
     return key.array();
   }
@@ -69,7 +69,7 @@ final class RecordCursor implements AutoCloseable {
     return keyLength;
   }
 
-  /** The length of the current key without its version suffix. */
+  /** Returns the length of the current key without its timestamp suffix. */
   int userLength() {
     return keyLength - MvccKeys.TIMESTAMP_BYTES;
   }
@@ -78,12 +78,12 @@ final class RecordCursor implements AutoCloseable {
     return MvccKeys.timestamp(key.array(), keyLength);
   }
 
-  /** Whether the current key is a version of the encoded key given. */
+  /** Returns whether the current key is a version of the given encoded key. */
   boolean isVersionOf(byte[] encoded, int length) {
     if (!valid || userLength() != length) {
       return false;
     }
-    // From the end, where neighbours differ.
+    // Compare from the end, where adjacent keys usually differ.
     byte[] current = key.array();
     int end = length;
     for (; end >= Long.BYTES; end -= Long.BYTES) {
@@ -94,7 +94,7 @@ final class RecordCursor implements AutoCloseable {
     return Arrays.equals(current, 0, end, encoded, 0, end);
   }
 
-  /** Reads the current record in place. */
+  /** Parses the current record in place. */
   WriteView parse(WriteView view) {
     counters.scannedVersions++;
     value.clear();
@@ -106,7 +106,9 @@ final class RecordCursor implements AutoCloseable {
     return view.parse(value.array(), size);
   }
 
-  /** Gives away the array of the record parsed last and goes on with another one. */
+  /**
+   * Replaces the value buffer, so that the caller can keep the one holding the last parsed record.
+   */
   void exchangeValue(ByteBuffer spare) {
     value = spare;
   }

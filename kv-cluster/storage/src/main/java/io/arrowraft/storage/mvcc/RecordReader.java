@@ -5,9 +5,7 @@ import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.EngineException;
 import java.util.Arrays;
 
-/**
- * Reads the primitive encodings that TiKV's records are made of; reusable, one record at a time.
- */
+/** Decodes the primitive types of TiKV's record formats. Reusable, one record at a time. */
 final class RecordReader {
   private final String record;
   private byte[] bytes;
@@ -16,7 +14,9 @@ final class RecordReader {
   private int end;
 
   /**
-   * @param record what is being read, for error messages
+   * Creates a reader.
+   *
+   * @param record the record type, for error messages
    */
   RecordReader(String record) {
     this.record = record;
@@ -73,7 +73,10 @@ final class RecordReader {
     return take((int) (zigzag >>> 1));
   }
 
-  /** A count of items, each of at least {@code itemBytes} bytes, that must still fit. */
+  /**
+   * Reads an item count and checks that so many items of at least {@code itemBytes} bytes fit in
+   * the remaining input.
+   */
   int count(int itemBytes) {
     long count = varint();
     if (count < 0 || count > (end - at) / itemBytes) {
@@ -94,7 +97,7 @@ final class RecordReader {
     return taken;
   }
 
-  /** What is left, the byte read last included: an unknown tag and all that follows it. */
+  /** Consumes and returns the unknown tag that was just read and all bytes after it. */
   Bytes unknownTail() {
     Bytes tail = Bytes.wrap(Arrays.copyOfRange(bytes, at - 1, end));
     at = end;

@@ -3,7 +3,7 @@ package io.arrowraft.storage.mvcc;
 import io.arrowraft.keys.Bytes;
 import java.util.Arrays;
 
-/** Appends the primitive encodings that TiKV's records are made of. */
+/** Encodes the primitive types of TiKV's record formats. */
 final class RecordWriter {
   private byte[] bytes = new byte[64];
   private int length;
@@ -22,7 +22,7 @@ final class RecordWriter {
     return this;
   }
 
-  /** Little-endian groups of seven bits. */
+  /** Writes an unsigned varint: little-endian groups of seven bits. */
   RecordWriter varint(long value) {
     room(10);
     long rest = value;
@@ -34,7 +34,7 @@ final class RecordWriter {
     return this;
   }
 
-  /** Big-endian, eight bytes. */
+  /** Writes eight bytes, big-endian. */
   RecordWriter fixed(long value) {
     room(8);
     for (int shift = 56; shift >= 0; shift -= 8) {
@@ -43,7 +43,7 @@ final class RecordWriter {
     return this;
   }
 
-  /** The length as a signed (zigzag) varint, then the content. */
+  /** Writes the length as a signed (zigzag) varint, then the content. */
   RecordWriter compactBytes(Bytes value) {
     return varint((long) value.length() << 1).raw(value);
   }

@@ -2,14 +2,14 @@ package io.arrowraft.storage.mvcc;
 
 import java.util.Arrays;
 
-/** Walks the user keys of a range and finds the version of each that a view sees. */
+/** Iterates over the user keys of a range and finds the visible version of each. */
 abstract sealed class RowCursor implements AutoCloseable permits ForwardRows, BackwardRows {
   final RecordCursor cursor;
   final long readTs;
   private byte[] row = new byte[256];
   private int rowLength;
 
-  /** Of the version that {@link #takeRow} found last. */
+  /** Commit timestamp of the version last found by {@link #takeRow}. */
   long commitTs;
 
   RowCursor(RecordCursor cursor, long readTs) {
@@ -17,13 +17,13 @@ abstract sealed class RowCursor implements AutoCloseable permits ForwardRows, Ba
     this.readTs = readTs;
   }
 
-  /** Whether the cursor stands on the first version, in its direction, of a user key. */
+  /** Returns whether the cursor is on a user key's first version in scan direction. */
   final boolean valid() {
     return cursor.valid();
   }
 
   /**
-   * The array with the current version's key; its first {@link #keyLength()} are the encoded key.
+   * Returns the array that holds the current encoded key in its first {@link #keyLength()} bytes.
    */
   final byte[] key() {
     return cursor.key();
@@ -33,15 +33,15 @@ abstract sealed class RowCursor implements AutoCloseable permits ForwardRows, Ba
     return cursor.userLength();
   }
 
-  /** A place to {@link #returnTo}; null past the end of the range. */
+  /** Returns the current position for {@link #returnTo}, or null past the end of the range. */
   final byte[] standing() {
     return cursor.valid() ? Arrays.copyOf(cursor.key(), cursor.keyLength()) : null;
   }
 
-  /** Goes back to where the cursor stood before. */
+  /** Moves back to a saved position. */
   abstract void returnTo(byte[] standing);
 
-  /** The encoded key that {@link #takeRow} dealt with last. */
+  /** Returns the encoded key last processed by {@link #takeRow}. */
   final byte[] row() {
     return row;
   }
@@ -51,13 +51,13 @@ abstract sealed class RowCursor implements AutoCloseable permits ForwardRows, Ba
   }
 
   /**
-   * Finds the visible version of the current user key and moves on to the next user key.
+   * Finds the visible version of the current user key and advances to the next user key.
    *
-   * @return the visible PUT, valid until the next call, or null if the view sees no value
+   * @return the visible PUT, valid until the next call, or null if no value is visible
    */
   abstract WriteView takeRow();
 
-  /** Moves on to the next user key without looking at the current one. */
+  /** Advances to the next user key without reading the current one. */
   abstract void skipRow();
 
   final void markRow() {

@@ -2,13 +2,13 @@ package io.arrowraft.storage.mvcc;
 
 import io.arrowraft.keys.Bytes;
 
-/** One element of a scan that goes on past locks. */
+/** One result of a scan that reports locked keys instead of stopping at them. */
 public sealed interface ScanEntry {
   /**
-   * A row that the view sees.
+   * A visible row.
    *
    * @param value empty in a key-only scan
-   * @param commitTs when it was committed; 0 where nobody looked, as in scans
+   * @param commitTs the commit timestamp; 0 if it was not looked up, as in scans
    */
   record Row(Bytes key, Bytes value, long commitTs) implements ScanEntry {
     public Row(Bytes key, Bytes value) {

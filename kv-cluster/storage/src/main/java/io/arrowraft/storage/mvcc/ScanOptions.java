@@ -5,17 +5,17 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /**
- * Settings of a scan.
+ * Options for a scan.
  *
- * @param view what may be seen
- * @param reverse from the end of the range to its start
- * @param keyOnly leave the values empty and save reading them
- * @param valueOnly leave the keys empty and save decoding them
- * @param fillCache whether the scan may displace blocks in the cache
- * @param locksMax how many blocking locks to report at once, so that a client resolves them
- *     together
- * @param sampleStep take the first of every so many visible rows; 1 for all of them
- * @param cancelled asked every so often; a scan that is no longer wanted stops with a result
+ * @param view determines which versions are visible
+ * @param reverse whether to scan from the end of the range to its start
+ * @param keyOnly whether to skip reading values and return them empty
+ * @param valueOnly whether to skip decoding keys and return them empty
+ * @param fillCache whether the scan fills the block cache
+ * @param locksMax maximum number of blocking locks per result, so that a client can resolve them in
+ *     one batch
+ * @param sampleStep returns only the first of every {@code sampleStep} visible rows; 1 for all rows
+ * @param cancelled polled periodically; if true, the scan stops with {@link ScanResult.Cancelled}
  */
 @RecordBuilder
 public record ScanOptions(
@@ -41,12 +41,12 @@ public record ScanOptions(
     }
   }
 
-  /** A forward scan with values that nothing cancels. */
+  /** Returns options for a non-cancellable forward scan of keys and values. */
   public static ScanOptions forward(ReadView view) {
     return new ScanOptions(view, false, false, false, true, LOCKS_MAX_DEFAULT, 1, () -> false);
   }
 
-  /** A reverse scan with values that nothing cancels. */
+  /** Returns options for a non-cancellable reverse scan of keys and values. */
   public static ScanOptions backward(ReadView view) {
     return new ScanOptions(view, true, false, false, true, LOCKS_MAX_DEFAULT, 1, () -> false);
   }

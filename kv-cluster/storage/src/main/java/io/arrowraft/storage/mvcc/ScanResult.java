@@ -4,19 +4,19 @@ import io.arrowraft.keys.Bytes;
 import java.util.List;
 
 /**
- * Result of a scan: why it stopped. The rows it appended before are valid in every case. A resume
- * key is a user key: the inclusive start of what is left, or for a reverse scan its exclusive end.
+ * The reason a scan stopped. Rows already appended are valid in every case. A resume key is a user
+ * key: the inclusive start of the remaining range, or its exclusive end for a reverse scan.
  */
 public sealed interface ScanResult {
-  /** The batch took all it may, and there is more. */
+  /** The batch reached its limit before the end of the range. */
   record Full(Bytes resumeKey) implements ScanResult {}
 
-  /** Nothing is left in the range. */
+  /** The scan reached the end of the range. */
   record Exhausted() implements ScanResult {}
 
   /**
-   * The next key is locked. The first lock is on it; others further on are reported with it, so
-   * that they can be resolved together.
+   * The next key is locked. Its lock comes first in the list, followed by later blocking locks so
+   * that all can be resolved together.
    */
   record Locked(List<LockedKey> locks, Bytes resumeKey) implements ScanResult {
     public Locked {
@@ -24,6 +24,6 @@ public sealed interface ScanResult {
     }
   }
 
-  /** The caller lost interest. */
+  /** The caller cancelled the scan. */
   record Cancelled(Bytes resumeKey) implements ScanResult {}
 }

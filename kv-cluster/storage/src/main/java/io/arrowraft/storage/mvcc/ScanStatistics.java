@@ -1,13 +1,13 @@
 package io.arrowraft.storage.mvcc;
 
 /**
- * Statistics of what reading cost.
+ * Statistics on the work done by a read.
  *
- * @param processedKeys keys that were returned
- * @param scannedVersions write records that were looked at
- * @param seeks times an iterator had to search instead of step
- * @param valueBytes bytes of returned values
- * @param locksSeen locks that were looked at
+ * @param processedKeys number of keys returned
+ * @param scannedVersions number of write records examined
+ * @param seeks number of iterator seeks
+ * @param valueBytes total size of the returned values
+ * @param locksSeen number of locks examined
  */
 public record ScanStatistics(
     long processedKeys, long scannedVersions, long seeks, long valueBytes, long locksSeen) {

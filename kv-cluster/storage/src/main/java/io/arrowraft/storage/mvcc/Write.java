@@ -5,17 +5,19 @@ import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * A commit or rollback record, in the format of TiKV's {@code txn_types::Write}.
+ * A commit or rollback record in the format of TiKV's {@code txn_types::Write}.
  *
- * @param startTs start timestamp of the transaction that wrote it
- * @param shortValue the value, when it is short; null when it is in family DEFAULT or there is none
- * @param overlappedRollback whether a transaction whose start timestamp equals this record's commit
- *     timestamp was rolled back, protected: the two records would have the same key
- * @param gcFence present when the record was rewritten to mark such an overlap: the commit
- *     timestamp of the next PUT or DELETE then, 0 if there was none. If that version is gone, so is
- *     this one (the garbage collector had removed both before the rewrite arrived)
+ * @param startTs start timestamp of the transaction that wrote the record
+ * @param shortValue the inline value; null if there is no value or it is in column family DEFAULT
+ * @param overlappedRollback whether this record also serves as the protected rollback of the
+ *     transaction whose start timestamp equals its commit timestamp; the two records would have the
+ *     same key
+ * @param gcFence present if the record was rewritten to mark an overlapped rollback: the commit
+ *     timestamp of the next PUT or DELETE at that time, or 0 if there was none. If that version no
+ *     longer exists, this record is invalid too, because garbage collection removed both before the
+ *     rewrite was applied
  * @param txnSource origin of the write for change feeds; 0 for none
- * @param unknownTail fields that this version does not know, kept as they came
+ * @param unknownTail unrecognized trailing fields, preserved verbatim
  */
 public record Write(
     WriteType type,
@@ -39,7 +41,7 @@ public record Write(
     Objects.requireNonNull(unknownTail, "unknownTail");
   }
 
-  /** The record that commits a lock. */
+  /** Creates the record that commits a lock. */
   public static Write committing(Lock lock, boolean overlappedRollback) {
     return new Write(
         WriteType.committing(lock.type()),
@@ -51,7 +53,7 @@ public record Write(
         Bytes.EMPTY);
   }
 
-  /** A record that a transaction was rolled back. */
+  /** Creates a rollback record. */
   public static Write rollback(long startTs, boolean isProtected) {
     return new Write(
         WriteType.ROLLBACK,
@@ -63,18 +65,21 @@ public record Write(
         Bytes.EMPTY);
   }
 
-  /** This commit record, saying also that the transaction starting at its timestamp rolled back. */
+  /**
+   * Returns a copy of this commit record that also marks the transaction that started at its commit
+   * timestamp as rolled back.
+   */
   public Write withOverlappedRollback(long fence) {
     return new Write(
         type, startTs, shortValue, true, OptionalLong.of(fence), txnSource, unknownTail);
   }
 
-  /** Whether this is a rollback that must not be collapsed. */
+  /** Returns whether this is a protected rollback, which must not be collapsed. */
   public boolean isProtectedRollback() {
     return type == WriteType.ROLLBACK && PROTECTED.equals(shortValue);
   }
 
-  /** The stored form. */
+  /** Serializes the record to its storage format. */
   public byte[] encode() {
     RecordWriter out = new RecordWriter();
     out.raw(type.tag()).varint(startTs);
@@ -94,9 +99,10 @@ public record Write(
   }
 
   /**
-   * Reads the stored form.
+   * Parses a record from its storage format.
    *
-   * @throws io.arrowraft.storage.engine.EngineException of kind CORRUPTION when it is malformed
+   * @throws io.arrowraft.storage.engine.EngineException of kind CORRUPTION if the record is
+   *     malformed
    */
   public static Write decode(byte[] stored) {
     return new WriteView().parse(stored, stored.length).toWrite();

@@ -3,7 +3,7 @@ package io.arrowraft.storage.mvcc;
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.EngineException;
 
-/** Kind of write record, by what it says about its key. */
+/** The type of a write record. */
 public enum WriteType {
   PUT('P'),
   DELETE('D'),
@@ -22,12 +22,12 @@ public enum WriteType {
     return tag;
   }
 
-  /** Whether the record changes what readers see. */
+  /** Returns whether the record changes the value that readers see. */
   public boolean changesData() {
     return this == PUT || this == DELETE;
   }
 
-  /** The type with this tag, or null. */
+  /** Returns the type with this tag, or null. */
   static WriteType ofTag(int tag) {
     return switch (tag) {
       case 'P' -> PUT;
@@ -39,9 +39,9 @@ public enum WriteType {
   }
 
   /**
-   * The type of a stored write record.
+   * Returns the type of a serialized write record.
    *
-   * @throws EngineException of kind CORRUPTION when it is none
+   * @throws EngineException of kind CORRUPTION if the record has no valid type
    */
   public static WriteType ofRecord(byte[] stored) {
     WriteType type = stored.length == 0 ? null : ofTag(stored[0]);
@@ -52,7 +52,7 @@ public enum WriteType {
     return type;
   }
 
-  /** The type of the record that commits a lock. */
+  /** Returns the type of the record that commits a lock of the given type. */
   public static WriteType committing(LockType type) {
     return switch (type) {
       case PUT -> PUT;

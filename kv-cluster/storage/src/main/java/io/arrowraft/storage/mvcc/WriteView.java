@@ -5,7 +5,10 @@ import io.arrowraft.keys.Timestamps;
 import java.util.Arrays;
 import java.util.OptionalLong;
 
-/** A write record read in place: scans look at millions, so nothing is allocated per record. */
+/**
+ * A reusable view that parses a write record in place. Scans read millions of records, so it
+ * allocates nothing per record.
+ */
 final class WriteView {
   private final RecordReader in = new RecordReader("write");
   private byte[] source;
@@ -79,7 +82,7 @@ final class WriteView {
     return source;
   }
 
-  /** How many bytes of the source the record takes. */
+  /** Returns the length of the record within the source array. */
   int end() {
     return end;
   }
@@ -92,7 +95,7 @@ final class WriteView {
     return valueLength;
   }
 
-  /** A copy of the value that the record holds itself. */
+  /** Returns a copy of the inline value. */
   Bytes shortValue() {
     return slice(valueAt, valueAt + valueLength);
   }
@@ -102,9 +105,9 @@ final class WriteView {
   }
 
   /**
-   * Whether the record still counts, given that it is the newest PUT or DELETE at or below {@code
-   * readTs}: if it is fenced at or below that, the version of the fence was garbage-collected, and
-   * this record should have gone with it.
+   * Returns whether the record is valid, given that it is the newest PUT or DELETE at or below
+   * {@code readTs}. A GC fence at or below {@code readTs} means that the newer version it refers to
+   * was garbage-collected, so this record should have been removed too.
    */
   boolean countsAt(long readTs) {
     return gcFence == 0 || Timestamps.isAfter(gcFence, readTs);

@@ -31,30 +31,32 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The shared log on an engine. Does not own the engine: whoever opened it closes it, after {@link
- * #close}.
+ * Stores the Raft logs of all groups in one engine. Does not own the engine: the caller closes it
+ * after {@link #close}.
  */
 public final class RaftLogEngine implements LogStore {
   private static final ColumnFamily FAMILY = ColumnFamily.RAFT;
 
   /**
-   * Shorter ranges are deleted key by key: range deletions burden every later read of their
-   * neighbourhood.
+   * Ranges up to this many entries are deleted key by key, because range tombstones slow down later
+   * reads of nearby keys.
    */
   private static final long POINT_DELETES_MAX = 4_096;
 
-  /** Writes in one batch. */
+  /** Maximum number of writes in one batch. */
   private static final int BATCH_MAX = 4_096;
 
-  /** A batch of more bytes is written before more is added: it is held in memory several times. */
+  /**
+   * A batch is written once it reaches this size, because several copies of it are held in memory.
+   */
   private static final long BATCH_BYTES_MAX = 16L << 20;
 
-  /** Where the engine's own brakes begin. */
+  /** Thresholds at which the engine starts throttling writes itself. */
   private static final double LEVEL0_FILES_FULL = 40;
 
   private static final double BUFFERS_FULL = 5;
 
-  /** Recent entries of all groups in memory. */
+  /** Size limit of the cache of recent entries, shared by all groups. */
   private static final long CACHE_BYTES_MAX = 128L << 20;
 
   private final LogCache cache = new LogCache(CACHE_BYTES_MAX);
@@ -66,20 +68,22 @@ public final class RaftLogEngine implements LogStore {
   private final LongAdder groupWrites = new LongAdder();
   private volatile boolean stopped;
 
-  /** Null: who asks reads. */
+  /** Runs fetches; if null, they run on the calling thread. */
   private volatile WorkerPool readers;
 
   private volatile Runnable afterBatch = () -> {};
 
   /**
-   * @param engine the log instance
-   * @param writer a loop for this log alone; it waits for the disk
-   * @param faults told when a write fails
+   * Creates the log store.
+   *
+   * @param engine the engine that holds the logs
+   * @param writer a dedicated event loop, which blocks on disk I/O
+   * @param faults notified when a write fails
    */
   public RaftLogEngine(Engine engine, EventLoop writer, FaultHandler faults) {
     this.engine = engine;
     this.faults = faults;
-    // No bound of its own: each group bounds its writes in flight, and none of them may be lost.
+    // Unbounded: each group limits its own in-flight writes, and none may be dropped.
     mailbox =
         new Mailbox<>(
             new OwnedLoop(writer, this::stopNode), Integer.MAX_VALUE, BATCH_MAX, this::writeBatch);
@@ -96,12 +100,15 @@ public final class RaftLogEngine implements LogStore {
     return true;
   }
 
-  /** Drops what is not written yet; the groups are closed. */
+  /** Discards pending writes. The groups must already be closed. */
   public void close() {
     stopped = true;
   }
 
-  /** Shows batches and syncs, whose quotient tells how well groups share them. */
+  /**
+   * Registers metrics. The ratio of writes to batches and syncs shows how effective group commit
+   * is.
+   */
   public void measure(MeterRegistry meters) {
     FunctionCounter.builder("arrowraft_raft_log_batches_total", this, RaftLogEngine::batches)
         .description("Batches written to the Raft log")
@@ -117,17 +124,17 @@ public final class RaftLogEngine implements LogStore {
         .register(meters);
   }
 
-  /** Writes of groups, since the start. */
+  /** Returns the number of writes by all groups since startup. */
   public long writes() {
     return groupWrites.sum();
   }
 
-  /** Batches that were synced, since the start. */
+  /** Returns the number of synced batches since startup. */
   public long syncs() {
     return syncs.sum();
   }
 
-  /** Batches written, since the start. */
+  /** Returns the number of batches written since startup. */
   public long batches() {
     return batches.sum();
   }
@@ -167,7 +174,9 @@ public final class RaftLogEngine implements LogStore {
     afterBatch.run();
   }
 
-  /** The groups must not go on: what they wrote may or may not be there. */
+  /**
+   * Stops the node. The groups must not continue, because their writes may or may not be on disk.
+   */
   private void stopNode(RuntimeException failure) {
     stopped = true;
     faults.fatal("raft log", failure);
@@ -215,7 +224,9 @@ public final class RaftLogEngine implements LogStore {
     }
   }
 
-  /** What the engine cannot read of one group's records says nothing of the others'. */
+  /**
+   * Attributes corruption in a group's key range to that group, since other groups are unaffected.
+   */
   private static CorruptDataException ofGroup(long groupId, CorruptDataException unreadable) {
     return unreadable.group().isPresent() || unreadable.damage().isEmpty()
         ? unreadable
@@ -253,7 +264,9 @@ public final class RaftLogEngine implements LogStore {
     return result;
   }
 
-  /** Has long reads done on {@code pool}, and not by who asks; to be called before any. */
+  /**
+   * Runs long reads on {@code pool} instead of the calling thread. Must be called before any read.
+   */
   public RaftLogEngine readingOn(WorkerPool pool) {
     readers = pool;
     return this;

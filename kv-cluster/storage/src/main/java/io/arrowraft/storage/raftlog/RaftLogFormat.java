@@ -8,7 +8,7 @@ import io.arrowraft.storage.engine.CorruptDataException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Keys and values of the log's records. */
+/** Encodes and decodes the keys and values of Raft log records. */
 final class RaftLogFormat {
   private static final byte KEY_SPACE = 1;
   private static final byte STATE = 0;
@@ -20,12 +20,12 @@ final class RaftLogFormat {
 
   private RaftLogFormat() {}
 
-  /** Where the records of a group begin. */
+  /** Returns the inclusive start of a group's key range. */
   static byte[] groupStart(long groupId) {
     return ByteBuffer.allocate(GROUP_KEY_BYTES).put(KEY_SPACE).putLong(groupId).array();
   }
 
-  /** The first key after the records of a group. */
+  /** Returns the exclusive end of a group's key range. */
   static byte[] groupEnd(long groupId) {
     return groupId == -1L ? new byte[] {KEY_SPACE + 1} : groupStart(groupId + 1);
   }
@@ -111,7 +111,7 @@ final class RaftLogFormat {
     return bytes;
   }
 
-  /** The payload, once version and checksum are found right. */
+  /** Verifies the checksum and format version, and returns the payload. */
   private static ByteBuffer open(byte[] key, byte[] value, int payloadMin, String kind) {
     if (value.length < 1 + payloadMin + Integer.BYTES) {
       throw damaged(kind, key, "only " + value.length + " bytes");

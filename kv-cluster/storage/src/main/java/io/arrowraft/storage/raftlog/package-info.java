@@ -1,25 +1,25 @@
 /**
- * The Raft logs of a node in one engine instance: the implementation of {@link
- * io.arrowraft.raft.log.LogStore}.
+ * Implements {@link io.arrowraft.raft.log.LogStore} by storing all Raft logs of a node in one
+ * engine.
  *
  * <ol>
- *   <li>Writes of all groups that wait together become one atomic batch with one sync; batches are
- *       written in the order of their submission.
- *   <li>A write is reported durable only after the sync of its batch; a batch in which nobody asks
- *       for a sync is written without.
- *   <li>Each record carries a format version and a checksum that covers its key, so that a damaged
- *       or misplaced record is noticed and never read as a vote or an entry.
- *   <li>Only {@code lastIndex} of the state says where a log ends: entries stored above it are
- *       leftovers.
- *   <li>A record that cannot be read names its group, whose replica alone is in doubt; a write that
- *       fails stops the node, and nothing is written after it.
+ *   <li>Queued writes of all groups are combined into one atomic batch with one sync (group
+ *       commit). Batches are written in submission order.
+ *   <li>A write is reported durable only after its batch is synced. The sync is skipped if no write
+ *       in the batch requires it.
+ *   <li>Each record has a format version and a checksum that also covers its key, so a corrupt or
+ *       misplaced record is detected and never read as a vote or an entry.
+ *   <li>The {@code lastIndex} of a group's state alone defines the end of its log. Entries stored
+ *       above it are stale.
+ *   <li>An unreadable record identifies its group and affects only that replica. A failed write
+ *       stops the node, and nothing is written after it.
  * </ol>
  *
- * <p>Keys, in family {@code raft}: {@code 01 groupId 00} holds the state, {@code 01 groupId 01
- * index} an entry; numbers are big endian, so a group's records lie together and its entries in
- * order.
+ * <p>Keys are in column family {@code raft}: {@code 01 groupId 00} holds the state and {@code 01
+ * groupId 01 index} an entry. Numbers are big-endian, so a group's records are contiguous and its
+ * entries are in order.
  *
- * <p>Threading: submit and read from any thread; writing happens on an event loop of its own, the
- * one loop that waits for the disk.
+ * <p>Threading: any thread may submit and read. Writes run on a dedicated event loop, the only loop
+ * that blocks on disk I/O.
  */
 package io.arrowraft.storage.raftlog;

@@ -26,16 +26,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory of one node: locked against other processes while open, and marked with the format
- * version, before anything else is stored in it, and with the node it belongs to, so that no node
- * ever writes to another's data and no program to what it does not understand.
+ * The data directory of one node, locked against other processes while open. A marker file records
+ * the format version, before any data is stored, and the owning node. This prevents a node from
+ * writing to another node's data or to a format it does not support.
  *
- * <p>Not thread-safe; it is opened and claimed while a node starts.
+ * <p>Not thread-safe; it is opened and claimed during node startup.
  */
 public final class DataDirectory implements AutoCloseable {
   /**
-   * The version of everything stored below the directory. Whoever raises it keeps reading the
-   * version before, or says in {@link #requireReadable} how data gets from there to here.
+   * The format version of all data in the directory. When incrementing it, either keep the previous
+   * version readable or describe the migration in {@link #requireReadable}.
    */
   public static final int FORMAT_VERSION = 2;
 
@@ -54,11 +54,11 @@ public final class DataDirectory implements AutoCloseable {
   static final String LOCK_FILE = "ARROWRAFT.lock";
 
   /**
-   * Whom a directory belongs to.
+   * Identifies the node that owns a directory.
    *
    * @param role "store" or "pd"
-   * @param clusterId the cluster's id, as PD gave it
-   * @param nodeId the store's or PD member's id within the cluster
+   * @param clusterId the cluster id assigned by PD
+   * @param nodeId the id of the store or PD member within the cluster
    */
   public record Owner(String role, long clusterId, long nodeId) {
     public Owner {
@@ -88,7 +88,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * The same, with room reserved on its disk.
+   * Opens the directory like {@link #open(Path)} and reserves disk space as configured.
    *
    * @throws EngineException of kind IN_USE, FOREIGN_DIRECTORY (another format version) or IO
    */
@@ -125,8 +125,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Brings a new or older directory to the current format. The marker is written first, because an
-   * older program would start with an empty Raft log after the move. A crash repeats the rest.
+   * Upgrades a new or older directory to the current format. The marker is written first, because
+   * an older release would start with an empty Raft log after the move. After a crash, the
+   * remaining steps are repeated.
    */
   private void upgrade() {
     Path marker = root.resolve(MARKER_FILE);
@@ -203,12 +204,12 @@ public final class DataDirectory implements AutoCloseable {
             + Long.toUnsignedString(owner.nodeId());
   }
 
-  /** Whom a directory belongs to that may be in use; empty while it is new. */
+  /** Returns the owner of a directory without locking it, or empty if it is unclaimed. */
   public static Optional<Owner> ownerOf(Path root) {
     return Optional.ofNullable(readMarker(root));
   }
 
-  /** Whether a node has ever kept its data there. */
+  /** Returns whether a node has ever used the directory. */
   public static boolean isUsed(Path root) {
     return Files.exists(root.resolve(MARKER_FILE));
   }
@@ -228,7 +229,7 @@ public final class DataDirectory implements AutoCloseable {
         channel.close();
         throw inUse(root, holder);
       }
-      // For whoever is refused: the lock itself does not tell who holds it.
+      // Record the pid for the "in use" error, since the lock does not identify its holder.
       channel.truncate(0);
       write(channel, Long.toString(ProcessHandle.current().pid()));
       return new DataDirectory(root, channel, lock);
@@ -274,15 +275,15 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Whom the directory belongs to; empty while it is new. */
+  /** Returns the owner of the directory, or empty if it is unclaimed. */
   public Optional<Owner> owner() {
     return Optional.ofNullable(owner);
   }
 
   /**
-   * Marks a new directory as the claimant's, durably; checks one that is marked.
+   * Durably records the owner of an unclaimed directory, or verifies the recorded owner.
    *
-   * @throws EngineException of kind FOREIGN_DIRECTORY when it belongs to someone else
+   * @throws EngineException of kind FOREIGN_DIRECTORY if the directory belongs to another node
    */
   public void claim(Owner claimant) {
     if (owner == null) {
@@ -295,7 +296,7 @@ public final class DataDirectory implements AutoCloseable {
     mustAgree("node", owner.nodeId(), claimant.nodeId());
   }
 
-  /** The directory of an engine instance or of other files of this node. */
+  /** Returns the path of a subdirectory, such as that of an engine. */
   public Path resolve(String name) {
     return root.resolve(name);
   }
@@ -304,7 +305,7 @@ public final class DataDirectory implements AutoCloseable {
     return root;
   }
 
-  /** Unlocks the directory; the engines in it are closed before. Idempotent. */
+  /** Unlocks the directory. Its engines must be closed first. Idempotent. */
   @Override
   public void close() {
     try {
@@ -349,7 +350,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     requireReadable(root, text(properties, "format", marker), marker);
     if (!properties.containsKey("role")) {
-      return null; // made, and not claimed before whoever made it ended
+      return null; // created, but the process exited before claiming it
     }
     return new Owner(
         text(properties, "role", marker),

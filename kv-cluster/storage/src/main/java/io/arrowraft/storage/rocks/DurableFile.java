@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** Small files that a power cut leaves as they were or as they are to be, and never in between. */
+/**
+ * Writes small files atomically: after a power failure, a file has either its old or its new
+ * content.
+ */
 public final class DurableFile {
   private DurableFile() {}
 

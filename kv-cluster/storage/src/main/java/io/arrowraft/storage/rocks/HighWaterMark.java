@@ -43,15 +43,18 @@ final class HighWaterMark {
   private int manifestChecksum;
 
   /**
-   * The running checksum of the first {@link #manifestBytes} bytes of the manifest; null before the
-   * start.
+   * The running checksum of the first {@link #manifestBytes} bytes of the manifest; null until
+   * recording starts.
    */
   private CRC32C manifestDigest;
 
   /** Serializes reads of the manifest, which must not delay writers. Taken before this object. */
   private final Object manifestLock = new Object();
 
-  /** Null unless recording. Not a channel, which the interrupt of any writer would close. */
+  /**
+   * Null unless recording. Not a {@code FileChannel}, which would be closed if any writer thread
+   * were interrupted.
+   */
   private RandomAccessFile output;
 
   private HighWaterMark(Path file, Path directory) {

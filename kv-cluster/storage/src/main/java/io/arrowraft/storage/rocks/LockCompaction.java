@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the family of locks from time to time, if much was written to it. Locks are soon gone,
- * and every scan for locks passes what is left of them. Small buffers and the engine's own
- * compactions keep that little ({@link RocksConfiguration}); this is for what they overlook, such
- * as few deletions among many old records.
+ * Periodically compacts the lock column family if enough has been written to it. Locks are
+ * short-lived, and every lock scan has to skip their tombstones. Small memtables and automatic
+ * compactions remove most of them ({@link RocksConfiguration}). This class handles the cases they
+ * miss, such as a few tombstones among many old records.
  */
 public final class LockCompaction implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LockCompaction.class);
@@ -24,7 +24,7 @@ public final class LockCompaction implements AutoCloseable {
   private final DiskOptions.LockCompaction settings;
   private final EventLoop loop;
 
-  /** Belongs to the loop. */
+  /** Accessed only on the event loop. */
   private long compactedBytes;
 
   // Guarded by the monitor.
@@ -39,9 +39,9 @@ public final class LockCompaction implements AutoCloseable {
   }
 
   /**
-   * Begins to look after an engine; to be closed before it.
+   * Starts periodic compaction. The result must be closed before the engine.
    *
-   * @param loop for this alone: a compaction holds it up for as long as it takes
+   * @param loop a dedicated event loop, which each compaction blocks until it completes
    */
   public static LockCompaction start(
       RocksEngine engine, DiskOptions.LockCompaction settings, EventLoop loop) {
@@ -66,7 +66,7 @@ public final class LockCompaction implements AutoCloseable {
   }
 
   private void compact() {
-    // Other compactions go on beside it. Deletions end at the lowest level alone.
+    // Allow concurrent compactions. Tombstones are dropped only at the bottommost level.
     try (CompactRangeOptions options =
         new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
@@ -78,7 +78,7 @@ public final class LockCompaction implements AutoCloseable {
         engine.compact(ColumnFamily.LOCK, options);
         LOG.atInfo().addKeyValue("written", compactedBytes).log("locks are compacted");
       } catch (RocksDBException | EngineException failure) {
-        // Whoever writes next is told of damage; a compaction that was stopped is no failure.
+        // The next write reports any corruption, and a cancelled compaction is not an error.
         LOG.atWarn().setCause(failure).log("locks are not compacted");
       } finally {
         end();
@@ -95,7 +95,7 @@ public final class LockCompaction implements AutoCloseable {
     running = null;
   }
 
-  /** Also ends a compaction that is under way, soon. */
+  /** Stops the timer and requests cancellation of a running compaction. */
   @Override
   public synchronized void close() {
     closed = true;

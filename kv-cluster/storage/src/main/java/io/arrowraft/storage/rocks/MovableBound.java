@@ -7,16 +7,16 @@ import java.util.concurrent.BlockingQueue;
 import org.rocksdb.DirectSlice;
 
 /**
- * The upper bound of a native iterator in memory of our own, so that each search can have an end of
- * its own without another iterator, and without a call into native code unless the length changes.
- * RocksDB keeps a pointer to the bound, and allows for one that has changed when a search begins.
+ * A mutable upper bound for a native iterator, held in a direct buffer. Each seek can use a
+ * different bound without a new iterator, and without a native call unless the length changes.
+ * RocksDB keeps a pointer to the bound and supports changing it before a seek.
  */
 final class MovableBound {
   private final ByteBuffer bytes = ByteBuffer.allocateDirect(WriteBatch.KEY_BYTES_MAX + 1);
   private final DirectSlice slice = new DirectSlice(bytes, 0);
   private int length;
 
-  /** Only between two searches of the iterator that has the bound. */
+  /** Sets the bound. May be called only between seeks of the iterator that uses it. */
   void moveTo(byte[] end) {
     bytes.put(0, end);
     if (length != end.length) {
@@ -29,7 +29,7 @@ final class MovableBound {
     return slice;
   }
 
-  /** Bounds that no iterator uses now: memory outside of the heap is dear to get. */
+  /** A pool of unused bounds, because direct memory is expensive to allocate. */
   static final class Pool implements AutoCloseable {
     private static final int KEPT_MAX = 32;
 
@@ -46,7 +46,7 @@ final class MovableBound {
       }
     }
 
-    /** Once all have been given back. */
+    /** Releases the pooled bounds. All bounds must have been returned. */
     @Override
     public void close() {
       for (MovableBound bound = kept.poll(); bound != null; bound = kept.poll()) {

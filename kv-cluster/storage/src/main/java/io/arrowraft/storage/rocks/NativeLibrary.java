@@ -8,16 +8,16 @@ import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 
 /**
- * RocksDB's native part. Its own loader unpacks 15 MB into the temporary folder and leaves them
- * there if the process does not end in the ordinary way, as a killed store never does. Here the
- * file is gone as soon as it is loaded, which the mapping outlives.
+ * Loads RocksDB's native library. The default loader extracts 15 MB to the temporary directory and
+ * leaks the file if the process is killed. This class deletes the file right after loading it; the
+ * memory mapping stays valid.
  */
 final class NativeLibrary {
   private static boolean loaded;
 
   private NativeLibrary() {}
 
-  /** Loads it, once for the process. */
+  /** Loads the library once per process. */
   static synchronized void load() {
     if (loaded) {
       return;
@@ -29,7 +29,7 @@ final class NativeLibrary {
       } finally {
         empty(directory);
       }
-      RocksDB.loadLibrary(); // finds it there, and takes note
+      RocksDB.loadLibrary(); // marks it as loaded
       loaded = true;
     } catch (IOException failure) {
       throw new IllegalStateException(

@@ -12,12 +12,13 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Slice;
 
 /**
- * Keeps deleted ranges out of the way of searches. Where a newer buffer or table deletes a range,
- * RocksDB passes over all of it at once; keys in the same one it passes one by one. So a write
- * buffer with many keys of a range is put aside before that is deleted.
+ * Keeps range deletions from slowing down seeks. RocksDB skips a deleted range in one step if the
+ * range tombstone is in a newer memtable or SST file than the keys, but key by key if they are in
+ * the same one. This class therefore flushes a memtable that has many keys in a range before the
+ * range is deleted.
  */
 final class RangeDeletions implements AutoCloseable {
-  /** So many keys a search may pass one by one. */
+  /** Maximum number of deleted keys that a seek may have to skip one by one. */
   private static final long KEYS_PASSED_MAX = 1_000;
 
   private final RocksDB db;
@@ -28,11 +29,11 @@ final class RangeDeletions implements AutoCloseable {
     this.db = db;
   }
 
-  /** To be called before {@code range} is written. */
+  /** Flushes the memtable if necessary. Must be called before {@code range} is written. */
   void prepare(WriteBatch.DeleteRange range, ColumnFamilyHandle family) throws RocksDBException {
     byte[] last = range.end().length > 0 ? range.end() : RocksBatchEncoder.BEYOND_ALL_KEYS;
     if (range.family() == ColumnFamily.RAFT || Arrays.compareUnsigned(range.start(), last) >= 0) {
-      return; // logs are short-lived: a buffer of theirs had better never reach the disk
+      return; // Raft logs are short-lived; avoid flushing them
     }
     long passed;
     try (Slice start = new Slice(range.start());

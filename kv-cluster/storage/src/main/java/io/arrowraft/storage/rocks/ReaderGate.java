@@ -4,9 +4,8 @@ import io.arrowraft.storage.engine.EngineException;
 import java.time.Duration;
 
 /**
- * Counts the users of a native handle and releases it when the owner has closed the gate and the
- * last user has left. Entering a closed gate is refused, so a handle is never used after its
- * release.
+ * Counts the users of a native handle and releases the handle once the gate is closed and the last
+ * user has left. A closed gate rejects new users, so the handle is never used after release.
  */
 final class ReaderGate {
   private final String guarded;
@@ -42,7 +41,7 @@ final class ReaderGate {
     }
   }
 
-  /** Refuses new users; the handle is released now or when the last user leaves. Idempotent. */
+  /** Rejects new users and releases the handle now or when the last user leaves. Idempotent. */
   void close() {
     boolean last;
     synchronized (this) {
@@ -55,9 +54,9 @@ final class ReaderGate {
   }
 
   /**
-   * Waits until the handle is released.
+   * Waits until the handle is released or the timeout expires.
    *
-   * @return how many users are still inside when the wait ends; 0 when the handle is released
+   * @return the number of remaining users; 0 if the handle was released
    */
   synchronized long awaitReleased(Duration deadline) throws InterruptedException {
     long end = System.nanoTime() + deadline.toNanos();
@@ -76,7 +75,7 @@ final class ReaderGate {
       if (released) {
         return;
       }
-      // Also when it fails half-way: what it has released must not be released again.
+      // Set first, so that a release that fails halfway is not repeated.
       released = true;
       try {
         release.run();

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that does nothing but take up room. An engine cannot be opened on a full disk, since it
- * writes while it recovers; giving this room back lets it, so that data can be moved or deleted.
+ * A placeholder file that reserves disk space. An engine writes during recovery and so cannot open
+ * on a full disk. Deleting the file lets the node start, so that data can be moved or deleted.
  */
 final class ReservedSpace {
   private static final Logger LOG = LoggerFactory.getLogger(ReservedSpace.class);
@@ -27,10 +27,9 @@ final class ReservedSpace {
   }
 
   /**
-   * Gives the room back if the disk is nearly full, or takes it if there is plenty; nothing
-   * otherwise.
+   * Releases the reserved space if the disk is nearly full, or reserves it if ample space is free.
    *
-   * @param bytes how much to reserve; 0 gives back what is there
+   * @param bytes the size to reserve; 0 releases any existing reservation
    */
   void adjust(long bytes) {
     Path file = root.resolve(FILE);
@@ -53,7 +52,7 @@ final class ReservedSpace {
     }
   }
 
-  /** Not sparse: the file system must really set the blocks aside. */
+  /** Writes every byte, because a sparse file would not allocate the blocks. */
   private static void fill(Path file, long bytes) throws IOException {
     try (FileChannel channel =
         FileChannel.open(

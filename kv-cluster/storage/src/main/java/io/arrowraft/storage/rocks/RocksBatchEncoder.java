@@ -8,13 +8,13 @@ import java.util.Arrays;
 import java.util.function.ToIntFunction;
 
 /**
- * Serialises a batch in RocksDB's own representation (write_batch.cc: sequence, count, then tagged
- * records), so that a batch of any size crosses into native code in one call.
+ * Serialises a batch in RocksDB's native format (write_batch.cc: sequence, count, then tagged
+ * records), so that a batch of any size needs only one JNI call.
  */
 final class RocksBatchEncoder {
   static final int HEADER_BYTES = 12;
 
-  /** What {@link WalAudit} reads: a record that RocksDB keeps in its log and nowhere else. */
+  /** Size of the mark, a WAL-only record that {@link WalAudit} reads. */
   static final int MARK_BYTES = 3 + 2 * Long.BYTES;
 
   private static final byte LOG_DATA = 0x3;
@@ -25,7 +25,7 @@ final class RocksBatchEncoder {
   private static final byte FAMILY_RANGE_DELETION = 0xE;
   private static final int RECORD_OVERHEAD_BYTES = 1 + 3 * 5;
 
-  /** Where a range ends that has no end: RocksDB has no form for it. */
+  /** The end key for unbounded ranges, which RocksDB cannot represent. */
   static final byte[] BEYOND_ALL_KEYS = beyondAllKeys();
 
   private final ToIntFunction<ColumnFamily> familyId;
@@ -35,22 +35,23 @@ final class RocksBatchEncoder {
   private long lockBytes;
 
   /**
-   * @param familyId the number under which an instance knows a family
+   * Creates an encoder.
+   *
+   * @param familyId maps a column family to its RocksDB id
    */
   RocksBatchEncoder(ToIntFunction<ColumnFamily> familyId) {
     this.familyId = familyId;
   }
 
   /**
-   * What a batch says of those before it.
+   * A durability mark, which each batch carries to describe the batches before it.
    *
-   * @param durableSequence everything up to this sequence number is known to be durable
-   * @param incarnation tells what an engine has written from what it wrote before it was opened
-   *     last
+   * @param durableSequence all writes up to this sequence number are known to be durable
+   * @param incarnation distinguishes writes since the engine was last opened from earlier ones
    */
   record Mark(long durableSequence, long incarnation) {}
 
-  /** The batch of nothing but a mark. */
+  /** Returns an encoded batch that contains only a mark. */
   static byte[] markOnly(Mark mark) {
     byte[] bytes = new byte[HEADER_BYTES + MARK_BYTES];
     putMark(bytes, mark);
@@ -67,7 +68,7 @@ final class RocksBatchEncoder {
         .putLong(mark.incarnation());
   }
 
-  /** The mark of an encoded batch, which is positioned after its header; null if it has none. */
+  /** Reads the mark from a batch positioned after its header. Returns null if there is none. */
   static Mark mark(ByteBuffer batch) {
     return batch.remaining() >= MARK_BYTES
             && batch.get() == LOG_DATA
@@ -77,17 +78,17 @@ final class RocksBatchEncoder {
         : null;
   }
 
-  /** How many sequence numbers the batch encoded last takes. */
+  /** Returns how many sequence numbers the encoded batch consumes. */
   int count() {
     return count;
   }
 
-  /** Bytes that the batch encoded last writes to the family of locks. */
+  /** Returns how many bytes the encoded batch writes to the lock column family. */
   long lockBytes() {
     return lockBytes;
   }
 
-  /** Encodes a batch; once. */
+  /** Encodes a batch. May be called only once per encoder. */
   byte[] encode(WriteBatch batch, Mark mark) {
     long bound =
         HEADER_BYTES + MARK_BYTES + batch.byteSize() + (long) batch.count() * RECORD_OVERHEAD_BYTES;
@@ -143,7 +144,7 @@ final class RocksBatchEncoder {
     length += content.length;
   }
 
-  /** The bound holds but for the end key of a range that had none. */
+  /** Grows the buffer. The initial size suffices unless a range deletion is unbounded. */
   private void room(int needed) {
     if (bytes.length - length < needed) {
       bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + needed));

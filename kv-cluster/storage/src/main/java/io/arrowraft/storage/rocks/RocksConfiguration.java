@@ -21,33 +21,33 @@ import org.rocksdb.StatsLevel;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WALRecoveryMode;
 
-/** The native option objects of one instance, released together after it. */
+/** Owns the native option objects of one RocksDB instance. Closed after the instance. */
 final class RocksConfiguration implements AutoCloseable {
   private static final long INFO_LOG_BYTES = 8L * 1024 * 1024;
   private static final int INFO_LOG_FILES = 2;
 
-  // The engine's own brakes, which hold up whoever writes, Raft and apply included. The store
-  // refuses new writes well before (see FlowLimits of the server), so these are the last resort.
+  // RocksDB's write stall thresholds. Stalls block all writers, including Raft and apply, so they
+  // are a last resort: the store rejects new writes much earlier (see the server's FlowLimits).
   private static final int LEVEL0_SLOWDOWN = 40;
   private static final int LEVEL0_STOP = 64;
   private static final int WRITE_BUFFERS_MAX = 6;
 
   /**
-   * Locks are short-lived, and every scan passes the remains of those that are gone, until a buffer
-   * of them is written out. So their buffers are smaller by this, and there may be as many more.
+   * Lock memtables are smaller by this factor, and proportionally more of them are allowed. Locks
+   * are short-lived, and every scan skips their tombstones until the memtable is flushed.
    */
   static final int LOCK_BUFFER_DIVISOR = 32;
 
-  /** What is written out of them is sorted in at once, with which deletions end. */
+  /** Compacts flushed lock files immediately, which drops their tombstones. */
   private static final int LOCK_LEVEL0_TRIGGER = 1;
 
   /**
-   * The level that they are sorted into holds so many, in tables of one each. Otherwise each buffer
-   * would have all locks of a large transaction written again.
+   * Size of the lock column family's base level, in memtables; each SST file is the size of one
+   * memtable. Without this limit, each flush would rewrite all locks of a large transaction.
    */
   private static final int LOCK_BASE_LEVEL_BUFFERS = 2;
 
-  /** A table is compacted if half of so many neighbouring records are deletions. */
+  /** An SST file is compacted if half the records in a window of this size are tombstones. */
   private static final long LOCK_DELETIONS_WINDOW = 1_024;
 
   private final List<AbstractNativeReference> owned = new ArrayList<>();
@@ -70,8 +70,8 @@ final class RocksConfiguration implements AutoCloseable {
                 .setWriteBufferManager(memory.writeBuffers())
                 .setMaxBackgroundJobs(options.backgroundJobs())
                 .setManualWalFlush(options.manualWalFlush())
-                // A torn tail is what a crash leaves; what was synced before it has been looked
-                // for by WalAudit.
+                // A crash can leave a torn WAL tail. WalAudit has already checked for lost synced
+                // data.
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 .setBytesPerSync(1024 * 1024)
                 .setMaxTotalWalSize(4 * options.writeBufferBytes())
@@ -124,8 +124,8 @@ final class RocksConfiguration implements AutoCloseable {
         .setLevel0FileNumCompactionTrigger(LOCK_LEVEL0_TRIGGER)
         .setLevel0SlowdownWritesTrigger(LEVEL0_SLOWDOWN * LOCK_BUFFER_DIVISOR)
         .setLevel0StopWritesTrigger(LEVEL0_STOP * LOCK_BUFFER_DIVISOR);
-    // The collector finds what is moved down without being compacted. Java has no way to set it
-    // but by options of a whole instance.
+    // The collector catches files that move down a level without being compacted. RocksJava can set
+    // it only through a full Options object.
     try (DBOptions any = new DBOptions();
         Options whole = new Options(any, locks)) {
       whole.setTablePropertiesCollectorFactory(
@@ -152,7 +152,10 @@ final class RocksConfiguration implements AutoCloseable {
     return table;
   }
 
-  /** Has an instance report to {@code tables}, and begin without compactions if it must. */
+  /**
+   * Registers {@code tables} for compaction events, and disables automatic compactions if corrupt
+   * files are suspected.
+   */
   void watch(UnreadableTables tables) {
     listen(tables);
     boolean resting = tables.areSuspected();
@@ -165,7 +168,7 @@ final class RocksConfiguration implements AutoCloseable {
     database.setListeners(listeners);
   }
 
-  /** What the instance counts; released with it. */
+  /** Returns the instance's statistics, which are released with this configuration. */
   Statistics statistics() {
     return statistics;
   }

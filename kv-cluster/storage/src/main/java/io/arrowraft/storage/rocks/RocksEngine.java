@@ -30,9 +30,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 
-/** One RocksDB instance behind the engine port. */
+/** An {@link Engine} backed by one RocksDB instance. */
 public final class RocksEngine implements Engine {
-  /** Where sorted files wait, below the instance's directory. */
+  /** Subdirectory for sorted files awaiting ingestion. */
   private static final String STAGED = "staged";
 
   private final Path directory;
@@ -40,7 +40,7 @@ public final class RocksEngine implements Engine {
   private final Duration closeDeadline;
   private final RocksConfiguration configuration;
 
-  /** Null if nobody else has the data. */
+  /** Null if the data is not replicated. */
   private final UnreadableTables unreadable;
 
   /** Null for an instance outside a node's data directory. */
@@ -130,7 +130,10 @@ public final class RocksEngine implements Engine {
     }
   }
 
-  /** RocksDB has no status code for a held lock: the name of its lock file is all there is. */
+  /**
+   * Translates a failure to open. RocksDB has no status code for a held lock, so this looks for the
+   * lock file's path in the message.
+   */
   private static EngineException openFailure(Path directory, RocksDBException cause) {
     String message = String.valueOf(cause.getMessage());
     if (message.contains(directory.resolve("LOCK").toString())) {
@@ -313,16 +316,16 @@ public final class RocksEngine implements Engine {
   }
 
   /**
-   * Shows what the instance does.
+   * Registers the instance's metrics.
    *
-   * @param name tells the instances of a process apart
+   * @param name distinguishes the instances of a process
    */
   public void measure(String name, MeterRegistry meters) {
     writer.measure(name, meters);
     new RocksMeters(this, configuration.statistics(), families, name, meters).register();
   }
 
-  /** Takes a look at the native instance; not a number if that is closed or cannot tell. */
+  /** Reads a metric from the native instance. Returns NaN if it is closed or the read fails. */
   double observe(RocksMeters.Look look) {
     try {
       gate.enter();
@@ -342,12 +345,12 @@ public final class RocksEngine implements Engine {
     return memory.cacheUsage();
   }
 
-  /** Written to the family of locks since the instance was opened. */
+  /** Returns the bytes written to the lock column family since the instance was opened. */
   long lockBytesWritten() {
     return writer.lockBytesWritten();
   }
 
-  /** Sorts all tables of a family into one another, however long it takes. */
+  /** Runs a full compaction of a column family and blocks until it completes. */
   void compact(ColumnFamily family, CompactRangeOptions options) throws RocksDBException {
     gate.enter();
     try {
@@ -396,7 +399,7 @@ public final class RocksEngine implements Engine {
     return handle;
   }
 
-  /** Reads on behalf of a holder of the gate. */
+  /** Reads a value. The caller must have entered the gate. */
   byte[] read(ColumnFamily family, ReadOptions options, byte[] key) {
     try {
       return db.get(handle(family), options, key);
@@ -405,7 +408,7 @@ public final class RocksEngine implements Engine {
     }
   }
 
-  /** Reads on behalf of a holder of the gate. */
+  /** Reads a value into a buffer. The caller must have entered the gate. */
   int read(ColumnFamily family, ReadOptions options, ByteBuffer key, ByteBuffer value) {
     int keyPosition = key.position();
     int start = value.position();
@@ -444,7 +447,7 @@ public final class RocksEngine implements Engine {
     return new CorruptDataException.Damage(family, key, Arrays.copyOf(key, key.length + 1));
   }
 
-  /** Ends the stay of a snapshot. */
+  /** Leaves the gate on behalf of a released snapshot. */
   void leave() {
     gate.leave();
   }
@@ -465,7 +468,7 @@ public final class RocksEngine implements Engine {
       if (known == null) {
         throw RocksErrors.translate("closing the engine in " + directory, e);
       }
-      known.addSuppressed(e); // only the same again
+      known.addSuppressed(e); // repeats the known failure
     } finally {
       bounds.close();
       writer.close();

@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Turns RocksDB's status codes into the kinds of the engine port. */
+/** Translates RocksDB status codes to {@link EngineException}s. */
 final class RocksErrors {
   private RocksErrors() {}
 
@@ -18,7 +18,7 @@ final class RocksErrors {
         : new EngineException(kind, message, cause);
   }
 
-  /** The same for a read of which it is known what it was to read. */
+  /** Translates the failure of a read, attributing any corruption to the given key range. */
   static EngineException translate(
       String action, CorruptDataException.Damage read, RocksDBException cause) {
     EngineException.Kind kind = kind(cause.getStatus());

@@ -17,7 +17,7 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
-/** A native iterator with the native objects its bounds live in. */
+/** Wraps a native iterator and owns the native objects that hold its bounds. */
 final class RocksIteratorAdapter implements EngineIterator {
   private final ColumnFamily family;
   private final IterateOptions options;
@@ -26,16 +26,16 @@ final class RocksIteratorAdapter implements EngineIterator {
   private final List<AbstractNativeReference> owned = new ArrayList<>(3);
   private final MovableBound.Pool bounds;
 
-  /** Null if every search goes as far as the options allow. */
+  /** Null unless the iterator was opened with narrowing. */
   private final MovableBound bound;
 
-  /** Whether the bound is that of a search within less. */
+  /** Whether {@link #seekWithin} has narrowed the upper bound. */
   private boolean narrowed;
 
   private boolean valid;
   private boolean closed;
 
-  /** Opens an iterator; the gate has been entered for it and is left when it closes. */
+  /** Opens an iterator. The caller has entered the gate, and {@link #close} leaves it. */
   RocksIteratorAdapter(
       RocksEngine engine,
       ColumnFamily family,
@@ -175,7 +175,10 @@ final class RocksIteratorAdapter implements EngineIterator {
     gate.leave();
   }
 
-  /** RocksDB marks what it copied by the limit; the port moves the position instead. */
+  /**
+   * Adjusts a buffer after a copy: RocksDB sets the limit, but the engine interface advances the
+   * position instead.
+   */
   static int settle(ByteBuffer target, int start, int limit, int size) {
     target.limit(limit);
     target.position(size <= limit - start ? start + size : start);
@@ -197,7 +200,7 @@ final class RocksIteratorAdapter implements EngineIterator {
     return valid;
   }
 
-  /** For a search as far as the options allow. */
+  /** Returns the native iterator with its original upper bound restored. */
   private RocksIterator search() {
     RocksIterator iterator = open();
     if (narrowed) {

@@ -5,8 +5,8 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * The block cache and write-buffer budget that all instances of a process share; close it after the
- * last of them. The write buffers are charged to the cache, so its capacity bounds both.
+ * The block cache and write buffer budget shared by all RocksDB instances of a process. Close it
+ * after the last instance. Write buffers are charged to the cache, so its capacity limits both.
  */
 public final class RocksMemory implements AutoCloseable {
   private final Cache cache;
@@ -14,10 +14,11 @@ public final class RocksMemory implements AutoCloseable {
   private final ReaderGate gate;
 
   /**
-   * Reserves budgets.
+   * Creates the shared cache and write buffer manager.
    *
-   * @param cacheBytes blocks, indexes, filters and write buffers of all instances together
-   * @param writeBufferBytes the part of it that write buffers may take before they are flushed
+   * @param cacheBytes total for the blocks, indexes, filters and write buffers of all instances
+   * @param writeBufferBytes the part of that total that write buffers may use before they are
+   *     flushed
    */
   public RocksMemory(long cacheBytes, long writeBufferBytes) {
     if (cacheBytes <= 0 || writeBufferBytes <= 0 || writeBufferBytes > cacheBytes) {
@@ -57,12 +58,12 @@ public final class RocksMemory implements AutoCloseable {
     return writeBuffers;
   }
 
-  /** Bytes that blocks take now. */
+  /** Returns the current block cache usage in bytes. */
   long cacheUsage() {
     return cache.getUsage();
   }
 
-  /** Releases the budgets once the last instance has left; idempotent. */
+  /** Releases the native objects once the last instance has closed. Idempotent. */
   @Override
   public void close() {
     gate.close();

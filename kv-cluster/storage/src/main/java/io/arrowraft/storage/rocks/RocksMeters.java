@@ -12,9 +12,9 @@ import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 
 /**
- * Metrics of what RocksDB counts and knows of itself. They are read when somebody looks; of an
- * instance that is closed there is nothing to see. A registry keeps what it measures by a weak
- * reference, so that is the engine, which others hold.
+ * Exposes RocksDB statistics and properties as metrics. Values are read on demand and are NaN once
+ * the instance is closed. The registry references a measured object only weakly, so the meters are
+ * bound to the engine, which is strongly referenced elsewhere.
  */
 final class RocksMeters {
   private static final int LEVELS = 7;
@@ -27,7 +27,9 @@ final class RocksMeters {
   private final MeterRegistry meters;
 
   /**
-   * @param name tells the instances of a process apart
+   * Creates the metrics of one instance.
+   *
+   * @param name distinguishes the instances of a process
    */
   RocksMeters(
       RocksEngine engine,
@@ -137,7 +139,7 @@ final class RocksMeters {
     return engine.observe(() -> statistics.getTickerCount(type));
   }
 
-  /** A property of the whole instance. */
+  /** Reads an instance-wide property. */
   private double whole(String property) {
     return engine.observe(() -> engine.db().getLongProperty(property));
   }
@@ -153,7 +155,7 @@ final class RocksMeters {
         });
   }
 
-  /** The sum over the families of a property that is only to be had as text. */
+  /** Sums over all column families a property that is available only as a string. */
   private double text(String property) {
     return engine.observe(
         () -> {
@@ -165,7 +167,7 @@ final class RocksMeters {
         });
   }
 
-  /** What is read of a native instance. */
+  /** Reads one metric value from a native instance. */
   @FunctionalInterface
   interface Look {
     double take() throws RocksDBException, EngineException;

@@ -5,21 +5,21 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Settings of one RocksDB instance; memory budgets of the process are in {@link RocksMemory}.
+ * Settings of one RocksDB instance. Process-wide memory budgets are in {@link RocksMemory}.
  *
- * @param formatVersion version of the table format to write; 5 and 6 are readable by every RocksDB
- *     this product runs with
- * @param bloomBitsPerKey size of the Bloom filter of each table; 0 for none
- * @param compress whether tables are compressed with LZ4
+ * @param formatVersion SST format version to write; every RocksDB version that Arrowraft runs with
+ *     can read 5 and 6
+ * @param bloomBitsPerKey size of each SST file's Bloom filter; 0 for none
+ * @param compress whether SST files are compressed with LZ4
  * @param blockBytes target size of an uncompressed block
- * @param writeBufferBytes size at which the write buffer of one family is written out
- * @param tableBytes target size of a table file at the first level that is sorted as a whole
- * @param backgroundJobs flushes and compactions that run at once
- * @param manualWalFlush keep the log in user space until a sync, so that killing the process loses
- *     what was not synced; for crash tests
- * @param replicated whether others have the data too, so that the instance can do without a table
- *     that a compaction could not read, see {@link
- *     io.arrowraft.storage.engine.Engine#discardDamage}; else it meets that table again and again
+ * @param writeBufferBytes size at which a column family's memtable is flushed
+ * @param tableBytes target size of an SST file at the first level below level 0
+ * @param backgroundJobs maximum number of concurrent flushes and compactions
+ * @param manualWalFlush whether to buffer the WAL in user space until a sync, so that killing the
+ *     process loses unsynced writes; for crash tests
+ * @param replicated whether other nodes hold the data too, so that an SST file that compaction
+ *     cannot read may be dropped (see {@link io.arrowraft.storage.engine.Engine#discardDamage});
+ *     otherwise compaction fails on that file repeatedly
  * @param closeDeadline how long close() waits for open readers
  */
 @RecordBuilder
@@ -59,7 +59,7 @@ public record RocksOptions(
     Objects.requireNonNull(closeDeadline, "closeDeadline");
   }
 
-  /** For the data of a store. */
+  /** Returns the defaults for a store's data engine. */
   public static RocksOptions dataDefaults() {
     return new RocksOptions(
         6,
@@ -74,7 +74,10 @@ public record RocksOptions(
         Duration.ofSeconds(10));
   }
 
-  /** For Raft logs: short-lived entries read back in order, so neither filters nor compression. */
+  /**
+   * Returns the defaults for the Raft log engine. Entries are short-lived and read sequentially, so
+   * Bloom filters and compression are off.
+   */
   public static RocksOptions logDefaults() {
     return new RocksOptions(
         6,
@@ -89,7 +92,7 @@ public record RocksOptions(
         Duration.ofSeconds(10));
   }
 
-  /** The same settings for data that others have too. */
+  /** Returns a copy for replicated data. */
   public RocksOptions withReplicas() {
     return new RocksOptions(
         formatVersion,

@@ -20,9 +20,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 
 /**
- * Sorted files as tables of RocksDB, in a directory of their own below the instance's. An instance
- * takes a table in by a second link to the same file, which it never writes to, so that the first
- * link can be ingested again after a crash.
+ * Stages sorted files as SST files in a subdirectory of the instance. RocksDB ingests a second hard
+ * link to a file and never modifies it, so the original can be ingested again after a crash.
  */
 final class RocksSortedFiles implements SortedFiles {
   private static final String FINISHED = ".sst";
@@ -34,7 +33,9 @@ final class RocksSortedFiles implements SortedFiles {
   private final RocksConfiguration configuration;
 
   /**
-   * @param directory made when the first file is
+   * Creates the staging area.
+   *
+   * @param directory created together with the first file
    */
   RocksSortedFiles(Path directory, ReaderGate gate, RocksConfiguration configuration) {
     this.directory = directory;
@@ -42,7 +43,7 @@ final class RocksSortedFiles implements SortedFiles {
     this.configuration = configuration;
   }
 
-  /** Removes what an earlier run has left unfinished. */
+  /** Removes unfinished files left by an earlier run. */
   static void clean(Path directory) throws IOException {
     for (Path file : list(directory)) {
       if (!file.getFileName().toString().endsWith(FINISHED)) {
@@ -105,7 +106,7 @@ final class RocksSortedFiles implements SortedFiles {
     }
   }
 
-  /** Takes one table in; on behalf of a holder of the gate. */
+  /** Ingests one file. The caller must have entered the gate. */
   void ingest(RocksEngine engine, Name file) throws RocksDBException {
     Path link = path(file.name(), LINK);
     try (IngestExternalFileOptions options =
@@ -137,7 +138,7 @@ final class RocksSortedFiles implements SortedFiles {
     try {
       Files.deleteIfExists(file);
     } catch (IOException left) {
-      // It is removed when the engine is opened, and harmless until then.
+      // The file is harmless and is removed when the engine is next opened.
       return;
     }
   }

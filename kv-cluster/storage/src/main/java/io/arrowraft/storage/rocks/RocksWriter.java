@@ -17,8 +17,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
 /**
- * The write path of one instance: batches, syncs and ingested files, with the marks that tell
- * {@link WalAudit} what was durable. Safe for use by any thread.
+ * The write path of one RocksDB instance: batches, syncs and ingestion. Also writes the durability
+ * marks that {@link WalAudit} checks. Thread-safe.
  */
 final class RocksWriter {
   /** A key that is only ever deleted. Records of stores and PD members never start with 0xFF. */
@@ -39,25 +39,25 @@ final class RocksWriter {
   private final RangeDeletions rangeDeletions;
   private final LongAdder lockBytes = new LongAdder();
 
-  /** Null until somebody measures. */
+  /** Null until metrics are registered. */
   private volatile Timer syncs;
 
-  /** The first failure of a write or sync, which no later one may seem to have mended. */
+  /** The first write or sync failure. Once set, all later writes and syncs fail. */
   private volatile EngineException broken;
 
   /** Different each time an instance is opened. */
   private final long incarnation = System.currentTimeMillis() << 20 ^ System.nanoTime();
 
-  /** Up to here everything is known to be durable. */
+  /** All writes up to this sequence number are known to be durable. */
   private final AtomicLong durableSequence = new AtomicLong();
 
-  /** Held while files are ingested, one call at a time. */
+  /** Serializes calls to {@link #ingest}. */
   private final Object ingesting = new Object();
 
   /**
-   * While files are ingested, nothing past this sequence is called durable. Ingesting takes
-   * sequence numbers that are not in the log; {@link WalAudit} would miss them, until a mark stands
-   * behind them.
+   * Caps the sequence number reported as durable during ingestion. Ingestion consumes sequence
+   * numbers that are not in the WAL, and {@link WalAudit} would report them as lost until a mark
+   * follows them.
    */
   private volatile long durableBound = Long.MAX_VALUE;
 
@@ -100,7 +100,7 @@ final class RocksWriter {
         db.flushWal(true);
       }
       if (sync) {
-        // Its own numbers follow those of what was written before, if not at once.
+        // The batch's sequence numbers follow `before`, possibly after concurrent writes.
         recordSynced(durableSequence.accumulateAndGet(before + encoder.count(), Math::max));
       }
       if (timer != null) {
@@ -130,9 +130,10 @@ final class RocksWriter {
     }
   }
 
-  /** The newest sequence number of which everything up to it is in the log, or ingested. */
+  /** Returns the highest sequence number up to which all writes are in the WAL or ingested. */
   private long knownSequence() {
-    // In this order: who sees a number that ingesting took sees the bound, or the mark is written.
+    // Read in this order: a thread that sees a sequence number consumed by ingestion then either
+    // sees the cap, or the mark has already been written.
     long latest = db.getLatestSequenceNumber();
     return Math.min(latest, durableBound);
   }
@@ -191,7 +192,7 @@ final class RocksWriter {
     return new RocksBatchEncoder.Mark(durableSequence.get(), incarnation);
   }
 
-  /** Puts a mark behind what was synced; see {@link WalAudit}. */
+  /** Appends a durability mark after the synced data; see {@link WalAudit}. */
   private void vouch() throws RocksDBException {
     try (org.rocksdb.WriteBatch mark =
         new org.rocksdb.WriteBatch(RocksBatchEncoder.markOnly(mark()))) {
@@ -200,8 +201,8 @@ final class RocksWriter {
   }
 
   /**
-   * After a failed sync the system may have dropped what could not be written and call the next
-   * sync a success. So there is no next one.
+   * Throws if a write or sync has failed before. After a failed sync, the operating system may drop
+   * the unwritten pages and report the next sync as successful.
    */
   private void requireIntact() {
     EngineException failure = broken;
@@ -218,7 +219,7 @@ final class RocksWriter {
     return failure;
   }
 
-  /** The first failure of a write or sync; null if there was none. */
+  /** Returns the first write or sync failure, or null. */
   EngineException failure() {
     return broken;
   }
@@ -235,7 +236,7 @@ final class RocksWriter {
             .register(meters);
   }
 
-  /** After the instance has closed. */
+  /** Releases native objects. Called after the instance has closed. */
   void close() {
     rangeDeletions.close();
     buffered.close();

@@ -24,15 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The table files of one instance that a compaction could not read. RocksDB takes no write any more
- * after that, which ends the process, and the next one would meet the same file again. So the names
- * of what was compacted are kept beside the files: as long as they are there, an instance opens
- * without compactions, until the data of the unreadable ones has been given up.
+ * Tracks SST files that a compaction could not read. After such a failure RocksDB rejects all
+ * writes, which stops the process, and the next run would fail on the same file. The compaction's
+ * input files are therefore recorded in the instance's directory. While that record exists, the
+ * instance opens with compactions disabled, until the corrupt files have been discarded.
  */
 final class UnreadableTables extends AbstractEventListener {
   private static final Logger LOG = LoggerFactory.getLogger(UnreadableTables.class);
 
-  /** One path a line. RocksDB passes over names that it does not know. */
+  /** Name of the record file, which has one path per line. RocksDB ignores unknown file names. */
   private static final String RECORD = "unreadable-tables";
 
   private final Path directory;
@@ -42,7 +42,7 @@ final class UnreadableTables extends AbstractEventListener {
     this.directory = directory;
   }
 
-  /** On a thread of RocksDB's, before writes begin to fail. */
+  /** Called on a RocksDB background thread, before writes start failing. */
   @Override
   public void onCompactionCompleted(RocksDB db, CompactionJobInfo job) {
     if (job.status().getCode() != Status.Code.Corruption) {
@@ -64,17 +64,17 @@ final class UnreadableTables extends AbstractEventListener {
     }
   }
 
-  /** Whether there may be any, since the last compaction of an earlier run could not read one. */
+  /** Returns whether a compaction in an earlier run failed on a corrupt file. */
   boolean areSuspected() {
     return Files.exists(directory.resolve(RECORD));
   }
 
   /**
-   * Removes them, and lets compactions begin.
+   * Removes the corrupt files and enables compactions.
    *
-   * @param told of the keys of each, before any is removed
-   * @throws CorruptDataException if one is of the newest level, which is read and removed as a
-   *     whole or not at all
+   * @param told called with each file's key range before any file is removed
+   * @throws CorruptDataException if a corrupt file is in level 0, whose files cannot be removed
+   *     individually
    */
   void discard(
       RocksDB db, List<ColumnFamilyHandle> handles, Consumer<CorruptDataException.Damage> told) {
@@ -120,7 +120,7 @@ final class UnreadableTables extends AbstractEventListener {
     }
   }
 
-  /** Tables of level 0 lie over one another, and RocksDB removes none of them alone. */
+  /** Rejects level-0 files, which overlap and which RocksDB does not delete individually. */
   private static void requireRemovable(LiveFileMetaData file) {
     if (file.level() == 0) {
       throw CorruptDataException.unplaced(

@@ -16,16 +16,17 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * Tells a log that was torn by a crash from one that was damaged later. RocksDB cannot: it either
- * refuses both or drops in silence what follows the first unreadable record, synced or not.
+ * Distinguishes a write-ahead log (WAL) that was torn by a crash from one that was corrupted later.
+ * RocksDB cannot: it either rejects both, or silently drops everything after the first unreadable
+ * record, synced or not.
  *
- * <p>Each batch carries a mark: the last sequence number that was known to be durable when it was
- * written. After the first unreadable record there may still be readable ones, of blocks that
- * happened to reach the disk. If one of them vouches for what cannot be read, that was durable
- * once, and somebody may have been told so; if none does, it was the unsynced end.
+ * <p>Each batch carries a mark: the last sequence number known to be durable when the batch was
+ * written. Readable records may follow the first unreadable one, in blocks that happened to reach
+ * the disk. If any of their marks covers the unreadable data, that data was durable and may have
+ * been acknowledged. Otherwise it is the unsynced tail.
  *
- * <p>The format is that of RocksDB's log (log_format.h): blocks of 32 KiB, records of a masked
- * CRC-32C, a length, a type and a payload, batches longer than a block in fragments.
+ * <p>The format is defined by RocksDB's log_format.h: 32 KiB blocks of records, each with a masked
+ * CRC-32C, a length, a type and a payload. Batches larger than a block are split into fragments.
  */
 final class WalAudit {
   private static final int BLOCK_BYTES = 32 * 1024;
@@ -35,21 +36,21 @@ final class WalAudit {
   private static final int LAST = 4;
   private static final int MASK_DELTA = 0xa282ead8;
 
-  /** Of a batch, only its beginning is kept: sequence, count and mark. */
+  /** Length of the batch prefix that is retained: sequence, count and mark. */
   private static final int HEAD_BYTES =
       RocksBatchEncoder.HEADER_BYTES + RocksBatchEncoder.MARK_BYTES;
 
   private final Path directory;
 
-  /** The last sequence before the first damage; -1 until a record is seen. */
+  /** The last sequence number before the first corruption; -1 until a record is read. */
   private long last = -1;
 
   private boolean damaged;
 
-  /** Who wrote the last batch before the damage; null until one is seen. */
+  /** The incarnation that wrote the last batch before the corruption; null until one is read. */
   private Long incarnation;
 
-  /** The batch whose fragments are being read. */
+  /** The prefix of the batch whose fragments are being read. */
   private byte[] head;
 
   private WalAudit(Path directory) {
@@ -57,11 +58,11 @@ final class WalAudit {
   }
 
   /**
-   * Reads the logs of an instance that is not open.
+   * Checks the WAL files of an instance that is not open.
    *
-   * @return the last sequence number in the readable part of the logs, or -1 if they are empty
-   * @throws EngineException CORRUPTION if what was once durable cannot be read, IO if the disk
-   *     fails
+   * @return the last sequence number in the readable part of the WAL, or -1 if it is empty
+   * @throws EngineException of kind CORRUPTION if previously durable data is unreadable, or IO on a
+   *     disk error
    */
   static long check(Path directory) {
     WalAudit audit = new WalAudit(directory);
@@ -103,7 +104,7 @@ final class WalAudit {
       }
     }
     if (head != null) {
-      damaged = true; // the batch goes no further
+      damaged = true; // the last batch is incomplete
     }
   }
 
@@ -119,10 +120,10 @@ final class WalAudit {
         damaged = true;
         head = null;
         if (!plausible || guessing) {
-          // Where the next record begins is known again at the next block only.
+          // The next known record boundary is the start of the next block.
           return;
         }
-        // Perhaps only the payload is damaged: then its length leads to the next record.
+        // If only the payload is corrupt, the length still leads to the next record.
       } else {
         take(type, block, length, log);
       }
@@ -134,7 +135,10 @@ final class WalAudit {
     }
   }
 
-  /** Of the type and the payload, masked, since RocksDB checksums what contains checksums. */
+  /**
+   * Computes the checksum of a record's type and payload. It is masked as in RocksDB, which
+   * checksums data that contains checksums.
+   */
   private static int checksum(ByteBuffer block, int length) {
     CRC32C crc = new CRC32C();
     crc.update(block.array(), block.position() - 1, 1 + length);
@@ -145,13 +149,13 @@ final class WalAudit {
   private void take(int type, ByteBuffer block, int length, Path log) {
     boolean begins = type == FULL || type == FIRST;
     if (begins == (head != null)) {
-      damaged = true; // a batch that does not end, or an end without its batch
+      damaged = true; // a batch is missing its first or last fragment
     }
     if (begins) {
       head = new byte[0];
     }
     if (head != null && head.length < HEAD_BYTES) {
-      // A fragment at the end of a block may hold nothing, or less than the head of its batch.
+      // A fragment at the end of a block may be empty or shorter than the batch prefix.
       int from = block.arrayOffset() + block.position();
       int more = Math.min(length, HEAD_BYTES - head.length);
       int had = head.length;
@@ -174,14 +178,14 @@ final class WalAudit {
     RocksBatchEncoder.Mark mark = RocksBatchEncoder.mark(batch);
     boolean reopened = mark != null && incarnation != null && incarnation != mark.incarnation();
     if (!damaged || reopened) {
-      // An instance that was opened after the damage has gone on from what there was.
+      // An instance reopened after the corruption continued from the recovered state.
       damaged = false;
       last = first + count - 1;
       incarnation = mark == null ? incarnation : Long.valueOf(mark.incarnation());
       return;
     }
     long durable = mark == null ? 0 : mark.durableSequence();
-    // With no record before the damage, what is lost ends where this one begins.
+    // If no record precedes the corruption, the lost range ends just before this batch.
     long lost = last < 0 ? first - 1 : last + 1;
     if (durable >= lost && durable > 0) {
       throw CorruptDataException.unplaced(

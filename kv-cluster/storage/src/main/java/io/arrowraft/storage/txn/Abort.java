@@ -1,6 +1,6 @@
 package io.arrowraft.storage.txn;
 
-/** Carries the error that ends a command from the rule that found it to the command. */
+/** Propagates a {@link TxnError} from the check that detected it to the command that it fails. */
 final class Abort extends Exception {
   private static final long serialVersionUID = 1L;
 

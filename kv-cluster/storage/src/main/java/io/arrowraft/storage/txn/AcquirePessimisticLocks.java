@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Locks keys that a pessimistic transaction is about to read or change, or finds why that must not
- * be. All keys are locked, or none. After the algorithm of TiKV's {@code acquire_pessimistic_lock}.
+ * Acquires pessimistic locks on keys that a transaction is about to read or change. Locks either
+ * all keys or none. Follows TiKV's {@code acquire_pessimistic_lock}.
  *
- * @param primary the key whose commit decides the transaction
- * @param lockTtlMillis how long others wait before they take the transaction for abandoned
- * @param forUpdateTs the statement reads as of this timestamp: a newer version is a conflict
- * @param minCommitTs the least commit timestamp; 0 if readers may not push it
- * @param reading what the statement wants to know of the keys
- * @param onlyIfExists do not lock a key that has no value; needs the values
- * @param throughConflict lock in spite of a newer version, and tell of it
+ * @param primary the transaction's primary key
+ * @param lockTtlMillis time after which other transactions may treat the transaction as abandoned
+ * @param forUpdateTs the statement's read timestamp; a newer version is a conflict
+ * @param minCommitTs the minimum commit timestamp; 0 if readers may not push it
+ * @param reading what to return for each key
+ * @param onlyIfExists whether to skip keys that have no value; requires {@code Reading.VALUE}
+ * @param throughConflict whether to lock despite a newer version and report the conflict
  */
 public record AcquirePessimisticLocks(
     List<Key> keys,
@@ -33,7 +33,7 @@ public record AcquirePessimisticLocks(
   /**
    * A key to lock.
    *
-   * @param mustNotExist whether a value is an error
+   * @param mustNotExist whether an existing value is an error
    */
   public record Key(Bytes key, boolean mustNotExist) {
     public Key {
@@ -41,7 +41,7 @@ public record AcquirePessimisticLocks(
     }
   }
 
-  /** What is read while a key is locked. */
+  /** What to read from each key when locking it. */
   public enum Reading {
     NOTHING,
     EXISTENCE,
@@ -49,12 +49,12 @@ public record AcquirePessimisticLocks(
   }
 
   /**
-   * What was found under the lock of one key.
+   * The result for one locked key.
    *
-   * @param exists whether the key has a value; false if that was not asked for
-   * @param value if it was asked for and exists; null otherwise
-   * @param conflictTs commit timestamp of the newer version that was passed over; 0 if there is
-   *     none. The key is locked, and was read, as of that timestamp
+   * @param exists whether the key has a value; false if not requested
+   * @param value the value if it was requested and exists; null otherwise
+   * @param conflictTs commit timestamp of the conflicting newer version, or 0 if there is none. If
+   *     nonzero, the key was locked and read as of this timestamp
    */
   public record Acquired(boolean exists, Bytes value, long conflictTs) {}
 

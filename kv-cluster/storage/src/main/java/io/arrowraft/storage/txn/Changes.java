@@ -9,7 +9,7 @@ import io.arrowraft.storage.mvcc.Write;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects what a command changes, in terms of locks, write records and long values. */
+/** Collects a command's changes to locks, write records and long values. */
 final class Changes {
   private final List<Modification> modifications = new ArrayList<>();
   private long byteSize;
@@ -18,7 +18,7 @@ final class Changes {
     return modifications;
   }
 
-  /** Of all stored keys and values. */
+  /** Returns the total size of the stored keys and values in bytes. */
   long byteSize() {
     return byteSize;
   }

@@ -9,17 +9,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds out whether secondary keys of an asynchronous commit are locked. A key that is not makes
- * the transaction fail for good: a protected rollback keeps its lock from arriving later.
+ * Checks whether the secondary keys of an async-commit transaction are locked. A key that is
+ * neither locked nor committed aborts the transaction permanently: a protected rollback prevents a
+ * delayed prewrite from locking it.
  */
 public record CheckSecondaryLocks(List<Bytes> keys, long startTs)
     implements Command<CheckSecondaryLocks.Found> {
 
   /**
-   * What was found.
+   * The result of the check.
    *
-   * @param locks one for each key, or none if one of them is not locked
-   * @param commitTs if a key has been committed; 0 otherwise
+   * @param locks one lock per key, or empty if any key is not locked
+   * @param commitTs the commit timestamp if a key has been committed; 0 otherwise
    */
   public record Found(List<LockedKey> locks, long commitTs) {
     public Found {
@@ -56,7 +57,10 @@ public record CheckSecondaryLocks(List<Bytes> keys, long startTs)
     return CommandOutcome.success(new Found(locks, 0), changes, startTs);
   }
 
-  /** Settles a key without the transaction's lock; the commit timestamp, or 0. */
+  /**
+   * Resolves a key that has no prewrite lock of the transaction. Returns the commit timestamp, or 0
+   * if it is rolled back.
+   */
   private long missing(
       MvccReader reader, Changes changes, RollbackRules rollbacks, Bytes key, Lock lock) {
     Lock other = lock;

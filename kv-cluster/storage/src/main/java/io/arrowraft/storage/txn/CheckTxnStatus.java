@@ -10,18 +10,19 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Finds out what became of a transaction by its primary key, rolling it back if it is abandoned, or
- * pushing its commit past the caller's snapshot.
+ * Checks the status of a transaction on its primary key. Rolls the transaction back if it is
+ * abandoned, or pushes its minimum commit timestamp past the caller's snapshot.
  *
- * @param lockTs start timestamp of the transaction in question
- * @param callerStartTs start timestamp of the transaction that met its lock; 0 for none
- * @param currentTs the time by which expiry is judged
- * @param rollbackIfNotExist roll the transaction back if its primary has neither lock nor record
- * @param forceSyncCommit treat an asynchronous commit as an ordinary one: it is known to have
- *     fallen back
- * @param resolvingPessimisticLock the caller met a pessimistic lock, so the transaction may not
- *     have begun to commit and its primary may still change
- * @param verifyIsPrimary check that the lock names this key as its primary
+ * @param lockTs start timestamp of the transaction to check
+ * @param callerStartTs start timestamp of the transaction that encountered the lock; 0 for none
+ * @param currentTs the timestamp used to check lock expiry
+ * @param rollbackIfNotExist whether to roll the transaction back if its primary has neither a lock
+ *     nor a record
+ * @param forceSyncCommit whether to treat an async commit as a two-phase commit, because it is
+ *     known to have fallen back
+ * @param resolvingPessimisticLock whether the caller encountered a pessimistic lock, in which case
+ *     the transaction may not have started to commit and its primary may still change
+ * @param verifyIsPrimary whether to check that the lock names this key as its primary
  */
 public record CheckTxnStatus(
     Bytes primaryKey,
@@ -87,7 +88,7 @@ public record CheckTxnStatus(
     return push(changes, lock);
   }
 
-  /** Moves the least commit timestamp of a live transaction past the caller's snapshot. */
+  /** Pushes the minimum commit timestamp of a live transaction past the caller's snapshot. */
   private TxnStatus push(Changes changes, Lock lock) {
     boolean readsLatest = callerStartTs == Timestamps.MAX;
     Lock now = lock;
@@ -102,14 +103,17 @@ public record CheckTxnStatus(
     return new TxnStatus.Uncommitted(new LockedKey(primaryKey, now), pushed);
   }
 
-  /** Rule 46: a lock that names another primary must not decide the transaction. */
+  /**
+   * Handles a lock that names another primary and therefore must not determine the transaction's
+   * status (rule 46).
+   */
   private TxnStatus notPrimary(
       MvccReader reader, Changes changes, RollbackRules rollbacks, Lock lock) throws Abort {
     if (resolvingPessimisticLock || !lock.isPessimistic()) {
       throw new Abort(new TxnError.PrimaryMismatch(new LockedKey(primaryKey, lock)));
     }
-    // The caller met a prewritten lock, whose primary is certain to be this key: the pessimistic
-    // lock is a stale one from before the primary changed.
+    // The caller encountered a prewrite lock, so this key is certainly the primary. The pessimistic
+    // lock is stale and dates from before the primary changed.
     TxnStatus status = unlocked(reader, rollbacks, null);
     changes.unlock(primaryKey);
     return status;
@@ -141,7 +145,10 @@ public record CheckTxnStatus(
     return record instanceof CommitRecord.OverlappedRollback ? new TxnStatus.RolledBack() : null;
   }
 
-  /** The caller reads at its start; a transaction must not commit before that unnoticed. */
+  /**
+   * Returns the timestamp to record in {@code max_ts}, so that no transaction can commit unnoticed
+   * below the caller's snapshot.
+   */
   private long observedTs() {
     long observed = lockTs;
     if (currentTs != Timestamps.MAX) {

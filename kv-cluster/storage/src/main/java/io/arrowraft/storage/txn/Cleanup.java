@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Rolls back one key, its primary as a rule, of a transaction that has been abandoned. The record
- * is protected.
+ * Rolls back one key of an abandoned transaction, usually its primary, and writes a protected
+ * rollback record.
  *
- * @param currentTs the lock is left and reported if it has not expired by then; 0 not to wait for
- *     it
+ * @param currentTs a lock that has not expired at this timestamp is kept and reported; 0 to roll
+ *     back regardless of expiry
  */
 public record Cleanup(Bytes key, long startTs, long currentTs) implements Command<Done> {
   public Cleanup {

@@ -5,9 +5,9 @@ import io.arrowraft.storage.mvcc.MvccReader;
 import java.util.List;
 
 /**
- * A transactional write as a value.
+ * A transactional write command, represented as an immutable value.
  *
- * @param <V> what success says
+ * @param <V> the result type on success
  */
 public sealed interface Command<V>
     permits Prewrite,
@@ -24,15 +24,18 @@ public sealed interface Command<V>
         TxnHeartBeat {
 
   /**
-   * The user keys whose latches are held from before the snapshot is taken until the modifications
-   * are applied or known never to be (rule 51); sorted and distinct.
+   * Returns the sorted, distinct user keys to latch. The latches are held from before the snapshot
+   * is taken until the modifications are applied or have definitely failed (rule 51).
    */
   List<Bytes> latchKeys();
 
-  /** Decides, from a snapshot, what the command changes. */
+  /** Computes the command's result and modifications from a snapshot. */
   CommandOutcome<V> evaluate(MvccReader reader);
 
-  /** As {@link #evaluate(MvccReader)}; may lock keys for readers ahead of the changes. */
+  /**
+   * Like {@link #evaluate(MvccReader)}, but may take in-memory locks that readers see before the
+   * modifications are applied.
+   */
   default CommandOutcome<V> evaluate(MvccReader reader, EarlyLocks early) {
     return evaluate(reader);
   }

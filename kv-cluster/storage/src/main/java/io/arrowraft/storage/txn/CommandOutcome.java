@@ -6,10 +6,10 @@ import java.util.Objects;
 /**
  * The outcome of evaluating a command.
  *
- * @param result for the client, once the modifications are applied
- * @param modifications to apply atomically; empty when nothing changes
- * @param observedTs a timestamp the command has read at, 0 for none: later asynchronous commits
- *     must come after it, so it is recorded in {@code max_ts} before the client hears (rule 42)
+ * @param result returned to the client once the modifications are applied
+ * @param modifications changes to apply atomically; empty if nothing changes
+ * @param observedTs a timestamp at which the command read, or 0 for none. Later async commits must
+ *     commit after it, so it is recorded in {@code max_ts} before the response is sent (rule 42)
  */
 public record CommandOutcome<V>(
     TxnResult<V> result, List<Modification> modifications, long observedTs) {

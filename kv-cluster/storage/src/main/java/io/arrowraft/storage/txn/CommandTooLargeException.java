@@ -1,15 +1,15 @@
 package io.arrowraft.storage.txn;
 
 /**
- * A command was stopped because its changes or its result grew too large. Nothing was written.
+ * Thrown when a command's changes or result exceed the size limit. Nothing is written.
  *
- * <p>The size of the request does not limit either: every lock repeats the primary key, and a
- * request can name the same large value any number of times.
+ * <p>The request size limits neither: every lock repeats the primary key, and a request can refer
+ * to the same large value any number of times.
  */
 public final class CommandTooLargeException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** No gRPC message, and so no Raft entry and no response, is larger. */
+  /** The maximum size of a gRPC message, and therefore of a Raft entry or a response. */
   private static final long BYTES_MAX = 64L << 20;
 
   private CommandTooLargeException(String what) {

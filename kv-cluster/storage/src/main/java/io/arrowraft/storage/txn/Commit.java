@@ -6,17 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Commits keys that a transaction has locked. Committing after the lock's time to live is legal
- * while the lock is there (rule 31).
+ * Commits keys that a transaction has locked. A lock that still exists can be committed even after
+ * its TTL has expired (rule 31).
  *
- * <p>Clients name as many keys as a message holds, and what is written for them, which includes
- * short values, may be more than an entry of the log takes. So success names the keys that are left
- * to be committed by another command. The primary is never among them: once any key is committed,
- * the transaction is.
+ * <p>A request may contain as many keys as fit in a message, and their write records, which include
+ * short values, may exceed the size of a Raft entry. The result therefore lists the keys that a
+ * further command must commit. The primary is never among them, because committing any key commits
+ * the transaction.
  */
 public record Commit(List<Bytes> keys, long startTs, long commitTs)
     implements Command<List<Bytes>> {
-  /** Of what one command writes; half of what an entry takes, which has its own overhead. */
+  /** Maximum bytes written by one command: half the size of a Raft entry, to allow for overhead. */
   static final long BYTES_MAX = 4 << 20;
 
   public Commit {
@@ -33,7 +33,7 @@ public record Commit(List<Bytes> keys, long startTs, long commitTs)
     return evaluate(reader, BYTES_MAX);
   }
 
-  /** Commits all keys at once, for who names the few that it has met. */
+  /** Commits all keys without a size limit. For lock resolution, which passes only a few keys. */
   CommandOutcome<Done> evaluateWhole(MvccReader reader) {
     CommandOutcome<List<Bytes>> outcome = evaluate(reader, Long.MAX_VALUE);
     TxnResult<Done> result =

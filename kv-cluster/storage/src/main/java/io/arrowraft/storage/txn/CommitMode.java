@@ -4,17 +4,18 @@ import io.arrowraft.keys.Bytes;
 import java.util.List;
 
 /**
- * Kind of commit that a client would like for its prewrite. What cannot be done falls back as a
- * whole: one phase to asynchronous if that is wished for too, that to two phases.
+ * The commit protocol that a client requests in a prewrite. If it cannot be used, the whole
+ * prewrite falls back: from one-phase commit to async commit if that was also requested, and
+ * otherwise to two-phase commit.
  *
- * @param onePhase commit with the prewrite, which carries the whole transaction
- * @param async count as committed once every key is locked
- * @param secondaries all other keys of an asynchronous commit, with the primary's prewrite
- * @param maxCommitTs the latest commit timestamp that the client accepts; 0 for any
+ * @param onePhase whether to commit in the prewrite, which must contain the whole transaction
+ * @param async whether the transaction is committed as soon as all its keys are locked
+ * @param secondaries all other keys of an async commit; sent with the primary's prewrite
+ * @param maxCommitTs the highest commit timestamp that the client accepts; 0 for no limit
  */
 public record CommitMode(
     boolean onePhase, boolean async, List<Bytes> secondaries, long maxCommitTs) {
-  /** An ordinary commit. */
+  /** An ordinary two-phase commit. */
   public static final CommitMode TWO_PHASE = new CommitMode(false, false, List.of(), 0);
 
   public CommitMode {

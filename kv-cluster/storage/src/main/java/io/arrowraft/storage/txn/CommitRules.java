@@ -10,7 +10,7 @@ import io.arrowraft.storage.mvcc.Write;
 import io.arrowraft.storage.mvcc.WriteType;
 import java.util.Optional;
 
-/** The rules by which one key of a transaction is committed. */
+/** Implements the commit of a single key. */
 final class CommitRules {
   private CommitRules() {}
 
@@ -21,7 +21,8 @@ final class CommitRules {
   }
 
   /**
-   * Commits a key; whether it is the one that decides the transaction, which was open until now.
+   * Commits a key. Returns true if this call committed the primary lock, and thereby the
+   * transaction.
    */
   static boolean commit(MvccReader reader, Changes changes, Bytes key, long startTs, long commitTs)
       throws Abort {
@@ -34,7 +35,7 @@ final class CommitRules {
     return key.equals(lock.primary());
   }
 
-  /** Commits the lock that a key has. */
+  /** Commits the given lock on a key. */
   static void commitLock(MvccReader reader, Changes changes, Bytes key, Lock lock, long commitTs)
       throws Abort {
     if (Timestamps.isAfter(lock.minCommitTs(), commitTs)) {
@@ -46,12 +47,12 @@ final class CommitRules {
       boolean overlaps = lock.rollbackTs().contains(commitTs);
       changes.putWrite(key, commitTs, Write.committing(lock, overlaps));
     }
-    // A pessimistic lock that is left when its transaction commits was never written through: it
-    // goes without a record.
+    // A pessimistic lock that remains at commit time was never prewritten, so it is removed without
+    // a write record.
     changes.unlock(key);
   }
 
-  /** Rule 31: with the lock gone, the records tell whether the commit has happened. */
+  /** Checks the write records for an earlier commit when the lock no longer exists (rule 31). */
   private static void checkCommitted(MvccReader reader, Bytes key, long startTs, long commitTs)
       throws Abort {
     boolean committed =
@@ -81,9 +82,9 @@ final class CommitRules {
   }
 
   /**
-   * A pessimistic transaction can lock a key with versions up to its {@code for_update_ts}. A
-   * commit at the timestamp of one of them would replace it. Correct clients commit later and skip
-   * the read.
+   * Rejects a commit that would overwrite an existing version. A pessimistic transaction can lock a
+   * key that has versions up to its {@code for_update_ts}, and a commit at the timestamp of one of
+   * them would replace it. Correct clients commit later than that, so the read is skipped for them.
    */
   private static void checkNoVersionAt(MvccReader reader, Bytes key, Lock lock, long commitTs)
       throws Abort {

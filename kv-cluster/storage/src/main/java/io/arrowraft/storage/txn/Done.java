@@ -1,6 +1,6 @@
 package io.arrowraft.storage.txn;
 
-/** The result of commands that have nothing to say but that they succeeded. */
+/** The result of a command that returns no value. */
 public enum Done {
   DONE
 }

@@ -5,21 +5,21 @@ import io.arrowraft.storage.mvcc.Lock;
 import java.util.function.LongFunction;
 
 /**
- * Locks that readers of the store meet before they are applied. A command takes them while its
- * latches are held; whoever runs the command keeps them until its changes are applied or known
- * never to be.
+ * In-memory locks that the store's readers see before a command's changes are applied. A command
+ * takes them while holding its latches. The command's executor keeps them until the changes are
+ * applied or have definitely failed.
  */
 public interface EarlyLocks {
   /**
-   * Locks a user key for readers, then makes its lock from the greatest timestamp that anybody has
-   * read at: in this order, so that no read goes unnoticed (rule 35).
+   * Locks a user key against readers, then builds its lock from the highest read timestamp so far.
+   * This order ensures that no concurrent read is missed (rule 35).
    *
-   * @param lock makes the lock, whose least commit timestamp must be after the one it is given;
-   *     what it throws leaves the key unlocked
-   * @return the lock as made
+   * @param lock builds a lock whose minimum commit timestamp is greater than the argument; if it
+   *     throws, the key stays unlocked
+   * @return the lock that was built
    */
   Lock hold(Bytes key, LongFunction<Lock> lock);
 
-  /** Lets go of all that this command has taken. */
+  /** Releases all in-memory locks of this command. */
   void release();
 }

@@ -11,9 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Commits whose timestamp the store chooses: asynchronous ones, whose locks carry the least it may
- * be, and those of one phase, which leave commit records at once. The timestamp is after every read
- * so far, and after every record of the key, so that it overwrites no rollback.
+ * The prewrite strategy for async and one-phase commit, in which the store chooses the commit
+ * timestamp. Async commit writes locks that carry the minimum commit timestamp; one-phase commit
+ * writes commit records directly. The timestamp is greater than that of every read so far and of
+ * every record of the key, so the commit cannot overwrite a rollback.
  */
 final class EarlyPrewriteLocks implements PrewriteLocks {
   private record Committing(Bytes key, Lock lock, boolean held) {}

@@ -1,6 +1,6 @@
 package io.arrowraft.storage.txn;
 
-/** Ends the attempt to prewrite for a quicker kind of commit than is possible. */
+/** Aborts an async or one-phase prewrite attempt, so that it can fall back to a slower protocol. */
 final class FallBack extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

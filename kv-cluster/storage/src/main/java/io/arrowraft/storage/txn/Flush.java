@@ -6,17 +6,18 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Writes part of a pipelined transaction under locks before the rest is known. The transaction may
- * change a key again: a later flush replaces the lock and value of an earlier one, and an earlier
- * one that arrives late changes nothing.
+ * Prewrites part of a pipelined transaction before the rest of its writes are known. The
+ * transaction may write a key more than once: a later flush replaces the lock and value of an
+ * earlier one, and a delayed earlier flush has no effect.
  *
- * <p>For example, flush 1 puts a=1 and flush 2 deletes a. If 2 is applied and 1 is repeated, the
- * key stays deleted. If flush 1 puts a=1 and flush 2 inserts a=2, then 2 is told that a exists.
+ * <p>For example, if flush 1 puts a=1 and flush 2 deletes a, the key stays deleted when flush 1 is
+ * retried after flush 2. If flush 1 puts a=1 and flush 2 inserts a=2, flush 2 fails because a
+ * exists.
  *
- * @param prewrite what is written; a two-phase commit follows
- * @param generation number of the flush in its transaction, from 1 on; if several write it, with
- *     the number of the writer in the upper half; one of 2^30 or more comes when all others have
- *     finished
+ * @param prewrite the mutations to write; must use two-phase commit
+ * @param generation the flush's sequence number within its transaction, starting at 1. With
+ *     multiple writers, the upper 32 bits hold the writer id. A writer with an id of 2^30 or more
+ *     is a closing writer, which runs after all others have finished
  */
 public record Flush(Prewrite prewrite, long generation) implements Command<Prewrite.Result> {
   private static final long CLOSING_WRITERS = 1L << 30;
@@ -31,7 +32,7 @@ public record Flush(Prewrite prewrite, long generation) implements Command<Prewr
     }
   }
 
-  /** Who has sent a flush; 0 where there is but one. */
+  /** Returns the id of the writer that sent a flush; 0 for a single-writer transaction. */
   static long writerOf(long generation) {
     return generation >>> Integer.SIZE;
   }

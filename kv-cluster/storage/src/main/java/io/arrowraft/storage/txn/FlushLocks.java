@@ -40,7 +40,7 @@ record FlushLocks(Prewrite prewrite, long generation) implements PrewriteLocks {
     Operation operation = mutation.operation();
     Flushed previous = flushes(own).filter(this::isOfThisWriter).findAny().orElse(null);
     if (previous != null && previous.generation() >= generation) {
-      // An insert that was overtaken cannot be checked any more, so it is not acknowledged.
+      // A superseded insert can no longer be checked, so it is not acknowledged.
       boolean overtaken = previous.generation() > generation;
       return overtaken && operation.mustNotExist() ? Rewrite.KEY_EXISTS : Rewrite.IGNORED;
     }
@@ -85,12 +85,12 @@ record FlushLocks(Prewrite prewrite, long generation) implements PrewriteLocks {
 
   @Override
   public void locked(Lock own) {
-    // This flush, or a later one, has been here.
+    // This flush, or a later one, has already been applied.
   }
 
   @Override
   public void checked() {
-    // Nothing to remember.
+    // Nothing to record.
   }
 
   @Override
@@ -107,7 +107,7 @@ record FlushLocks(Prewrite prewrite, long generation) implements PrewriteLocks {
     Bytes shortValue = isOfThisWriter(deciding) ? inline : held.shortValue();
     if (hasLongValue(held.type(), held.shortValue())
         && !hasLongValue(deciding.type(), shortValue)) {
-      changes.deleteValue(key, held.startTs()); // nothing will refer to it
+      changes.deleteValue(key, held.startTs()); // no longer referenced
     }
     changes.putLock(
         key,
@@ -115,7 +115,7 @@ record FlushLocks(Prewrite prewrite, long generation) implements PrewriteLocks {
             .withFlushes(deciding.generation(), flushes));
   }
 
-  /** The flush of the lowest rank decides the type and the value of the lock. */
+  /** Ranks a flush. The lowest-ranked flush determines the type and value of the lock. */
   private static int rank(Flushed flush) {
     return switch (flush.type()) {
       case PUT -> 0;

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Latches are taken in key order, each once, so that two commands never wait for each other. */
+/** Sorts and deduplicates latch keys. Acquiring latches in key order prevents deadlocks. */
 final class LatchKeys {
   private LatchKeys() {}
 

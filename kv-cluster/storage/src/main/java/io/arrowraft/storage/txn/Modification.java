@@ -5,7 +5,7 @@ import io.arrowraft.storage.engine.WriteBatch;
 import java.util.List;
 import java.util.Objects;
 
-/** One change to the engine that a command asks for; the key is the stored key. */
+/** A single change to the engine produced by a command. The key is the encoded storage key. */
 public sealed interface Modification {
   ColumnFamily family();
 
@@ -41,7 +41,7 @@ public sealed interface Modification {
     }
   }
 
-  /** The changes as one batch. */
+  /** Returns the modifications as one batch. */
   static WriteBatch batchOf(List<Modification> modifications) {
     WriteBatch batch = new WriteBatch();
     modifications.forEach(modification -> modification.addTo(batch));

@@ -3,30 +3,30 @@ package io.arrowraft.storage.txn;
 import java.util.Objects;
 
 /**
- * Protection that a pessimistic transaction has given a key before it prewrites it.
+ * Describes how a pessimistic transaction protected a key before prewriting it.
  *
- * @param expectedForUpdateTs the timestamp that the lock must carry, for one that was taken in
- *     spite of a newer version: a lock with another was lost and taken again by a late repetition
- *     of the request; 0 for any
+ * @param expectedForUpdateTs the for-update timestamp that the lock must have, or 0 for any. Set
+ *     for a lock acquired despite a newer version: a different timestamp means that the lock was
+ *     lost and reacquired by a delayed duplicate request
  */
 public record PessimisticGuard(Kind kind, long expectedForUpdateTs) {
-  /** What was done for the key. */
+  /** The type of protection. */
   public enum Kind {
-    /** Nothing: a lock on another key stands for this one. */
+    /** The key was not locked; a lock on another key protects it. */
     OTHER_KEY,
-    /** The key was locked, and the lock must still be there. */
+    /** The key was locked, and the lock must still exist. */
     LOCK,
-    /** Nothing yet: the key is checked now, as in an optimistic transaction. */
+    /** The key was not locked; prewrite checks it as in an optimistic transaction. */
     DEFERRED
   }
 
-  /** A key without a lock of its own; all there is in optimistic transactions. */
+  /** A key that was not locked. Applies to all keys of an optimistic transaction. */
   public static final PessimisticGuard NONE = new PessimisticGuard(Kind.OTHER_KEY, 0);
 
-  /** A key whose lock must be there. */
+  /** A key whose pessimistic lock must exist. */
   public static final PessimisticGuard LOCK = new PessimisticGuard(Kind.LOCK, 0);
 
-  /** A key that is checked now. */
+  /** A key whose conflict check is deferred to prewrite. */
   public static final PessimisticGuard DEFERRED = new PessimisticGuard(Kind.DEFERRED, 0);
 
   public PessimisticGuard {
@@ -36,7 +36,7 @@ public record PessimisticGuard(Kind kind, long expectedForUpdateTs) {
     }
   }
 
-  /** This guard, with a lock taken at exactly this timestamp. */
+  /** Returns a copy that requires a lock with exactly this for-update timestamp. */
   public PessimisticGuard takenAt(long forUpdateTs) {
     return new PessimisticGuard(kind, forUpdateTs);
   }

@@ -10,7 +10,7 @@ import io.arrowraft.storage.mvcc.Write;
 import io.arrowraft.storage.mvcc.WriteType;
 import java.util.Optional;
 
-/** The rules by which a pessimistic transaction locks one key. */
+/** Implements the acquisition of a pessimistic lock on a single key. */
 final class PessimisticLockRules {
   private final AcquirePessimisticLocks request;
   private final MvccReader reader;
@@ -28,7 +28,7 @@ final class PessimisticLockRules {
     }
   }
 
-  /** The newest timestamp that has been read at; 0 for none. */
+  /** Returns the highest timestamp at which the command has read; 0 for none. */
   long observedTs() {
     return observedTs;
   }
@@ -62,7 +62,8 @@ final class PessimisticLockRules {
   }
 
   /**
-   * The newest record; rollbacks after the statement's timestamp changed nothing and are skipped.
+   * Returns the newest write record, skipping rollbacks after the statement's timestamp because
+   * they changed no data.
    */
   private CommittedWrite newestChange(Bytes key) {
     CommittedWrite found = reader.newestWrite(key, Timestamps.MAX);
@@ -74,7 +75,10 @@ final class PessimisticLockRules {
     return found;
   }
 
-  /** A repetition, or another statement of the transaction that wants the same key. */
+  /**
+   * Handles a key that is already locked: by another transaction, by an earlier attempt of this
+   * request, or by another statement of this transaction.
+   */
   private AcquirePessimisticLocks.Acquired lockAgain(AcquirePessimisticLocks.Key key, Lock held)
       throws Abort {
     if (held.startTs() != request.startTs()) {
@@ -101,7 +105,9 @@ final class PessimisticLockRules {
     return acquired(key.key(), existing, conflictTs);
   }
 
-  /** The transaction may have been taken for dead: then it must not lock anything any more. */
+  /**
+   * Rejects the request if the transaction was rolled back on this key, for example as abandoned.
+   */
   private void checkRolledBack(Bytes key, CommittedWrite newest) throws Abort {
     CommittedWrite at = newest;
     if (newest != null && Timestamps.isAfter(newest.commitTs(), request.startTs())) {
@@ -116,7 +122,9 @@ final class PessimisticLockRules {
     }
   }
 
-  /** The commit timestamp of a version that the statement has not seen; 0 if there is none. */
+  /**
+   * Returns the commit timestamp of a version newer than the statement's read; 0 if there is none.
+   */
   private long conflictTs(Bytes key, CommittedWrite newest) throws Abort {
     if (newest == null || !Timestamps.isAfter(newest.commitTs(), request.forUpdateTs())) {
       return 0;

@@ -7,10 +7,10 @@ import io.arrowraft.storage.mvcc.MvccReader;
 import java.util.List;
 
 /**
- * Gives up pessimistic locks of a transaction that goes on: those of a statement that is run again,
- * for instance. It leaves no record, since the keys may be locked once more.
+ * Releases pessimistic locks without ending the transaction, for example before a statement is
+ * retried. Writes no rollback record, because the keys may be locked again.
  *
- * @param forUpdateTs locks taken later than this stay: they are of a newer attempt
+ * @param forUpdateTs locks with a later for-update timestamp belong to a newer attempt and are kept
  */
 public record PessimisticRollback(List<Bytes> keys, long startTs, long forUpdateTs)
     implements Command<Done> {

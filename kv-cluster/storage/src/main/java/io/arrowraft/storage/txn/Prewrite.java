@@ -9,22 +9,22 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Writes the changes of a transaction under locks, or finds why that must not be. All keys of the
- * command are locked, or none. A pessimistic transaction holds locks from before: they turn into
- * these.
+ * The first phase of a commit: checks for conflicts and writes the transaction's mutations under
+ * locks. Locks either all keys of the command or none. Existing pessimistic locks of the
+ * transaction are converted to prewrite locks.
  *
- * <p>A wish for asynchronous or one-phase commit that cannot be fulfilled is answered with the
- * locks of a two-phase commit, and zero for both timestamps of the result.
+ * <p>If async or one-phase commit is requested but not possible, the command writes two-phase locks
+ * and returns 0 for both timestamps of the result.
  *
- * @param primary the key whose commit decides the transaction
- * @param lockTtlMillis how long others wait before they take the transaction for abandoned
- * @param txnSize estimated number of keys of the transaction
- * @param minCommitTs the least commit timestamp; 0 if readers may not push it
- * @param skipConstraintCheck the client knows that no key has a newer version
- * @param assertionLevel how far assertions are checked
- * @param wish how the client would like to commit
- * @param forUpdateTs the newest timestamp that a pessimistic transaction has locked or read at; 0
- *     if the transaction is optimistic
+ * @param primary the transaction's primary key
+ * @param lockTtlMillis time after which other transactions may treat the transaction as abandoned
+ * @param txnSize estimated number of keys in the transaction
+ * @param minCommitTs the minimum commit timestamp; 0 if readers may not push it
+ * @param skipConstraintCheck whether the client guarantees that no key has a newer version
+ * @param assertionLevel how strictly assertions are checked
+ * @param wish the requested commit protocol
+ * @param forUpdateTs the highest timestamp at which a pessimistic transaction has locked or read; 0
+ *     for an optimistic transaction
  */
 public record Prewrite(
     List<PrewriteMutation> mutations,
@@ -39,29 +39,33 @@ public record Prewrite(
     long forUpdateTs)
     implements Command<Prewrite.Result> {
 
-  /** The client resolves the locks that are reported, and finds the rest when it retries. */
+  /**
+   * Limits the total size of the reported locks. The client resolves them and encounters the rest
+   * when it retries.
+   */
   private static final long REPORTED_LOCK_BYTES_MAX = 1 << 20;
 
-  /** What a client claims about a key before its change. */
+  /** A client's assertion about whether a key exists before the mutation. */
   public enum Assertion {
     NONE,
     EXISTS,
     NOT_EXISTS
   }
 
-  /** How far assertions are checked. */
+  /** How strictly assertions are checked. */
   public enum AssertionLevel {
     OFF,
-    /** Where the check costs no extra read. */
+    /** Checks assertions only where no extra read is needed. */
     FAST,
     STRICT
   }
 
   /**
-   * What the prewrite settled.
+   * The result of a successful prewrite.
    *
-   * @param minCommitTs for an asynchronous commit; 0 when it fell back to two phases
-   * @param onePhaseCommitTs when the prewrite also committed; 0 otherwise
+   * @param minCommitTs the minimum commit timestamp of an async commit; 0 after a fallback to
+   *     two-phase commit
+   * @param onePhaseCommitTs the commit timestamp of a one-phase commit; 0 otherwise
    */
   public record Result(long minCommitTs, long onePhaseCommitTs) {
     static final Result TWO_PHASE = new Result(0, 0);
@@ -80,7 +84,7 @@ public record Prewrite(
     }
   }
 
-  /** A prewrite of a two-phase commit. */
+  /** Creates a prewrite for an optimistic two-phase commit. */
   public Prewrite(
       List<PrewriteMutation> mutations,
       Bytes primary,
@@ -103,7 +107,7 @@ public record Prewrite(
         0);
   }
 
-  /** The same prewrite in a pessimistic transaction. */
+  /** Returns a copy for a pessimistic transaction. */
   public Prewrite pessimistic(long newestForUpdateTs) {
     return new Prewrite(
         mutations,
@@ -127,7 +131,7 @@ public record Prewrite(
     return LatchKeys.of(mutations.stream().map(PrewriteMutation::key).toList());
   }
 
-  /** Without memory locks there is no other commit than in two phases. */
+  /** Evaluates as a two-phase commit, the only protocol possible without in-memory locks. */
   @Override
   public CommandOutcome<Result> evaluate(MvccReader reader) {
     return evaluate(reader, new TwoPhaseLocks(this));
@@ -163,8 +167,8 @@ public record Prewrite(
         TxnError error = abort.error();
         long committedTs = mayBeOwnCommit(error) ? committedTs(reader, mutation.key()) : 0;
         if (committedTs != 0) {
-          // A repetition that arrives after the commit: locking again would leave a lock that
-          // nobody commits, and failing would make the client believe it lost (rule 30).
+          // A duplicate request after the commit. Locking again would leave an orphaned lock, and
+          // an error would make the client treat the transaction as failed (rule 30).
           return CommandOutcome.success(
               locks.committedBefore(committedTs), new Changes(), observedTs());
         }
@@ -174,7 +178,7 @@ public record Prewrite(
             lockedBytes += keyLocked.locked().lock().keyBytes();
           }
         } else if (error instanceof TxnError.AssertionFailed) {
-          // Any other failure explains more than a failed assertion does.
+          // Keep going: any other error is more informative than a failed assertion.
           assertionFailure = assertionFailure == null ? error : assertionFailure;
         } else {
           return CommandOutcome.failure(List.of(error), observedTs());
@@ -196,7 +200,7 @@ public record Prewrite(
             && Timestamps.isAfter(conflict.conflictCommitTs(), conflict.startTs()));
   }
 
-  /** The timestamp at which this transaction has committed the key; 0 if it has not. */
+  /** Returns the timestamp at which this transaction committed the key; 0 if it has not. */
   private long committedTs(MvccReader reader, Bytes key) {
     return reader.commitRecord(key, startTs) instanceof CommitRecord.Found found
             && !found.isRollback()

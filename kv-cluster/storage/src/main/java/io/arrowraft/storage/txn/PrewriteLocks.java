@@ -4,7 +4,7 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.LockType;
 
-/** Strategy of one kind of commit for the keys that a prewrite may lock. */
+/** The protocol-specific part of a prewrite: how keys are locked and which result is returned. */
 interface PrewriteLocks {
   /** The effect of a mutation on a key that its own transaction has locked. */
   enum Rewrite {
@@ -25,23 +25,23 @@ interface PrewriteLocks {
     return Rewrite.IGNORED;
   }
 
-  /** The key is locked by this transaction already: the command is a repetition. */
+  /** Called for a key that this transaction has already locked, that is, on a duplicate request. */
   void locked(Lock own);
 
-  /** The key was checked and takes no lock. */
+  /** Called for a key that passed its check and needs no lock. */
   void checked();
 
   /**
-   * The key may be locked.
+   * Locks a key that has passed all checks.
    *
-   * @param inline the value if it is short, else null
-   * @param held the lock that the transaction has on the key, pessimistic or replaced, or null
+   * @param inline the value if it is short enough to inline; null otherwise
+   * @param held the transaction's existing lock on the key (pessimistic or being replaced), or null
    */
   void lock(Changes changes, Bytes key, LockType type, Bytes inline, Lock held);
 
-  /** Adds what comes after all keys, and says what the prewrite has settled. */
+  /** Adds any final changes after all keys are processed, and returns the prewrite's result. */
   Prewrite.Result finish(Changes changes);
 
-  /** What to answer when the transaction has committed before. */
+  /** Returns the result for a transaction that has already committed. */
   Prewrite.Result committedBefore(long commitTs);
 }

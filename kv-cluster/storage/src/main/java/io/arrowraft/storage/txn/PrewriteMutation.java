@@ -20,7 +20,7 @@ public record PrewriteMutation(
   public enum Operation {
     PUT,
     DELETE,
-    /** Guards the key without changing it. */
+    /** Locks the key without changing its value. */
     LOCK,
     /** A PUT of a key that must not exist. */
     INSERT,
@@ -47,7 +47,7 @@ public record PrewriteMutation(
     }
   }
 
-  /** A mutation of an optimistic transaction, or of a key that a pessimistic one did not lock. */
+  /** Creates a mutation for an optimistic transaction, or for a key without a pessimistic lock. */
   public PrewriteMutation(
       Operation operation, Bytes key, Bytes value, Prewrite.Assertion assertion) {
     this(operation, key, value, assertion, PessimisticGuard.NONE);

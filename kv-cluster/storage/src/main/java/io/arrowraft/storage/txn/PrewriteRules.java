@@ -10,7 +10,7 @@ import io.arrowraft.storage.mvcc.MvccReader;
 import io.arrowraft.storage.mvcc.WriteType;
 import java.util.Optional;
 
-/** The rules by which one key of a transaction is prewritten. */
+/** Implements the prewrite of a single key. */
 final class PrewriteRules {
   private final Prewrite prewrite;
   private final MvccReader reader;
@@ -36,7 +36,7 @@ final class PrewriteRules {
     boolean unchecked = prewrite.skipConstraintCheck();
     if (lock != null) {
       checkHeld(mutation, lock);
-      unchecked = true; // nobody has changed the key since it was locked
+      unchecked = true; // unchanged since it was locked
     } else if (mustHoldLock(mutation)) {
       amend(mutation);
     }
@@ -55,8 +55,9 @@ final class PrewriteRules {
   }
 
   /**
-   * The lock proves that there is no write conflict. It does not prove that the key is absent: it
-   * may have been taken by a put, a delete or an undo.
+   * Handles a key that this transaction has already prewritten. The lock rules out a write
+   * conflict, but does not prove that the key is absent: it may come from a put, a delete or an
+   * undo.
    */
   private void rewrite(PrewriteMutation mutation, Lock own) throws Abort {
     PrewriteLocks.Rewrite rewrite = locks.rewrite(mutation, own);
@@ -85,7 +86,8 @@ final class PrewriteRules {
     if (mustHoldLock(mutation)) {
       return lockMissing(mutation.key(), TxnError.MissingLock.FOREIGN_LOCK);
     }
-    // Under the lock that stands for this key nobody else can be alive here: do not wait.
+    // A pessimistic transaction holds a lock on another key that protects this one, so the foreign
+    // lock's owner cannot be alive. Report a TTL of 0 to avoid waiting.
     Lock met = prewrite.isPessimistic() ? lock.withTtlMillis(0) : lock;
     return new Abort(new TxnError.KeyLocked(new LockedKey(mutation.key(), met)));
   }
@@ -101,8 +103,9 @@ final class PrewriteRules {
   }
 
   /**
-   * Rule 43: a lock that was never stored may be taken now, if the key cannot have changed since.
-   * The lock's own timestamp is not known any more, but the start is before it.
+   * Allows a pessimistic lock that was never persisted to be taken now, provided that the key
+   * cannot have changed since (rule 43). The lock's timestamp is unknown, so the check uses the
+   * earlier start timestamp.
    */
   private void amend(PrewriteMutation mutation) throws Abort {
     CommittedWrite newest = reader.newestWrite(mutation.key(), Timestamps.MAX);
@@ -119,12 +122,13 @@ final class PrewriteRules {
   }
 
   /**
-   * Rule 29: no commit after the start, and no rollback of this transaction. Newer rollbacks of
-   * others are passed over: they changed nothing, and one that collapsed an unprotected rollback of
-   * ours is no danger, since the protected one on our primary stays. A key that a pessimistic
-   * transaction guards by the lock of another may have changed until that lock was taken.
+   * Checks that the key has no commit after the start timestamp and no rollback of this transaction
+   * (rule 29). Newer rollbacks of other transactions are skipped, because they changed no data. One
+   * of them may have collapsed an unprotected rollback of this transaction, which is safe because
+   * the protected rollback on the primary remains. In a pessimistic transaction, a key protected by
+   * a lock on another key may have commits up to the time that lock was acquired.
    *
-   * @return the newest record that is no newer rollback, or null
+   * @return the newest write record other than a newer rollback, or null
    */
   private CommittedWrite checkForNewerVersion(PrewriteMutation mutation) throws Abort {
     long startTs = prewrite.startTs();
@@ -165,7 +169,7 @@ final class PrewriteRules {
     if (!mutation.operation().mustNotExist()) {
       return;
     }
-    // Nothing newer changes data, so a fence to any version at all points to one that is gone.
+    // No newer record changes data, so any GC fence refers to a collected version.
     CommittedWrite existing = reader.put(mutation.key(), newestTs, Timestamps.MAX);
     if (existing != null) {
       throw new Abort(new TxnError.AlreadyExists(mutation.key(), existing.write().startTs()));
@@ -199,7 +203,7 @@ final class PrewriteRules {
       return;
     }
     if (!loaded && !prewrite.isPessimistic()) {
-      // The surprise may come from a conflict that the client asked not to check: name that one.
+      // A write conflict whose check the client skipped may be the cause. If so, report it.
       checkForNewerVersion(mutation);
     }
     throw new Abort(

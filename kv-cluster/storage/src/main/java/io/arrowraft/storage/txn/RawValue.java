@@ -7,10 +7,12 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
- * A raw value in its envelope: a version byte, for an expiring value eight bytes of expiry time,
- * big-endian, and the value. Raw values alone have envelopes; they live in a family of their own.
+ * A raw value and its storage envelope: a version byte, an eight-byte big-endian expiry time if the
+ * value expires, and the value. Only raw values have an envelope; they are stored in a separate
+ * column family.
  *
- * @param expiresAtSeconds the first second since the epoch at which the value is gone; 0 for never
+ * @param expiresAtSeconds the time at which the value expires, in seconds since the epoch; 0 for
+ *     never
  */
 public record RawValue(Bytes value, long expiresAtSeconds) {
   /** The longest time to live that a request may set: a thousand years. */
@@ -27,12 +29,12 @@ public record RawValue(Bytes value, long expiresAtSeconds) {
     }
   }
 
-  /** A value that stays. */
+  /** Creates a value that never expires. */
   public static RawValue lasting(Bytes value) {
     return new RawValue(value, 0);
   }
 
-  /** A value with a time to live in seconds from now; 0 for one that stays. */
+  /** Creates a value that expires {@code ttlSeconds} from now, or never if that is 0. */
   public static RawValue withTtl(Bytes value, long ttlSeconds, long nowSeconds) {
     return new RawValue(value, ttlSeconds == 0 ? 0 : Math.addExact(nowSeconds, ttlSeconds));
   }
@@ -41,12 +43,12 @@ public record RawValue(Bytes value, long expiresAtSeconds) {
     return expiresAtSeconds != 0 && nowSeconds >= expiresAtSeconds;
   }
 
-  /** Seconds left to live; 0 for a value that stays. */
+  /** Returns the remaining TTL in seconds; 0 for a value that never expires. */
   public long ttlSeconds(long nowSeconds) {
     return expiresAtSeconds == 0 ? 0 : Math.max(0, expiresAtSeconds - nowSeconds);
   }
 
-  /** The stored form. */
+  /** Serializes the value to its storage format. */
   public byte[] encode() {
     boolean expiring = expiresAtSeconds != 0;
     ByteBuffer out = ByteBuffer.allocate((expiring ? 9 : 1) + value.length());
@@ -58,9 +60,9 @@ public record RawValue(Bytes value, long expiresAtSeconds) {
   }
 
   /**
-   * Reads the stored form.
+   * Parses a value from its storage format.
    *
-   * @throws EngineException of kind CORRUPTION when it is malformed or of an unknown version
+   * @throws EngineException of kind CORRUPTION if it is malformed or has an unknown version
    */
   public static RawValue decode(byte[] stored) {
     ByteBuffer in = ByteBuffer.wrap(stored);

@@ -5,9 +5,9 @@ import io.arrowraft.storage.mvcc.MvccReader;
 import java.util.List;
 
 /**
- * Settles given keys of one transaction whose fate is known.
+ * Commits or rolls back the given keys of a transaction whose outcome is known.
  *
- * @param commitTs 0 if the transaction was rolled back
+ * @param commitTs the commit timestamp; 0 if the transaction was rolled back
  */
 public record ResolveLockKeys(List<Bytes> keys, long startTs, long commitTs)
     implements Command<Done> {

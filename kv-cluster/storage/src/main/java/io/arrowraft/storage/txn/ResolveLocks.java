@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Settles locks that a {@link ScanLocks} found, by the fates of their transactions. A lock that has
- * changed hands since the scan is left alone.
+ * Commits or rolls back the locks found by {@link ScanLocks}, according to the outcomes of their
+ * transactions. Skips keys that an unlisted transaction has locked since the scan.
  *
- * @param commitTsByStartTs the fate of each transaction: its commit timestamp, or 0 if rolled back
+ * @param commitTsByStartTs each transaction's commit timestamp, or 0 if it was rolled back
  */
 public record ResolveLocks(List<Bytes> keys, Map<Long, Long> commitTsByStartTs)
     implements Command<Done> {

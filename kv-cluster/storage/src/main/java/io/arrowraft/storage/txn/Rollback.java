@@ -4,7 +4,7 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.storage.mvcc.MvccReader;
 import java.util.List;
 
-/** Rolls back keys of a transaction that its own client has given up. */
+/** Rolls back keys of a transaction that its own client has aborted. */
 public record Rollback(List<Bytes> keys, long startTs) implements Command<Done> {
   public Rollback {
     keys = List.copyOf(keys);

@@ -13,11 +13,11 @@ import io.arrowraft.storage.mvcc.Write;
 import io.arrowraft.storage.mvcc.WriteType;
 
 /**
- * The rules by which one key of a transaction is rolled back.
+ * Implements the rollback of a single key.
  *
- * <p>A rollback leaves a record, so that a prewrite which arrives late cannot lock the key again.
- * Records of secondaries are collapsed: only the newest is kept, since the primary's is protected
- * and decides (rule 33).
+ * <p>A rollback writes a record, so that a delayed prewrite cannot lock the key again. Rollback
+ * records on secondary keys are collapsed: only the newest is kept, because the protected record on
+ * the primary determines the outcome (rule 33).
  */
 final class RollbackRules {
   private final MvccReader reader;
@@ -29,9 +29,9 @@ final class RollbackRules {
   }
 
   /**
-   * Rolls one key back, whatever is there.
+   * Rolls back one key, whether or not the transaction has locked it.
    *
-   * @param currentTs when not 0, a lock that has not expired by then is left and reported
+   * @param currentTs if nonzero, a lock that has not expired at this timestamp is kept and reported
    * @param protect whether the record must survive later rollbacks
    */
   void cleanUp(Bytes key, long startTs, long currentTs, boolean protect) throws Abort {
@@ -55,7 +55,7 @@ final class RollbackRules {
     }
   }
 
-  /** Removes a lock and its long value and leaves a rollback record. */
+  /** Removes a lock and its long value, and writes a rollback record. */
   void rollBackLock(Bytes key, Lock lock, boolean collapse) {
     CommitRecord record = reader.commitRecord(key, lock.startTs());
     if (record instanceof CommitRecord.Found found) {
@@ -82,10 +82,10 @@ final class RollbackRules {
   }
 
   /**
-   * Leaves a rollback record on a key that the transaction has not locked.
+   * Writes a rollback record on a key that the transaction has not locked.
    *
-   * @param otherLock the lock of another transaction on the key, or null
-   * @param record what the write records say: none, or an overlapping write
+   * @param otherLock another transaction's lock on the key, or null
+   * @param record the result of the commit record lookup: none, or an overlapping write
    */
   void recordMissing(
       Bytes key, long startTs, Lock otherLock, CommitRecord record, boolean protect) {
@@ -99,8 +99,8 @@ final class RollbackRules {
   }
 
   /**
-   * Rule 34, the other way round: a lock that will commit at a computed timestamp may come to
-   * overwrite our record, so it remembers it.
+   * Records the rollback on another transaction's async-commit lock, whose computed commit
+   * timestamp could otherwise overwrite the rollback record (the reverse case of rule 34).
    */
   private void markOnLock(Bytes key, long startTs, Lock otherLock, boolean protect) {
     if (protect

@@ -15,17 +15,17 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Finds locks in a range: the reading half of resolving a range, and what garbage collection asks.
+ * Scans a range for locks. Used by range lock resolution and by garbage collection.
  *
- * @param wanted which locks
- * @param limit how many at most, positive
+ * @param wanted selects the locks to return
+ * @param limit maximum number of locks; must be positive
  */
 public record ScanLocks(KeyRange range, Predicate<Lock> wanted, int limit) {
 
   /**
-   * Locks in key order.
+   * One page of locks, in key order.
    *
-   * @param rest what has not been searched; empty when all has
+   * @param rest the range that remains to be scanned; empty at the end
    */
   public record Page(List<LockedKey> locks, Optional<KeyRange> rest) {
     public Page {
@@ -41,12 +41,12 @@ public record ScanLocks(KeyRange range, Predicate<Lock> wanted, int limit) {
     }
   }
 
-  /** Locks of transactions that started at or before {@code maxTs}. */
+  /** Returns a scan for locks of transactions that started at or before {@code maxTs}. */
   public static ScanLocks upTo(long maxTs, KeyRange range, int limit) {
     return new ScanLocks(range, lock -> !Timestamps.isAfter(lock.startTs(), maxTs), limit);
   }
 
-  /** Locks of given transactions. */
+  /** Returns a scan for locks of the given transactions. */
   public static ScanLocks of(Set<Long> startTimestamps, KeyRange range, int limit) {
     Set<Long> wanted = new HashSet<>(startTimestamps);
     return new ScanLocks(range, lock -> wanted.contains(lock.startTs()), limit);

@@ -5,16 +5,16 @@ import io.arrowraft.keys.Timestamps;
 import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.LockType;
 
-/** Locks that a second phase commits. */
+/** The prewrite strategy for two-phase commit. */
 record TwoPhaseLocks(Prewrite prewrite) implements PrewriteLocks {
   @Override
   public void locked(Lock own) {
-    // The lock is there already, of whichever kind the first attempt made it.
+    // Keep the existing lock, whichever protocol the first attempt used.
   }
 
   @Override
   public void checked() {
-    // Nothing to remember.
+    // Nothing to record.
   }
 
   @Override
@@ -22,7 +22,10 @@ record TwoPhaseLocks(Prewrite prewrite) implements PrewriteLocks {
     changes.putLock(key, of(prewrite, type, inline, held));
   }
 
-  /** Heartbeats and readers may have raised what the pessimistic lock carries: it is kept. */
+  /**
+   * Builds the prewrite lock. Keeps the TTL and timestamps of the held lock if they are higher,
+   * since heartbeats and readers may have raised them.
+   */
   static Lock of(Prewrite prewrite, LockType type, Bytes inline, Lock held) {
     long ttl = prewrite.lockTtlMillis();
     long least = prewrite.minCommitTs();

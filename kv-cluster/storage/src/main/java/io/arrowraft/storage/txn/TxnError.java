@@ -3,37 +3,39 @@ package io.arrowraft.storage.txn;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.storage.mvcc.LockedKey;
 
-/** Reason why a command failed, with all that a client needs to go on. */
+/** The reason a command failed, with the details that a client needs to handle the failure. */
 public sealed interface TxnError {
 
-  /** Why two transactions conflict. */
+  /** The cause of a write conflict. */
   enum ConflictReason {
-    /** A newer version than the optimistic transaction's snapshot. */
+    /** The key has a version newer than the optimistic transaction's snapshot. */
     OPTIMISTIC,
     /** The transaction itself has been rolled back. */
     SELF_ROLLED_BACK,
-    /** A newer version than a pessimistic statement has read: run the statement again. */
+    /** The key has a version newer than the pessimistic statement's read. Retry the statement. */
     PESSIMISTIC_RETRY,
-    /** A newer version on a key that a pessimistic transaction checks only at its prewrite. */
+    /**
+     * The key has a newer version, and the pessimistic transaction deferred its check to prewrite.
+     */
     DEFERRED_CHECK
   }
 
-  /** How a pessimistic lock was found to be missing. */
+  /** The reason a pessimistic lock is considered missing. */
   enum MissingLock {
-    /** Another transaction holds the key. */
+    /** Another transaction has locked the key. */
     FOREIGN_LOCK,
     /** There is no lock, and the key may have changed since. */
     CHANGED,
-    /** The lock there is not the one that the client was told of. */
+    /** The existing lock is not the one that the client acquired. */
     TAKEN_AGAIN,
-    /** A key without a lock of its own has changed: the lock that stood for it is lost. */
+    /** An unlocked key has changed, so the lock on another key that protected it was lost. */
     GUARDED_KEY_CHANGED
   }
 
-  /** Another transaction's lock is in the way: resolve it or wait. */
+  /** The key is locked by another transaction. Resolve the lock or wait for it. */
   record KeyLocked(LockedKey locked) implements TxnError {}
 
-  /** The transaction must be restarted. */
+  /** The write conflicts with another record of the key. The transaction must be restarted. */
   record WriteConflict(
       long startTs,
       long conflictStartTs,
@@ -43,23 +45,23 @@ public sealed interface TxnError {
       ConflictReason reason)
       implements TxnError {}
 
-  /** A key that should be new has a value. */
+  /** A key that must not exist has a value. */
   record AlreadyExists(Bytes key, long existingStartTs) implements TxnError {}
 
-  /** There is nothing to commit: rolled back, or never prewritten. */
+  /** There is no lock to commit: the transaction was rolled back or never prewrote the key. */
   record TxnLockNotFound(Bytes key, long startTs, long commitTs) implements TxnError {}
 
-  /** The primary has neither lock nor record, and the caller did not ask for a rollback. */
+  /** The primary has neither a lock nor a record, and the caller did not request a rollback. */
   record TxnNotFound(long startTs, Bytes primaryKey) implements TxnError {}
 
-  /** The lock may only commit at {@code minCommitTs} or later: take a new timestamp. */
+  /** The commit timestamp is below {@code minCommitTs}. Retry with a new timestamp. */
   record CommitTsExpired(long startTs, long attemptedCommitTs, Bytes key, long minCommitTs)
       implements TxnError {}
 
-  /** What should be rolled back is committed. */
+  /** The transaction to roll back has already committed. */
   record Committed(long startTs, long commitTs, Bytes key) implements TxnError {}
 
-  /** The key holds a lock of the transaction that names another primary: ask that one. */
+  /** The transaction's lock on this key names a different primary. Check that key instead. */
   record PrimaryMismatch(LockedKey locked) implements TxnError {}
 
   /** An assertion of the client about the key's existence does not hold. */
@@ -71,13 +73,13 @@ public sealed interface TxnError {
       long existingCommitTs)
       implements TxnError {}
 
-  /** An optimistic prewrite met a pessimistic lock of the same transaction. */
+  /** An optimistic prewrite encountered a pessimistic lock of the same transaction. */
   record LockTypeMismatch(long startTs, Bytes key) implements TxnError {}
 
-  /** A pessimistic lock is gone: the transaction must be restarted. */
+  /** A pessimistic lock is missing. The transaction must be restarted. */
   record PessimisticLockNotFound(long startTs, Bytes key, MissingLock reason) implements TxnError {}
 
-  /** The transaction that wants to lock the key has been rolled back there. */
+  /** The transaction has already been rolled back on the key that it tried to lock. */
   record PessimisticLockRolledBack(long startTs, Bytes key) implements TxnError {}
 
   /** A commit timestamp that is not after the start timestamp. */

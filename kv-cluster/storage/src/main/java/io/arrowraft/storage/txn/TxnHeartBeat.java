@@ -8,10 +8,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Keeps a long transaction alive by raising the time to live of its primary lock; success says the
- * time to live in milliseconds, which never shrinks.
+ * Keeps a long-running transaction alive by extending the TTL of its primary lock. Returns the
+ * resulting TTL in milliseconds, which never decreases.
  *
- * @param minCommitTs raises that of the lock, so that readers below it need not wait; 0 leaves it
+ * @param minCommitTs raises the lock's minimum commit timestamp, so that readers below it need not
+ *     wait; 0 to leave it unchanged
  */
 public record TxnHeartBeat(Bytes primaryKey, long startTs, long adviseTtlMillis, long minCommitTs)
     implements Command<Long> {

@@ -4,19 +4,19 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Result of a command, as its client gets it.
+ * The result of a command as returned to the client.
  *
- * @param <V> what success says
+ * @param <V> the result type on success
  */
 public sealed interface TxnResult<V> {
-  /** Valid once the modifications are applied. */
+  /** The command succeeded. The value is valid once the modifications are applied. */
   record Success<V>(V value) implements TxnResult<V> {
     public Success {
       Objects.requireNonNull(value, "value");
     }
   }
 
-  /** Nothing changed; one error, or all locks that were met. */
+  /** The command failed and changed nothing. Holds one error, or one per lock encountered. */
   record Failure<V>(List<TxnError> errors) implements TxnResult<V> {
     public Failure {
       errors = List.copyOf(errors);

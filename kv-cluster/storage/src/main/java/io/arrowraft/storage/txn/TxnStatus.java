@@ -2,34 +2,35 @@ package io.arrowraft.storage.txn;
 
 import io.arrowraft.storage.mvcc.LockedKey;
 
-/** The fate of a transaction, as its primary key tells it after a {@link CheckTxnStatus}. */
+/** The status of a transaction, as determined from its primary key by {@link CheckTxnStatus}. */
 public sealed interface TxnStatus {
-  /** Committed; its other locks are to be committed at the same timestamp. */
+  /** The transaction has committed. Its other locks must be committed at the same timestamp. */
   record Committed(long commitTs) implements TxnStatus {}
 
-  /** Had been rolled back before. */
+  /** The transaction was already rolled back. */
   record RolledBack() implements TxnStatus {}
 
-  /** Has been rolled back now, since its primary lock had expired. */
+  /** The check rolled the transaction back because its primary lock had expired. */
   record TtlExpired() implements TxnStatus {}
 
-  /** Has been rolled back now, since its primary was not there. */
+  /** The check rolled the transaction back because its primary lock did not exist. */
   record LockNotExist() implements TxnStatus {}
 
   /**
-   * The primary is not there, which is no proof while only a pessimistic lock is being resolved.
+   * The primary lock does not exist. No action was taken, because this is inconclusive when
+   * resolving a pessimistic lock.
    */
   record LockNotExistDoNothing() implements TxnStatus {}
 
-  /** The expired pessimistic primary lock has been removed; the transaction may go on. */
+  /** The expired pessimistic primary lock was removed. The transaction may continue. */
   record PessimisticallyRolledBack() implements TxnStatus {}
 
   /**
-   * Still under way.
+   * The transaction is still in progress.
    *
-   * @param primary the primary lock as it is now
-   * @param minCommitTsPushed whether it will commit after the caller's start, so that the caller
-   *     may read past the transaction's locks
+   * @param primary the current primary lock
+   * @param minCommitTsPushed whether it can only commit after the caller's start timestamp, so that
+   *     the caller may ignore its locks
    */
   record Uncommitted(LockedKey primary, boolean minCommitTsPushed) implements TxnStatus {}
 }

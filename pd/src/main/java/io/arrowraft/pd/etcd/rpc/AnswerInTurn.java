@@ -7,7 +7,10 @@ import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
 
-/** A stream on which each request gets one answer from the leader before the next one is taken. */
+/**
+ * Handles a stream sequentially: the next request is read only after the leader has responded to
+ * the previous one.
+ */
 final class AnswerInTurn<Q, R> implements RpcReceiver<Q> {
   private final RpcStream<R> responses;
   private final LeaderCalls.Asked<Q, R> leaders;
@@ -56,6 +59,6 @@ final class AnswerInTurn<Q, R> implements RpcReceiver<Q> {
 
   @Override
   public void onError(RpcException failure) {
-    // Nothing is kept for a stream.
+    // There is no per-stream state to release.
   }
 }

@@ -7,7 +7,7 @@ import io.arrowraft.raft.core.RaftStatus;
 import java.util.Optional;
 
 /**
- * Factory of response headers: who answers, and what the group looked like to it. Asked on the
+ * Builds response headers with the cluster id, member id and Raft term. Must be used on the event
  * loop.
  */
 final class EtcdHeaders {
@@ -17,7 +17,7 @@ final class EtcdHeaders {
     this.log = log;
   }
 
-  /** The header of an answer that found or left the store at a revision. */
+  /** Returns a response header for the given store revision. */
   ResponseHeader at(long revision) {
     return ResponseHeader.newBuilder()
         .setClusterId(log.clusterId())
@@ -27,12 +27,12 @@ final class EtcdHeaders {
         .build();
   }
 
-  /** The cluster's id, which never changes. Any thread. */
+  /** Returns the cluster id, which never changes. May be called from any thread. */
   long clusterId() {
     return log.clusterId();
   }
 
-  /** The member's Raft term; 0 while it does not take part. */
+  /** Returns the member's Raft term, or 0 if it is not participating in the group. */
   long term() {
     return status().map(RaftStatus::term).orElse(0L);
   }

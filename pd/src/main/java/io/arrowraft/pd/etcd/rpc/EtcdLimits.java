@@ -1,19 +1,22 @@
 package io.arrowraft.pd.etcd.rpc;
 
 /**
- * Limits on how much of etcd's data the placement driver takes: it is held in memory, beside its
- * own.
+ * Limits on etcd data, which the placement driver keeps in memory along with its own state.
  *
- * @param historyBytesMax of versions that newer ones have replaced; beyond it the older half of
+ * @param historyBytesMax maximum size of superseded versions; above it, the older half of the
  *     history is compacted
- * @param revisionsMax that are kept apart, likewise
- * @param requestsMax changes that may be under way at once; the log has to have room for the
- *     placement driver's own, such as the limit of timestamps
- * @param requestBytesMax that these may have together
+ * @param revisionsMax maximum number of retained revisions; exceeding it triggers the same
+ *     compaction
+ * @param requestsMax maximum number of in-flight writes; leaves log capacity for the placement
+ *     driver's own proposals, such as the timestamp limit
+ * @param requestBytesMax maximum total size of in-flight writes
  */
 record EtcdLimits(long historyBytesMax, int revisionsMax, int requestsMax, long requestBytesMax) {
 
-  /** The quotas on size, leases and watches are settings; see {@code QuotaSettings}. */
+  /**
+   * Returns the default limits. Quotas on size, leases and watches are configured in {@code
+   * QuotaSettings}.
+   */
   static EtcdLimits defaults() {
     return new EtcdLimits(8L << 20, 50_000, 1_000, 8L << 20);
   }

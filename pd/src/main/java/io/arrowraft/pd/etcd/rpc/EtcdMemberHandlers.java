@@ -25,9 +25,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Handlers of etcd's calls about members: what each member tells of itself and the others. */
+/**
+ * Handles the etcd Cluster, Maintenance and Auth calls, which each member serves from its local
+ * state.
+ */
 final class EtcdMemberHandlers {
-  /** The version of etcd whose protocol this is. */
+  /** The etcd version whose protocol is implemented. */
   private static final String VERSION = "3.5.0";
 
   private final Members members;
@@ -137,7 +140,9 @@ final class EtcdMemberHandlers {
     return response.build();
   }
 
-  /** There are none: where there is no room, single requests are refused. */
+  /**
+   * Returns no alarms. When the space quota is exceeded, individual requests are rejected instead.
+   */
   private AlarmResponse alarms(AlarmRequest request) {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
       throw new RpcException(

@@ -19,11 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** etcd's services of one member, and what it does for them now and then. */
+/** Provides the etcd services of one member and runs their periodic maintenance. */
 public final class EtcdService {
   private static final Duration ROUND = Duration.ofMillis(500);
 
-  /** After so many rounds without a leader, who wants to know is told. */
+  /**
+   * Number of rounds without a leader after which watch streams that require a leader are failed.
+   */
   private static final int LEADERLESS_ROUNDS = 10;
 
   private final Members members;
@@ -41,16 +43,19 @@ public final class EtcdService {
   private boolean telling;
 
   /**
-   * With what the services work.
+   * Dependencies of the etcd services.
    *
-   * @param loop owns the state
-   * @param client reaches the leader
-   * @param random for the ids of leases
+   * @param loop event loop that owns the state
+   * @param client RPC client for forwarding to the leader
+   * @param random generates lease ids
    */
   public record Ports(EventLoop loop, RpcClient client, TimeSource time, RandomGenerator random) {}
 
   /**
-   * @param members asked at each request, since the address is known only after binding
+   * Creates the services.
+   *
+   * @param members queried on each request, because the address is known only after the port is
+   *     bound
    */
   public EtcdService(Members members, MemberLog log, LeaderState leader, Ports ports) {
     this.members = members;
@@ -64,7 +69,7 @@ public final class EtcdService {
     this.watches = new Watches(state, headers, loop, ports.time(), leader::config);
   }
 
-  /** All services, those among members included. */
+  /** Returns all services, including the internal forwarding service. */
   public List<RpcService> services() {
     KeyHandlers keys = new KeyHandlers(state, headers, proposals);
     RpcService.Builder keyValues = RpcService.named(KVGrpc.SERVICE_NAME);
@@ -87,7 +92,9 @@ public final class EtcdService {
     return all;
   }
 
-  /** Begins to look after leases, watchers and history; on the loop. */
+  /**
+   * Starts periodic maintenance of leases, watchers and history. Must be called on the event loop.
+   */
   public void start() {
     timer =
         loop.schedule(
@@ -98,16 +105,16 @@ public final class EtcdService {
             });
   }
 
-  /** Ends what {@link #start} began. */
+  /** Stops periodic maintenance. */
   public void stop() {
     timer.cancel();
   }
 
-  /** Something has been applied to the state of this member. */
+  /** Notifies watchers after a command has been applied to this member's state. */
   public void applied() {
     if (!telling) {
       telling = true;
-      // As a task of its own: the group is in the middle of something, and more may follow.
+      // Run as a separate task: the Raft group is still applying, and more changes may follow.
       loop.execute(
           () -> {
             telling = false;
@@ -125,13 +132,13 @@ public final class EtcdService {
     }
   }
 
-  /** Compacts the older half of history where it has grown beyond its bounds. */
+  /** Compacts the older half of the history if it exceeds its limits. */
   private void forgetHistory() {
     boolean tooLong = state.revisionsKept() > limits.revisionsMax();
     if (tooLong || state.bytes() - state.liveBytes() > limits.historyBytesMax()) {
       long oldest = Math.max(1, state.compacted());
       long middle = oldest + (state.revision() - oldest + 1) / 2;
-      // What fails is tried again at the next round.
+      // A failed proposal is retried in the next round.
       proposals
           .propose(EtcdCommand.newBuilder().setCompact(middle).build())
           .exceptionally(failure -> null);

@@ -21,7 +21,7 @@ import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.rpc.RpcService;
 import java.util.concurrent.CompletableFuture;
 
-/** Reading and changing keys. A put and a deletion are transactions of one operation. */
+/** Handles the etcd KV service. Puts and deletes are executed as single-operation transactions. */
 final class KeyHandlers {
   private static final RpcMethod<RangeRequest, RangeResponse> RANGE =
       RpcMethods.of(KVGrpc.getRangeMethod());

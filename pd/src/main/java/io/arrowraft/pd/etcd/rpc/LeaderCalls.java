@@ -37,29 +37,29 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Methods that the leader answers, whichever member is asked: the others pass the request on. One
- * that arrives here that way is answered or refused, so that two members who take each other for
- * the leader do not send it to and fro.
+ * Routes requests to the leader. A follower forwards each request it receives. A forwarded request
+ * is either served or rejected, never forwarded again, so it cannot loop between two members that
+ * each consider the other the leader.
  */
 final class LeaderCalls {
   private static final RpcMethod<ForwardRequest, ForwardResponse> FORWARD =
       RpcMethods.of(ForwardingGrpc.getForwardMethod());
 
-  /** For callers that do not say how long they wait; etcd's own bound. */
+  /** Default and maximum request timeout, the same as etcd's. */
   private static final Duration TIMEOUT = Duration.ofSeconds(7);
 
   private static final Duration ELECTION_POLL = Duration.ofMillis(100);
 
-  /** Callers that wait for the end of an election. */
+  /** Maximum number of requests waiting for an election to finish. */
   private static final int WAITING_MAX = 5_000;
 
-  /** Answers a request on the leader's loop. */
+  /** Handles a request on the leader's event loop. */
   @FunctionalInterface
   interface Answer<Q, R> {
     CompletionStage<R> to(Q request);
   }
 
-  /** Gets the leader's answer; callable from any thread. */
+  /** Sends a request to the leader and returns its response. May be called from any thread. */
   @FunctionalInterface
   interface Asked<Q, R> {
     CompletableFuture<R> to(Q request, RpcCall call);
@@ -96,20 +96,21 @@ final class LeaderCalls {
     this.time = time;
   }
 
-  /** Adds a method to a service. */
+  /** Adds a method that is served by the leader to a service. */
   <Q, R> void bind(RpcService.Builder service, RpcMethod<Q, R> method, Answer<Q, R> answer) {
     service.unary(method, serve(method, answer, false)::to);
   }
 
-  /** The same for a method that changes nothing, so that it can be asked again. */
+  /** Like {@link #bind}, but for a read-only method, which is safe to retry. */
   <Q, R> void bindReading(RpcService.Builder service, RpcMethod<Q, R> method, Answer<Q, R> answer) {
     service.unary(method, serve(method, answer, true)::to);
   }
 
   /**
-   * Has a method answered by the leader, from here too.
+   * Registers a method to be served by the leader and returns a function that invokes it from this
+   * member.
    *
-   * @param repeatable whether a request that may have been carried out can be asked again
+   * @param repeatable whether a request may be retried even if it might already have been executed
    */
   <Q, R> Asked<Q, R> serve(RpcMethod<Q, R> method, Answer<Q, R> answer, boolean repeatable) {
     Served<Q, R> all = new Served<>(method, answer, repeatable);
@@ -132,7 +133,7 @@ final class LeaderCalls {
                     : CompletableFuture.failedFuture(Async.cause(failure)));
   }
 
-  /** While there is an election, callers wait for its outcome as long as they can. */
+  /** Returns whether a request that failed because the leader was unavailable is safe to retry. */
   private static boolean canRepeat(Served<?, ?> method, Throwable failure) {
     return failure instanceof RpcException rpc
         && rpc.status() == RpcStatus.UNAVAILABLE
@@ -156,7 +157,7 @@ final class LeaderCalls {
     return answer;
   }
 
-  /** Answers on this member's loop, whoever leads. */
+  /** Runs a handler on this member's event loop, whether or not it is the leader. */
   <R> CompletableFuture<R> here(Supplier<CompletionStage<R>> answer) {
     return onLoop.run(answer);
   }
@@ -194,7 +195,7 @@ final class LeaderCalls {
             });
   }
 
-  /** What other members pass on to this one. */
+  /** Returns the service that receives requests forwarded by other members. */
   RpcService service() {
     return RpcService.named(ForwardingGrpc.SERVICE_NAME)
         .unary(FORWARD, (request, call) -> onLoop.run(() -> forwarded(request)))
@@ -239,7 +240,7 @@ final class LeaderCalls {
         .build();
   }
 
-  /** The same answer; that leadership was lost meanwhile is told in etcd's words. */
+  /** Translates a loss of leadership into etcd's "leader changed" error. */
   private static <R> CompletionStage<R> worded(CompletionStage<R> answer) {
     return answer.exceptionallyCompose(
         failure -> {

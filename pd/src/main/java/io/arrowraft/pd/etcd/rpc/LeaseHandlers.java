@@ -24,15 +24,17 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** Leases: their records are replicated, their time is kept by the leader. */
+/**
+ * Handles the etcd Lease service. Leases are replicated, but only the leader tracks their expiry.
+ */
 final class LeaseHandlers {
   private static final RpcMethod<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
       RpcMethods.of(LeaseGrpc.getLeaseKeepAliveMethod());
 
-  /** Seconds; long enough for an election. */
+  /** Minimum TTL in seconds, long enough to outlast an election. */
   private static final long TIME_TO_LIVE_MIN = 2;
 
-  /** Seconds; etcd's bound. */
+  /** Maximum TTL in seconds, the same as etcd's. */
   private static final long TIME_TO_LIVE_MAX = 9_000_000_000L;
 
   private final EtcdState state;
@@ -136,10 +138,10 @@ final class LeaseHandlers {
     return response.build();
   }
 
-  /** Ends leases whose time is over; called now and then while this member leads. */
+  /** Revokes expired leases. Called periodically while this member is the leader. */
   void endOverdue() {
     for (long id : clock().ended(time.nanos())) {
-      // What fails is tried again at the next round; a lease that has gone meanwhile is fine.
+      // Failures are retried in the next round. A lease that is already revoked needs no handling.
       proposals
           .propose(EtcdCommand.newBuilder().setRevoke(id).build())
           .exceptionally(failure -> null);

@@ -24,7 +24,7 @@ import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
 import java.util.concurrent.CompletableFuture;
 
-/** The same keys in the messages of {@code MetaStorage}. */
+/** Implements the {@code MetaStorage} service by translating its messages to etcd requests. */
 final class MetaStorageHandlers {
   private final EtcdHeaders headers;
   private final KeyHandlers keys;
@@ -109,7 +109,7 @@ final class MetaStorageHandlers {
         .build();
   }
 
-  /** Clients may leave the header out, and then mean whomever they ask. */
+  /** Checks the request's cluster id. A request without one is accepted. */
   private void requireCluster(RequestHeader header) {
     long clusterId = headers.clusterId();
     if (header.getClusterId() != 0 && header.getClusterId() != clusterId) {
@@ -121,7 +121,7 @@ final class MetaStorageHandlers {
     }
   }
 
-  /** One watcher with a stream of its own. */
+  /** Adapts a {@code MetaStorage} watch to an etcd watch stream with a single watcher. */
   private final class Watch implements RpcReceiver<WatchRequest>, RpcStream<WatchResponse> {
     private final RpcStream<io.arrowraft.proto.metastoragepb.WatchResponse> responses;
     private final RpcReceiver<io.arrowraft.proto.etcdserverpb.WatchRequest> watcher;
@@ -152,7 +152,7 @@ final class MetaStorageHandlers {
 
     @Override
     public void onComplete() {
-      // There is one request, and its answers go on.
+      // The client sends only one request; responses continue after it closes its side.
     }
 
     @Override

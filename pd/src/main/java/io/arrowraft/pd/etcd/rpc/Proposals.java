@@ -13,7 +13,10 @@ import io.arrowraft.proto.pd.EtcdCommand;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Gets commands into the replicated log, as far as there is room. Lives on the leader's loop. */
+/**
+ * Proposes etcd commands to the replicated log, subject to in-flight limits and the size quota.
+ * Confined to the leader's event loop.
+ */
 final class Proposals {
   private final LeaderState leader;
   private final EtcdLimits limits;
@@ -25,7 +28,7 @@ final class Proposals {
     this.limits = limits;
   }
 
-  /** Carries out a command; fails with the refusal that it met. */
+  /** Proposes a command. The future fails with an etcd error if the command is rejected. */
   CompletableFuture<TxnResponse> propose(EtcdCommand command) {
     int bytes = command.getSerializedSize();
     if (underWay >= limits.requestsMax() || bytesUnderWay + bytes > limits.requestBytesMax()) {
@@ -59,7 +62,10 @@ final class Proposals {
     throw new IllegalStateException("unexpected result " + result);
   }
 
-  /** Deletions make room in the end, so they are always let in. */
+  /**
+   * Returns whether a transaction contains a put. Deletions eventually free space, so they are
+   * exempt from the size quota.
+   */
   private static boolean puts(TxnRequest request) {
     return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
         .anyMatch(Proposals::puts);

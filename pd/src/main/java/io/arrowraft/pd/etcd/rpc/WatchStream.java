@@ -15,14 +15,15 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * One client's watchers. Nothing waits here for a slow client: each watcher reads on in the store's
- * history when the stream takes more, and is told so if that has been compacted meanwhile.
+ * The watchers on one client stream. Events are not buffered for slow clients: each watcher
+ * continues reading the store's history when the stream becomes writable, and is cancelled if that
+ * history has been compacted in the meantime.
  */
 final class WatchStream implements RpcReceiver<WatchRequest> {
-  /** etcd's interval. */
+  /** Interval between progress notifications, the same as etcd's. */
   private static final long PROGRESS_NANOS = Duration.ofMinutes(10).toNanos();
 
-  /** Names all watchers of a stream. */
+  /** Watch id that refers to all watchers of a stream. */
   private static final long ALL = -1;
 
   private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
@@ -77,7 +78,7 @@ final class WatchStream implements RpcReceiver<WatchRequest> {
     watchers.clear();
   }
 
-  /** Ends the stream with a reason. */
+  /** Closes the stream with an error. */
   void fail(RpcException reason) {
     end();
     responses.fail(reason);
@@ -123,7 +124,7 @@ final class WatchStream implements RpcReceiver<WatchRequest> {
     send(answer(id).setCreated(true));
   }
 
-  /** Tells watchers what they do not know yet, as far as the stream takes it. */
+  /** Sends pending events to the watchers while the stream is writable. */
   void tell() {
     boolean upToDate = true;
     for (Watcher watcher : new ArrayList<>(watchers.values())) {
@@ -136,7 +137,7 @@ final class WatchStream implements RpcReceiver<WatchRequest> {
                 .setCancelReason(Refusal.COMPACTED.text()));
       } else if (!watcher.isUpToDate()) {
         if (!responses.isReady()) {
-          // The stream says when it takes more.
+          // Resumed by onReady when the stream becomes writable.
           return;
         }
         tell(watcher);
@@ -159,7 +160,7 @@ final class WatchStream implements RpcReceiver<WatchRequest> {
     }
   }
 
-  /** Goes on after others have had their turn. */
+  /** Schedules the next batch as a new task, so that other tasks on the loop can run first. */
   private void later() {
     if (!turnScheduled) {
       turnScheduled = true;
@@ -173,7 +174,7 @@ final class WatchStream implements RpcReceiver<WatchRequest> {
     }
   }
 
-  /** Lets watchers that have heard nothing for long know how far they are. */
+  /** Sends a progress notification to idle, up-to-date watchers that requested them. */
   void reportProgress() {
     for (Watcher watcher : watchers.values()) {
       if (watcher.wantsProgress

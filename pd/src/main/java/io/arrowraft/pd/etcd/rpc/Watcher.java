@@ -9,12 +9,12 @@ import io.arrowraft.proto.mvccpb.Event;
 import java.util.ArrayList;
 import java.util.List;
 
-/** State of one watcher: what it wants to know, and up to where it has been told. */
+/** State of one watch: its key range, its filters, and the next revision to send. */
 final class Watcher {
-  /** Changes go in messages of about this size, but those of one revision stay together. */
+  /** Target size of a response. The events of one revision are never split across responses. */
   private static final int EVENTS_BYTES = 1 << 20;
 
-  /** Revisions looked at before others have their turn. */
+  /** Maximum number of revisions examined before yielding to other tasks. */
   private static final int REVISIONS_AT_ONCE = 1000;
 
   final long id;
@@ -26,7 +26,7 @@ final class Watcher {
   private final boolean previous;
   private long next;
 
-  /** When it was last told anything. */
+  /** Time of the last response sent to this watcher. */
   long toldAtNanos;
 
   Watcher(long id, WatchCreateRequest request, EtcdState state, long nowNanos) {
@@ -41,17 +41,20 @@ final class Watcher {
     this.toldAtNanos = nowNanos;
   }
 
-  /** Whether changes that it has not been told of have gone. */
+  /** Returns whether changes that have not been sent yet were compacted. */
   boolean isCompacted() {
     return next < state.compacted();
   }
 
-  /** Whether it has been told everything up to now. */
+  /** Returns whether all changes up to the current revision have been sent. */
   boolean isUpToDate() {
     return next > state.revision();
   }
 
-  /** The next changes of interest, in order; none of them may matter although there are more. */
+  /**
+   * Returns the next batch of matching events, in order. The batch may be empty even though the
+   * watcher is not yet up to date.
+   */
   List<Event> advance() {
     List<Event> events = new ArrayList<>();
     int bytes = 0;

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * All watchers of this member. It tells them what it has applied itself, so that watching costs the
- * leader nothing. Lives on the loop.
+ * Manages all watch streams of this member. Events come from the locally applied state, so watches
+ * on a follower put no load on the leader. Confined to the event loop.
  */
 final class Watches {
   private final EtcdState state;
@@ -32,7 +32,7 @@ final class Watches {
   private final TimeSource time;
   private final Supplier<ScheduleConfig> config;
 
-  /** With whether the client wants to know when there is no leader. */
+  /** Open streams, mapped to whether the client requires a leader. */
   private final Map<WatchStream, Boolean> streams = new LinkedHashMap<>();
 
   Watches(
@@ -56,7 +56,7 @@ final class Watches {
                 open(responses, call.header("hasleader").filter("true"::equals).isPresent())));
   }
 
-  /** Takes a client's requests. */
+  /** Opens a watch stream and returns the receiver for the client's requests. */
   RpcReceiver<WatchRequest> open(RpcStream<WatchResponse> responses, boolean needsLeader) {
     WatchStream stream = new WatchStream(responses, this);
     loop.execute(() -> streams.put(stream, needsLeader));
@@ -67,15 +67,16 @@ final class Watches {
     streams.remove(stream);
   }
 
-  /** Something has been applied. */
+  /** Sends pending events on all streams after a command has been applied. */
   void changed() {
     new ArrayList<>(streams.keySet()).forEach(WatchStream::tell);
   }
 
   /**
-   * Called now and then.
+   * Performs periodic maintenance: sends progress notifications, or fails streams that require a
+   * leader.
    *
-   * @param leaderless there has been no leader for long
+   * @param leaderless whether there has been no leader for an extended period
    */
   void round(boolean leaderless) {
     for (Map.Entry<WatchStream, Boolean> stream : new ArrayList<>(streams.entrySet())) {

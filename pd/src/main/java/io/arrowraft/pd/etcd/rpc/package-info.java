@@ -1,20 +1,21 @@
 /**
- * etcd's services on the client port of the placement driver, and {@code MetaStorage}, by which
- * newer clients of TiKV ask for the same keys.
+ * Serves the etcd gRPC services on the placement driver's client port, along with {@code
+ * MetaStorage}, which newer TiKV clients use to access the same keys.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>Every member answers, as etcd's do. What only the leader can tell is passed on to it;
- *       during an election callers wait, as long as asking again can do no harm.
- *   <li>Watchers are told by the member that they have asked, what it has applied itself. None is
- *       told a change twice or left without one: who is too slow for history is told so.
- *   <li>A lease ends by the leader's clock, through the log; a new leader gives each its full time
- *       again.
- *   <li>Failures have etcd's codes and words, since clients look for them.
- *   <li>Everything is bounded by {@link io.arrowraft.pd.etcd.rpc.EtcdLimits}.
+ *   <li>As in etcd, every member accepts requests. Requests that need the leader are forwarded to
+ *       it. During an election, they wait and are retried if a retry is safe.
+ *   <li>A watch is served by the member that received it, from that member's applied state. No
+ *       event is duplicated or skipped. A watcher that falls behind the retained history receives a
+ *       compaction error.
+ *   <li>Leases expire on the leader's clock and are revoked through the log. A new leader resets
+ *       each lease to its full TTL.
+ *   <li>Errors use etcd's status codes and messages, because clients match on them.
+ *   <li>Resource use is limited by {@link io.arrowraft.pd.etcd.rpc.EtcdLimits}.
  * </ol>
  *
- * <p>Threading: handlers are entered on any thread and hop to the placement driver's loop.
+ * <p>Threading: handlers are invoked on any thread and switch to the placement driver's event loop.
  */
 package io.arrowraft.pd.etcd.rpc;

@@ -16,24 +16,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Spreads traffic: from the store that bears the most, the region moves whose move brings the
- * stores closest together. For reads and for the leader's part of writes the leader moves, for the
- * rest of writes and for reads that a follower serves a peer; a leader without a suitable follower
- * takes its peer along.
+ * Balances traffic by moving hot regions off the most loaded store, choosing the move that reduces
+ * the imbalance most. For leader reads and leader write load it transfers leadership; for other
+ * write load and follower reads it moves a peer. If a leader has no suitable follower, its peer
+ * moves together with the leadership.
  */
 public final class BalanceHot implements Scheduler {
   public static final String NAME = "balance-hot-region-scheduler";
 
-  /** A store is overloaded from this much more than the mean on. */
+  /** A store is overloaded if its load exceeds the mean by this factor. */
   private static final double OVERLOADED = 1.05;
 
-  /** The part of a region's rate by which the higher of the two loads has to fall at least. */
+  /** Minimum reduction of the higher of the two store loads, as a fraction of the region's rate. */
   private static final double GAIN_MIN = 0.5;
 
-  /** The busiest regions of a store, as many as one look considers. */
+  /** Number of a store's hottest regions considered per attempt. */
   private static final int REGIONS_MAX = 32;
 
-  /** What is evened out, the more important first. */
+  /** The measures to balance for each kind of traffic, in priority order. */
   private static final Map<Aspect, List<Rates.Measure>> MEASURES =
       Map.of(
           Aspect.READ, List.of(Rates.Measure.QUERIES, Rates.Measure.BYTES),
@@ -41,13 +41,16 @@ public final class BalanceHot implements Scheduler {
           Aspect.WRITE_LEADER, List.of(Rates.Measure.QUERIES, Rates.Measure.KEYS));
 
   /**
-   * A move that would help.
+   * A candidate move.
    *
-   * @param load what the target bears before
+   * @param load the target store's load before the move
    */
   private record Move(
       RegionInfo region, StoreView to, boolean leaderOnly, double gain, double load) {
-    /** From a store that bears far more than others all moves gain the same: the idlest gets it. */
+    /**
+     * Compares by gain, then prefers the less loaded target. Ties are common, because all moves off
+     * a heavily overloaded store have the same gain.
+     */
     boolean isBetterThan(Move other) {
       return other == null || gain > other.gain || (gain == other.gain && load < other.load);
     }
@@ -135,8 +138,9 @@ public final class BalanceHot implements Scheduler {
   }
 
   /**
-   * Whether a region rests after a move. Where the leader is what has to move, all of it rests, for
-   * its traffic has just been dealt with. Of the others, the peer that has come rests.
+   * Returns whether a region is in its cooldown period. If the leader has to move, any recent move
+   * counts, because the region's traffic has just been rebalanced. Otherwise, only the recently
+   * moved peer is held back.
    */
   private static boolean isResting(ClusterView view, Aspect aspect, RegionInfo region, long from) {
     return isLeaders(aspect, region, from)
@@ -144,7 +148,7 @@ public final class BalanceHot implements Scheduler {
         : region.leaderStore() == from && view.leaderMovedLately(region.id());
   }
 
-  /** Whether the leader is what has to move. */
+  /** Returns whether relieving the source store requires moving the leader. */
   private static boolean isLeaders(Aspect aspect, RegionInfo region, long from) {
     return aspect != Aspect.WRITE && region.leaderStore() == from;
   }
@@ -167,7 +171,7 @@ public final class BalanceHot implements Scheduler {
       }
       boolean leaderOnly = successors.stream().anyMatch(p -> p.getStoreId() == to.id());
       Move move = new Move(region, to, leaderOnly, gain, loads.of(to.id(), measure));
-      // Where both would do, moving a leader costs nothing, moving a peer a copy of the data.
+      // Prefer a leader transfer, which is free, to a peer move, which copies the data.
       boolean better =
           (best != null && leaderOnly != best.leaderOnly()) ? leaderOnly : move.isBetterThan(best);
       if (better && (leaderOnly || takes(view, aspect, region, from, to))) {
@@ -177,7 +181,7 @@ public final class BalanceHot implements Scheduler {
     return best;
   }
 
-  /** Whether a store can be given the peer, and the leadership where that is the point. */
+  /** Returns whether a store can accept the peer and, if required, the leadership. */
   private static boolean takes(
       ClusterView view, Aspect aspect, RegionInfo region, long from, StoreView to) {
     return view.takesPeer(to, region)
@@ -187,14 +191,16 @@ public final class BalanceHot implements Scheduler {
         && PeerMove.fits(view, region, from, to);
   }
 
-  /** By how much the higher of the two loads falls; 0 if the move is not worth it. */
+  /**
+   * Returns the reduction of the higher of the two store loads, or 0 if the move is not worthwhile.
+   */
   private static double gain(
       Aspect aspect, Rates.Measure measure, StoreLoads loads, Rates rates, long from, long to) {
     for (Rates.Measure other : MEASURES.get(aspect)) {
       double after = loads.of(to, other) + rates.of(other);
       double bearable = Math.max(loads.of(from, other), OVERLOADED * loads.mean(other));
       if (other != measure && after > bearable) {
-        return 0; // It would only move the trouble.
+        return 0; // The move would overload the target in another measure.
       }
     }
     double before = loads.of(from, measure);

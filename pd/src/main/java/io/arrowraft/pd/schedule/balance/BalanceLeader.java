@@ -17,27 +17,27 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Evens out the number of leaders on the stores, against their weights. Among the leaders that
- * could move it prefers those whose neighbours in key order lead from the same store: a table is a
- * run of neighbours, and its scans should use all stores.
+ * Balances the number of leaders per store, relative to the store weights. It prefers to move
+ * regions whose adjacent regions have their leader on the same store, because a table consists of
+ * adjacent regions and its scans should use all stores.
  */
 public final class BalanceLeader implements Scheduler {
-  /** Stores with the most, and with the least, that one move looks at. */
+  /** Number of highest-scoring and of lowest-scoring stores considered per move. */
   private static final int STORES_MAX = 4;
 
   /**
-   * A store that runs for less is given no leaders while others run for longer: its caches are cold
-   * and its code is still being compiled, so that what it led would have to wait.
+   * A store with less uptime than this receives no leaders while older stores exist. Its caches are
+   * cold and JIT compilation is still in progress, so requests would be slow.
    */
   private static final Duration SETTLING = Duration.ofSeconds(15);
 
-  /** Regions of one store that one move looks at. */
+  /** Maximum number of regions sampled per store. */
   private static final int REGIONS_MAX = 256;
 
-  /** A store with more leaders than this has others to give than those that have just come. */
+  /** A store with more leaders than this has enough candidates to skip recently moved ones. */
   private static final int MANY = 100;
 
-  /** A region whose leader may move, and where to as far as the region itself is concerned. */
+  /** A region whose leader may move, with the followers eligible to take over. */
   private record Candidate(RegionInfo region, List<Peer> successors) {}
 
   private record Move(RegionInfo region, Peer to, double gain, int sameNeighbours) {
@@ -63,7 +63,7 @@ public final class BalanceLeader implements Scheduler {
     return new Round(view).propose(room);
   }
 
-  /** One look at the cluster, in which each store's regions are sampled once. */
+  /** One scheduling round, in which each store's regions are sampled once. */
   private final class Round {
     private final ClusterView view;
     private final Map<Long, List<Candidate>> leaving = new HashMap<>();
@@ -180,12 +180,17 @@ public final class BalanceLeader implements Scheduler {
     return store.status().running().compareTo(SETTLING) >= 0;
   }
 
-  /** Whether a leader that moves leaves the source with no less than the target then has. */
+  /**
+   * Returns whether the source's score would still be at least the target's after moving one
+   * leader.
+   */
   static boolean evens(StoreView source, StoreView target) {
     return source.leaderScore(-1) >= target.leaderScore(1);
   }
 
-  /** Regions of which a store holds a peer of a kind and whose leaders may move. */
+  /**
+   * Returns sampled regions whose leader may move and whose peer on the store has the given role.
+   */
   private static List<Candidate> candidates(
       ClusterView view, StoreView store, StorePeers.Kind kind) {
     List<Candidate> found = new ArrayList<>();
@@ -216,11 +221,14 @@ public final class BalanceLeader implements Scheduler {
   private static boolean mayMove(ClusterView view, StoreView source, RegionInfo region) {
     return view.isFree(region)
         && !view.hot().isHot(region.id())
-        // Where there are many to choose from, those that were moved a short while ago may rest.
+        // With many candidates, skip regions whose leader was moved recently.
         && (source.leaders() <= MANY || !view.leaderMovedLately(region.id()));
   }
 
-  /** Regions of a store: all, or as many as one look may take, from a random place on. */
+  /**
+   * Returns up to {@code REGIONS_MAX} of a store's regions, starting at a random offset if it has
+   * more.
+   */
   private static List<RegionInfo> sample(ClusterView view, StoreView store, StorePeers.Kind kind) {
     int count = store.storePeers().count(kind);
     int first = count > REGIONS_MAX ? view.random().nextInt(count) : 0;

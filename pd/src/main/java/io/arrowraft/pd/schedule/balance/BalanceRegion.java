@@ -13,14 +13,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * Evens out the amount of data on the stores, against their weights and the room on their disks.
- */
+/** Balances the amount of data per store, taking store weights and free disk space into account. */
 public final class BalanceRegion implements Scheduler {
-  /** Regions that are tried before a store is given up for this round. */
+  /** Number of regions tried before a source store is skipped for this round. */
   private static final int TRIES = 10;
 
-  /** Part of a store's peers by which stores may differ, so that large stores do not fidget. */
+  /**
+   * Tolerated imbalance as a fraction of a store's peer count. Avoids needless moves between large
+   * stores.
+   */
   private static final double TOLERANCE = 0.005;
 
   @Override
@@ -57,7 +58,7 @@ public final class BalanceRegion implements Scheduler {
                     .thenComparing(StoreView::id))
             .toList();
     long usual = meanMib(view);
-    // A store that may not be given anything now must not keep us looking for something to give.
+    // Exclude stores that cannot accept peers now, to avoid a futile search for regions to move.
     List<StoreView> targets =
         byScore.stream().filter(store -> view.takesPeers(store, usual)).toList();
     if (targets.isEmpty()) {
@@ -77,9 +78,9 @@ public final class BalanceRegion implements Scheduler {
   }
 
   /**
-   * Moves a region that has not been moved lately. Where all that are tried have been, one of them
-   * moves, if that neither undoes its last move nor carries it on: so regions take turns, and no
-   * store waits until others have rested.
+   * Moves a region off the source store, preferring one that has not been moved recently. If all
+   * sampled regions were, one of them moves anyway, provided that this neither reverses nor
+   * continues its last move. Regions thus rotate, and no store has to wait for a cooldown to end.
    */
   private Optional<Operator> outOf(
       ClusterView view, StoreView source, List<StoreView> targets, double tolerance) {
@@ -133,7 +134,7 @@ public final class BalanceRegion implements Scheduler {
     return Optional.empty();
   }
 
-  /** Followers before leaders, since they move without a change of the leader. */
+  /** Picks a random region, trying followers first because they move without a leader transfer. */
   private static Optional<RegionInfo> pick(ClusterView view, StoreView source, int tries) {
     StorePeers.Kind first =
         tries < TRIES - 4
@@ -144,7 +145,8 @@ public final class BalanceRegion implements Scheduler {
   }
 
   /**
-   * Whether the source holds more than the target after the move too, by more than is tolerated.
+   * Returns whether the source's score would still exceed the target's after the move, allowing for
+   * the tolerance.
    */
   private static boolean evens(StoreView source, StoreView target, long mib, double tolerance) {
     double slack = Math.max(mib, tolerance);

@@ -7,14 +7,19 @@ import io.arrowraft.pd.schedule.Scheduler;
 import java.util.List;
 import java.util.Set;
 
-/** Moves all leaders away from stores, and lets none come: before a restart, for example. */
+/**
+ * Moves all leaders off the configured stores and keeps new ones away, for example before a
+ * restart.
+ */
 public final class EvictLeader implements Scheduler {
   public static final String NAME = "evict-leader-scheduler";
 
   private final SchedulerStores stores;
 
   /**
-   * @throws IllegalArgumentException if the settings name no store
+   * Creates the scheduler.
+   *
+   * @throws IllegalArgumentException if the settings specify no store
    */
   public EvictLeader(JsonNode settings) {
     this.stores = SchedulerStores.of(NAME, settings);

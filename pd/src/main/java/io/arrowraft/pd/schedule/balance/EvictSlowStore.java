@@ -11,16 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the leaders away from a store that says that it is slow, until it says that it is not. Only
- * while it is the only one: if all are slow, moving leaders makes things worse.
+ * Moves leaders off a store that reports itself as slow, until it recovers. Eviction starts only if
+ * exactly one store is slow, because moving leaders makes a general slowdown worse.
  */
 public final class EvictSlowStore implements Scheduler {
   private static final Logger LOG = LoggerFactory.getLogger(EvictSlowStore.class);
 
-  /** Up to this score a store has recovered. */
+  /** A store has recovered when its slow score is at most this value. */
   private static final long RECOVERED = 10;
 
-  /** 0: none. */
+  /** Id of the store being evicted, or 0 if none. */
   private long slowStore;
 
   @Override

@@ -7,14 +7,19 @@ import io.arrowraft.pd.schedule.Scheduler;
 import java.util.List;
 import java.util.Set;
 
-/** Gives stores the leaders of all regions that have a follower there, and lets them keep them. */
+/**
+ * Transfers to the configured stores the leadership of all regions that have a follower there, and
+ * keeps those leaders in place.
+ */
 public final class GrantLeader implements Scheduler {
   public static final String NAME = "grant-leader-scheduler";
 
   private final SchedulerStores stores;
 
   /**
-   * @throws IllegalArgumentException if the settings name no store
+   * Creates the scheduler.
+   *
+   * @throws IllegalArgumentException if the settings specify no store
    */
   public GrantLeader(JsonNode settings) {
     this.stores = SchedulerStores.of(NAME, settings);
@@ -32,7 +37,7 @@ public final class GrantLeader implements Scheduler {
 
   @Override
   public List<Operator> propose(ClusterView view, int room) {
-    // Two stores that were both granted leaders do not take them from each other.
+    // Do not move leaders between two configured stores.
     return stores.propose(
         view,
         room,

@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Moving leaders away from a store, or to it. */
+/** Builds operators that transfer leaders from or to a store. */
 final class LeaderMoves {
-  /** Regions that one round looks at. */
+  /** Maximum number of regions examined per round. */
   private static final int LOOKS_MAX = 64;
 
   private LeaderMoves() {}
 
-  /** Leaders of a store that go to whichever follower has the least to do. */
+  /** Transfers leaders off a store, each to the eligible follower with the lowest leader score. */
   static List<Operator> outOf(
       ClusterView view, StoreView store, int room, Operator.Kind kind, String description) {
     return each(
@@ -35,9 +35,9 @@ final class LeaderMoves {
   }
 
   /**
-   * Leaders that come to a store which has a follower.
+   * Transfers leaders to a store, for regions that have a follower there.
    *
-   * @param wanted which of the regions are meant
+   * @param wanted selects the regions to consider
    */
   static List<Operator> into(
       ClusterView view,

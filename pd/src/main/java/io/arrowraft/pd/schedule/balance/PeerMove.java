@@ -13,22 +13,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Moving one peer of a region that is in good order to another store. */
+/** Helpers for moving one peer of a healthy region to another store. */
 final class PeerMove {
   private PeerMove() {}
 
-  /** Whether a region may be touched for the sake of balance. */
+  /** Returns whether a region may be moved for balancing. */
   static boolean mayMove(ClusterView view, RegionInfo region) {
     return view.isFree(region) && view.isHealthy(region);
   }
 
-  /** Whether the rules are served as well with the peer on another store. */
+  /** Returns whether the placement rules are satisfied at least as well after the move. */
   static boolean fits(ClusterView view, RegionInfo region, long from, StoreView to) {
     List<Rule> rules = view.rules().rulesFor(region);
     if (rules.size() == 1
         && rules.get(0).constraints().isEmpty()
         && rules.get(0).locationLabels().isEmpty()) {
-      return !to.isColumnar(); // Of the others one is as good as another.
+      return !to.isColumnar(); // All other stores are equivalent.
     }
     RegionFit after = view.fit(ClusterView.moved(region, from, to.id()));
     return after.compareTo(view.fit(region)) >= 0 && isolatedAfter(view, region, from, to);
@@ -53,7 +53,7 @@ final class PeerMove {
         .orElse(true);
   }
 
-  /** The operator, if it can be done now. */
+  /** Returns an operator that moves the peer, or empty if that is not currently possible. */
   static Optional<Operator> of(
       ClusterView view,
       RegionInfo region,
@@ -65,9 +65,9 @@ final class PeerMove {
   }
 
   /**
-   * The same.
+   * Returns an operator that moves the peer, or empty if that is not currently possible.
    *
-   * @param withLeader whether leadership goes to the new peer
+   * @param withLeader whether to transfer leadership to the new peer
    */
   static Optional<Operator> of(
       ClusterView view,

@@ -7,7 +7,7 @@ import io.arrowraft.pd.schedule.StoreView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Moves leaders away from stores whose labels are set to reject leaders. */
+/** Moves leaders off stores with a label that is configured to reject leaders. */
 public final class RejectLeader implements Scheduler {
   @Override
   public String name() {

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Spreads the regions of a group, such as those of a table that is about to be loaded, over the
- * stores: peers and leaders go where the group has the fewest so far.
+ * Spreads a group of regions across the stores, for example the regions of a table before a bulk
+ * load. Peers and leaders are placed on the stores that have the fewest of that group so far.
  */
 public final class Scatterer {
   private static final String DESCRIPTION = "scatter-region";
@@ -41,17 +41,17 @@ public final class Scatterer {
       };
 
   /**
-   * What came of it.
+   * The result of scattering a region.
    *
-   * @param operator what is to be begun; of a region that is where it should be, what is to be
-   *     taken note of
+   * @param operator the operator to start or, if the region is already in place, to record as
+   *     finished
    */
   public record Result(Operator operator, boolean isInPlace) {}
 
   /**
-   * Finds a region's place; nothing if the region cannot be moved at the moment, or not to where it
-   * should be. One that the rules are not done with comes first to what they want: it may have too
-   * few voters to lose one.
+   * Chooses a placement for a region. Returns empty if the region cannot currently be moved there.
+   * A region that does not yet satisfy its placement rules must be repaired first, because it may
+   * have too few voters to lose one.
    */
   public Optional<Result> scatter(ClusterView view, RegionInfo region, String groupName) {
     if (!view.isFree(region) || !view.fit(region).satisfied()) {
@@ -69,8 +69,8 @@ public final class Scatterer {
         after.add(peer);
         continue;
       }
-      // A store that takes nothing at the moment, or an id that is not at hand: a while later the
-      // region goes where it should.
+      // The target store is temporarily not accepting peers, or no id is available. Fail now so
+      // that a retry can still reach the best store.
       Optional<Peer> placed =
           store
               .filter(free -> view.takesPeer(free, region))
@@ -102,7 +102,10 @@ public final class Scatterer {
     }
   }
 
-  /** A store with fewer peers of the group than the peer's own has, whether it is busy or not. */
+  /**
+   * Returns a store with fewer of the group's peers than the peer's current store, even if it is
+   * busy.
+   */
   private static Optional<StoreView> better(
       ClusterView view, RegionInfo region, Peer peer, Group group, TreeSet<Long> used) {
     int here = group.peers.getOrDefault(peer.getStoreId(), 0);

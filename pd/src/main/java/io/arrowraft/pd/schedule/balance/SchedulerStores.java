@@ -13,15 +13,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The stores that a scheduler's settings name: {@code store_id}, or several as {@code store_ids}.
+ * The stores specified in a scheduler's settings, as {@code store_id} or as a {@code store_ids}
+ * list.
  */
 public record SchedulerStores(Set<Long> ids) {
-  /** Looks for work with one store. */
+  /** Proposes operators for one store. */
   @FunctionalInterface
   interface Work {
-    /**
-     * @param room how many operators may be begun
-     */
+    /** Returns at most {@code room} operators for the store. */
     List<Operator> of(StoreView store, int room);
   }
 
@@ -30,9 +29,9 @@ public record SchedulerStores(Set<Long> ids) {
   }
 
   /**
-   * Reads them.
+   * Parses the store ids from a scheduler's settings.
    *
-   * @throws IllegalArgumentException if there are none, in words for whoever added the scheduler
+   * @throws IllegalArgumentException if there are none, with a message for the user
    */
   public static SchedulerStores of(String scheduler, JsonNode settings) {
     Set<Long> stores = new TreeSet<>();
@@ -65,7 +64,7 @@ public record SchedulerStores(Set<Long> ids) {
     return ids.contains(store);
   }
 
-  /** The work with each of them that is there, one after the other, until there is no room. */
+  /** Proposes operators for each existing store in turn, up to a total of {@code room}. */
   List<Operator> propose(ClusterView view, int room, Work work) {
     List<Operator> operators = new ArrayList<>();
     for (long id : ids) {

@@ -9,7 +9,7 @@ import io.arrowraft.proto.metapb.Peer;
 import java.util.List;
 import java.util.Optional;
 
-/** Moves the leaders of busy regions about without any sense: for tests of clients. */
+/** Moves the leaders of hot regions at random, for testing clients. */
 public final class ShuffleHot implements Scheduler {
   @Override
   public String name() {

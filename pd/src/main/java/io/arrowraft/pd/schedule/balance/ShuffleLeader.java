@@ -6,7 +6,7 @@ import io.arrowraft.pd.schedule.Scheduler;
 import io.arrowraft.pd.schedule.StoreView;
 import java.util.List;
 
-/** Moves leaders about without any sense: for tests of clients. */
+/** Moves leaders at random, for testing clients. */
 public final class ShuffleLeader implements Scheduler {
   @Override
   public String name() {

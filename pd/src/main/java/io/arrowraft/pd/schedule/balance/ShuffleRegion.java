@@ -9,7 +9,7 @@ import io.arrowraft.proto.metapb.Peer;
 import java.util.List;
 import java.util.Optional;
 
-/** Moves replicas about without any sense: for tests of stores. */
+/** Moves replicas at random, for testing stores. */
 public final class ShuffleRegion implements Scheduler {
   private static final int TRIES = 10;
 
@@ -27,7 +27,7 @@ public final class ShuffleRegion implements Scheduler {
   public List<Operator> propose(ClusterView view, int room) {
     for (int i = 0; i < TRIES; i++) {
       Optional<RegionInfo> region = view.regions().random(view.random());
-      // It does not rest between moves, as it would if it were moved for a reason.
+      // Unlike balancing, shuffling ignores the cooldown after a move.
       if (region.isPresent() && view.isFree(region.get()) && view.isHealthy(region.get())) {
         Optional<Operator> operator = move(view, region.get());
         if (operator.isPresent()) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Loads that stores bear of one aspect of the traffic, once the operators that run are done. */
+/** The expected load of each store for one kind of traffic, once the running operators complete. */
 final class StoreLoads {
   private final Aspect aspect;
   private final TreeMap<Long, Rates> loads = new TreeMap<>();
@@ -20,7 +20,8 @@ final class StoreLoads {
   StoreLoads(ClusterView view, Aspect aspect) {
     this.aspect = aspect;
     for (StoreView store : view.stores()) {
-      // Scans are what columnar stores are for, and a learner that moves loses its chunks.
+      // Exclude columnar stores: heavy scans are expected there, and a moved learner loses its
+      // chunks.
       if (store.isUp() && !store.isDisconnected() && !store.isColumnar()) {
         loads.put(store.id(), view.hot().load(aspect, store.id()));
       }
@@ -49,7 +50,7 @@ final class StoreLoads {
     return mean.of(measure);
   }
 
-  /** Takes a move into account. */
+  /** Shifts the given rates from one store to another. */
   void move(long from, long to, Rates rates) {
     loads.computeIfPresent(from, (id, load) -> load.plus(rates, -1));
     loads.computeIfPresent(to, (id, load) -> load.plus(rates, 1));
@@ -72,7 +73,10 @@ final class StoreLoads {
     }
   }
 
-  /** Reads follow the leader; those of a follower go to the peer that takes its place. */
+  /**
+   * Applies an operator's effect on reads. Leader reads move with the leadership, and follower
+   * reads move to the replacement peer.
+   */
   private void addReads(ClusterView view, Operator operator, RegionInfo region) {
     long from = 0;
     long to = 0;
@@ -81,7 +85,7 @@ final class StoreLoads {
         move(
             region.leaderStore(), transfer.to().getStoreId(), view.hot().rates(region.id(), false));
       } else if (step instanceof Step.AddLearner add) {
-        // Even where it has come: it serves nothing before the other one has left.
+        // Counted even if already added, because it serves no reads until the old peer is removed.
         to = add.peer().getStoreId();
       } else if (step instanceof Step.RemovePeer remove) {
         from = leaves(remove, region);
@@ -92,13 +96,13 @@ final class StoreLoads {
     }
   }
 
-  /** The store that a peer comes to; 0 if it is there. */
+  /** Returns the store that gains the peer, or 0 if the peer has already been added. */
   private static long comes(Step.AddLearner add, RegionInfo region) {
     long store = add.peer().getStoreId();
     return region.peerOn(store).isEmpty() ? store : 0;
   }
 
-  /** The store that a peer leaves; 0 if it is gone. */
+  /** Returns the store that loses the peer, or 0 if the peer has already been removed. */
   private static long leaves(Step.RemovePeer remove, RegionInfo region) {
     long store = remove.peer().getStoreId();
     return region.peerOn(store).isPresent() ? store : 0;

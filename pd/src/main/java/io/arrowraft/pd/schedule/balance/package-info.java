@@ -1,19 +1,18 @@
 /**
- * What moves though nothing is missing: leaders, replicas and traffic are spread evenly, and people
- * have their way with {@code evict}, {@code grant}, {@code shuffle}, {@code scatter} and labels.
+ * Schedulers that balance leaders, replicas and traffic, and those that administrators control:
+ * {@code evict}, {@code grant}, {@code shuffle}, {@code scatter} and label-based scheduling.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>A move for balance makes the two stores more alike; where it would only swap them, nothing
- *       moves.
- *   <li>For a while after a move for balance, no other takes the peer that came on to a third store
- *       or brings one back to the store that was left. The amount of data is evened out with
- *       regions that have not been moved lately, as long as there are any; traffic waits for them
- *       to rest.
- *   <li>A move never fits the rules worse than what it replaces.
+ *   <li>A balancing move must reduce the difference between two stores. A move that would only
+ *       reverse the imbalance is skipped.
+ *   <li>For a cooldown period after a balancing move, the new peer is not moved to a third store,
+ *       and the region does not return to the source store. Size balancing prefers regions that
+ *       have not been moved recently; traffic balancing waits for their cooldown to end.
+ *   <li>A move never makes a region's fit to the placement rules worse.
  * </ol>
  *
- * <p>Threading: values and pure decisions, on the placement driver's event loop.
+ * <p>Threading: values and pure functions, used on the placement driver's event loop.
  */
 package io.arrowraft.pd.schedule.balance;

@@ -7,7 +7,7 @@ import io.arrowraft.pd.schedule.Checker;
 import io.arrowraft.pd.schedule.ClusterView;
 import java.util.List;
 
-/** Leads regions out of a joint configuration that nobody cares about any more. */
+/** Takes a region out of a joint configuration that no running operator is handling. */
 public final class JointStateChecker implements Checker {
   @Override
   public String name() {

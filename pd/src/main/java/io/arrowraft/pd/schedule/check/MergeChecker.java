@@ -16,18 +16,23 @@ import java.util.Optional;
 import java.util.function.LongPredicate;
 
 /**
- * Makes one region of two small neighbours. Each costs heartbeats, and a table that was emptied
- * leaves many behind.
+ * Merges small adjacent regions. Every region costs heartbeats, and emptying a table leaves many
+ * small ones behind.
  */
 public final class MergeChecker implements Checker {
-  /** The region that grows may be this much larger, and is still far from being split again. */
+  /**
+   * The target region may exceed the merge size limits by this factor and still be far below the
+   * split threshold.
+   */
   private static final int TARGET_FACTOR = 3;
 
   private final CheckerPauses pauses;
   private final LongPredicate splitLately;
 
   /**
-   * @param splitLately tells whether a region came of a split a short while ago, or may have
+   * Creates the checker.
+   *
+   * @param splitLately tests whether a region was, or may have been, split recently
    */
   public MergeChecker(CheckerPauses pauses, LongPredicate splitLately) {
     this.pauses = pauses;
@@ -63,9 +68,10 @@ public final class MergeChecker implements Checker {
   }
 
   /**
-   * The two operators that make one region of two neighbours, whoever wants that.
+   * Returns the two operators that merge adjacent regions. Used for both automatic and requested
+   * merges.
    *
-   * @throws IllegalArgumentException if they cannot be one, in words for whoever wished
+   * @throws IllegalArgumentException if the regions cannot be merged, with a message for the user
    */
   public static List<Operator> merge(
       ClusterView view, RegionInfo source, RegionInfo target, Operator.Kind kind) {
@@ -92,7 +98,9 @@ public final class MergeChecker implements Checker {
     }
   }
 
-  /** Steps that bring the replicas of the source to the stores and roles of the target. */
+  /**
+   * Returns the steps that give the source's replicas the same stores and roles as the target's.
+   */
   private static List<Step> gather(ClusterView view, RegionInfo source, RegionInfo target) {
     OperatorBuilder change = view.change(source, Operator.Kind.MERGE, "merge-region");
     boolean changes = false;
@@ -130,7 +138,7 @@ public final class MergeChecker implements Checker {
         && storesTake(view, region, other);
   }
 
-  /** Whether the stores of the target can take the peers that the source lacks there. */
+  /** Returns whether the target's stores can accept the source peers that they are missing. */
   private static boolean storesTake(ClusterView view, RegionInfo source, RegionInfo target) {
     for (Peer peer : target.peers()) {
       StoreView store = view.storeOrNull(peer.getStoreId());
@@ -145,13 +153,13 @@ public final class MergeChecker implements Checker {
   private static boolean isSmall(ClusterView view, RegionInfo region, int factor) {
     long mib = (long) factor * view.config().get(ClusterSettings.MAX_MERGE_REGION_SIZE);
     long keys = (long) factor * view.config().get(ClusterSettings.MAX_MERGE_REGION_KEYS);
-    // A region of which nothing is known yet is not small.
+    // A region whose size has not been reported does not count as small.
     return region.approximateBytes() > 0
         && region.approximateBytes() <= mib << 20
         && region.approximateKeys() <= keys;
   }
 
-  /** Whether nothing goes on in the region that a merge would disturb. */
+  /** Returns whether the region is available for scheduling, healthy and not hot. */
   private static boolean isCalm(ClusterView view, RegionInfo region) {
     return view.isFree(region) && !view.hot().isHot(region.id()) && view.isHealthy(region);
   }

@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sees that every region has the replicas that the rules want, in their roles, on stores where they
- * may be. What is missing comes first, what is too much goes last.
+ * Ensures that every region has the replicas required by its placement rules, with the correct
+ * roles and on permitted stores. Missing replicas are added first, and surplus replicas are removed
+ * last.
  */
 public final class RuleChecker implements Checker {
   private static final Operator.Kind KIND = Operator.Kind.REPLICA;
@@ -100,8 +101,8 @@ public final class RuleChecker implements Checker {
   }
 
   /**
-   * Where there is no other store, the damaged replica goes first, so that its store can be given a
-   * new one; as long as the others are well.
+   * Replaces a corrupt replica. If no other store is available and the remaining replicas are
+   * healthy, removes it first so that its store can receive a new one.
    */
   private static Optional<Operator> replaceDamaged(
       ClusterView view, RegionInfo region, RuleFit fit, Peer peer) {
@@ -126,7 +127,7 @@ public final class RuleChecker implements Checker {
       Peer old,
       Optional<StoreView> target,
       String description) {
-    // A store that is gone is not spared the loss of peers.
+    // The remove-peer limit does not apply to a store that is down or being drained.
     if (!view.mustLeave(old.getStoreId()) && !view.givesPeer(old.getStoreId(), region)) {
       return Optional.empty();
     }
@@ -172,7 +173,7 @@ public final class RuleChecker implements Checker {
     return possible(change);
   }
 
-  /** Moves the peer that is placed worst, if another store would be farther from the others. */
+  /** Moves the least isolated peer if another store would improve its isolation. */
   private static Optional<Operator> improve(ClusterView view, RegionInfo region, RuleFit fit) {
     List<String> labels = fit.rule().locationLabels();
     if (labels.isEmpty()
@@ -206,7 +207,7 @@ public final class RuleChecker implements Checker {
     return replace(view, region, fit, worst, better, "move-to-better-location");
   }
 
-  /** Removes one of the peers that nobody needs, once everything that is needed is there. */
+  /** Removes one orphan peer once all rules are satisfied. */
   private static Optional<Operator> removeOrphan(
       ClusterView view, RegionInfo region, RegionFit fit) {
     if (fit.orphans().isEmpty()
@@ -217,7 +218,8 @@ public final class RuleChecker implements Checker {
     boolean allWell =
         fit.rules().stream().flatMap(rule -> rule.peers().stream()).allMatch(region::healthy);
     return fit.orphans().stream()
-        // While one that is needed is ill, one that is well may have to stand in for it.
+        // Keep healthy orphans while a required peer is unhealthy; they may be needed as
+        // replacements.
         .filter(peer -> allWell || view.isWeak(region, peer) || !region.healthy(peer))
         .filter(peer -> view.isWeak(region, peer) || view.givesPeer(peer.getStoreId(), region))
         .min(
@@ -232,7 +234,10 @@ public final class RuleChecker implements Checker {
                     view.change(region, KIND, "remove-extra-replica").remove(peer.getStoreId())));
   }
 
-  /** The operator, unless there is nobody who could take over the leadership. */
+  /**
+   * Builds the operator, or returns empty if it is not possible, such as when no peer can take over
+   * as leader.
+   */
   private static Optional<Operator> possible(OperatorBuilder change) {
     try {
       return Optional.of(change.build());

@@ -8,7 +8,7 @@ import io.arrowraft.pd.schedule.Checker;
 import io.arrowraft.pd.schedule.ClusterView;
 import java.util.List;
 
-/** Splits regions in which more than one set of rules is in force. */
+/** Splits regions that span a placement rule boundary. */
 public final class SplitChecker implements Checker {
   @Override
   public String name() {

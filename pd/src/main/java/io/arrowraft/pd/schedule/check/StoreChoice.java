@@ -11,11 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The best store for a peer that a rule wants: the farthest from the others, then the emptiest. */
+/**
+ * Chooses the store for a new peer of a rule: the best isolated one, with ties broken by the lowest
+ * region score.
+ */
 public final class StoreChoice {
   private StoreChoice() {}
 
-  /** The store for one more peer of a rule, or for one instead of {@code replaced}. */
+  /**
+   * Returns the best store for an additional peer of a rule, or for a replacement of {@code
+   * replaced}.
+   */
   public static Optional<StoreView> of(
       ClusterView view, RegionInfo region, RuleFit fit, Optional<Peer> replaced) {
     Rule rule = fit.rule();
@@ -43,7 +49,7 @@ public final class StoreChoice {
     return Optional.ofNullable(best);
   }
 
-  /** The stores of a rule's peers. */
+  /** Returns the stores of a rule's peers, excluding {@code without}. */
   static List<StoreView> others(ClusterView view, RuleFit fit, Optional<Peer> without) {
     List<StoreView> others = new ArrayList<>();
     for (Peer peer : fit.peers()) {

@@ -6,21 +6,23 @@ import io.arrowraft.keys.Memcomparable;
 import java.util.Arrays;
 
 /**
- * Tells whether two keys belong to the same table. Keys of tables are {@code t}, eight bytes of
- * table id and more; transactional keys are memcomparable: groups of eight bytes, each followed by
- * a marker.
+ * Determines whether two keys belong to the same table. A table key starts with {@code t} and an
+ * eight-byte table id. Transactional keys are memcomparable-encoded: groups of eight bytes, each
+ * followed by a marker.
  */
 final class TableBorders {
   private static final int PREFIX = 9;
 
   private TableBorders() {}
 
-  /** Whether {@code border}, where one region ends and the next begins, lies between two tables. */
+  /**
+   * Returns whether the region boundary {@code border} is in a different table than {@code start}.
+   */
   static boolean separates(ByteString start, ByteString border) {
     return !Arrays.equals(table(start), table(border));
   }
 
-  /** The table's prefix; nothing if the key belongs to none. */
+  /** Returns the key's table prefix, or an empty array if it is not a table key. */
   private static byte[] table(ByteString key) {
     if (key.isEmpty() || key.byteAt(0) != 't') {
       return new byte[0];

@@ -1,7 +1,8 @@
 /**
- * What is looked at for each region in turn: joint states that were left behind, borders of rules,
- * replicas that are missing, down, misplaced or too many, and neighbours that could be one.
+ * Checkers that inspect each region in turn. They detect abandoned joint configurations, regions
+ * that span a rule boundary, replicas that are missing, down, misplaced or surplus, and adjacent
+ * regions that can be merged.
  *
- * <p>Threading: values and pure decisions, on the placement driver's event loop.
+ * <p>Threading: values and pure functions, used on the placement driver's event loop.
  */
 package io.arrowraft.pd.schedule.check;

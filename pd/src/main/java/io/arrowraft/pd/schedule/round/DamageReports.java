@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Replicas that stores cannot read any more, by what each store said last. Kept as peers and not as
- * regions, so that the replica that takes the place of a damaged one is not taken for it.
+ * Tracks corrupt replicas according to each store's latest heartbeat. They are identified by peer
+ * id rather than region id, so that a replacement is not mistaken for the corrupt replica.
  */
 final class DamageReports {
   private final RegionTree regions;

@@ -16,11 +16,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/** Looks at the regions in turn, and first at those that seem to need it. */
+/** Runs the checkers over all regions in batches, giving priority to suspect regions. */
 final class Patrol {
   private static final int SUSPECTS_MAX = 10_000;
 
-  /** Regions that one round looks at because their store must be left. */
+  /**
+   * Maximum number of regions per peer role checked in one round on a store that is down or being
+   * drained.
+   */
   private static final int LEAVING_MAX = 128;
 
   private final JointStateChecker joint = new JointStateChecker();
@@ -31,7 +34,9 @@ final class Patrol {
   private long passes;
 
   /**
-   * @param checkers in order of importance
+   * Creates a patrol.
+   *
+   * @param checkers the checkers in priority order
    */
   Patrol(List<Checker> checkers) {
     this.checkers = List.copyOf(checkers);
@@ -43,19 +48,19 @@ final class Patrol {
     cursor = ByteString.EMPTY;
   }
 
-  /** How many times all regions have been looked at. */
+  /** Returns the number of completed passes over all regions. */
   long passes() {
     return passes;
   }
 
-  /** Takes note of a region that may need something. */
+  /** Marks a region to be checked with priority. */
   void suspect(long regionId) {
     if (suspects.size() < SUSPECTS_MAX) {
       suspects.add(regionId);
     }
   }
 
-  /** Takes note of a report, if there is something in it. */
+  /** Marks a region as suspect if its report shows a change or a possible problem. */
   void heard(RegionInfo region, boolean shapeChanged, int replicas) {
     if (shapeChanged
         || !region.down().isEmpty()
@@ -84,7 +89,7 @@ final class Patrol {
     }
   }
 
-  /** Looks at the regions after the one that was looked at last, up to the end of the key space. */
+  /** Checks the next batch of regions after the cursor, stopping at the end of the key space. */
   private void visitNext(ClusterView view, OperatorController controller, int batch) {
     List<RegionInfo> next = view.regions().startingAfter(cursor, atStart, batch);
     for (RegionInfo region : next) {

@@ -21,17 +21,17 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The schedulers that run: those that always do unless someone objects, and those asked for. */
+/** The active schedulers: the default ones, unless removed, and any that were added. */
 public final class SchedulerCatalog {
   private static final String ENABLED = "enabled";
   private static final String SETTINGS = "config";
   private static final Pattern NAME_WITH_STORE = Pattern.compile("(.+)-(\\d{1,18})");
   private static final long IDLE_MIN = Duration.ofMillis(10).toNanos();
 
-  /** The longest rest after nothing was found. */
+  /** Maximum backoff after a scheduler finds no work. */
   private static final long IDLE_MAX = Duration.ofSeconds(1).toNanos();
 
-  /** A scheduler that runs. */
+  /** An active scheduler with its settings, pause and backoff state. */
   public static final class Entry {
     private final Scheduler scheduler;
     private final JsonNode settings;
@@ -87,7 +87,7 @@ public final class SchedulerCatalog {
     this.time = time;
   }
 
-  /** The schedulers that run, by name. */
+  /** Returns the active schedulers, ordered by name. */
   public Collection<Entry> entries() {
     refresh();
     return Collections.unmodifiableCollection(entries.values());
@@ -103,9 +103,9 @@ public final class SchedulerCatalog {
   }
 
   /**
-   * Lets a scheduler rest; no time at all ends a rest.
+   * Pauses a scheduler. A zero duration resumes it.
    *
-   * @throws IllegalArgumentException if no such scheduler runs
+   * @throws IllegalArgumentException if no such scheduler is active
    */
   public void pause(String name, Duration span) {
     List<Entry> meant =
@@ -120,7 +120,7 @@ public final class SchedulerCatalog {
     meant.forEach(each -> each.pause(time.nanos() + span.toNanos()));
   }
 
-  /** Names of the schedulers that run. */
+  /** Returns the names of the active schedulers. */
   public List<String> names() {
     return entries().stream().map(Entry::name).toList();
   }

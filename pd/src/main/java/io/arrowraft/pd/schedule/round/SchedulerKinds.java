@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Schedulers by the names that PD gave them. */
+/** Creates schedulers from their PD-compatible names. */
 final class SchedulerKinds {
-  /** Those that run unless someone objects. */
+  /** Schedulers that are enabled by default. */
   static final List<String> ALWAYS =
       List.of(
           "balance-hot-region-scheduler",
@@ -47,7 +47,7 @@ final class SchedulerKinds {
     return kinds;
   }
 
-  /** Whether the scheduler's settings are a list of stores. */
+  /** Returns whether the scheduler's settings are a list of stores. */
   static boolean takesStores(String name) {
     return name.equals(EvictLeader.NAME) || name.equals(GrantLeader.NAME);
   }
@@ -57,9 +57,9 @@ final class SchedulerKinds {
   }
 
   /**
-   * A scheduler with its settings.
+   * Creates a scheduler with the given settings.
    *
-   * @throws IllegalArgumentException if there is no such scheduler, or the settings are wrong
+   * @throws IllegalArgumentException if there is no such scheduler, or the settings are invalid
    */
   static Scheduler create(String name, JsonNode config) {
     Function<JsonNode, Scheduler> kind = KINDS.get(name);

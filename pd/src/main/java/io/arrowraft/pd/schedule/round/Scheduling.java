@@ -29,9 +29,12 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Everything that decides where replicas and leaders are, and sees it through. */
+/**
+ * The entry point for scheduling: decides where replicas and leaders belong, and runs the operators
+ * that move them.
+ */
 public final class Scheduling {
-  /** Operators that one scheduler may begin in one round. */
+  /** Maximum number of operators that one scheduler may start per round. */
   private static final int BEGUN_MAX = 16;
 
   private final StoreRegistry stores;
@@ -52,8 +55,10 @@ public final class Scheduling {
   private final ClusterView.Sources sources;
 
   /**
-   * @param peerIds hands out an id for a new peer, if one is at hand
-   * @param random for picking regions
+   * Creates the scheduling components.
+   *
+   * @param peerIds allocates an id for a new peer, if one is available
+   * @param random used to sample regions
    */
   public Scheduling(
       RegionTree regions,
@@ -93,7 +98,6 @@ public final class Scheduling {
             random);
   }
 
-  /** The operators. */
   public OperatorController controller() {
     return controller;
   }
@@ -102,12 +106,12 @@ public final class Scheduling {
     return settings;
   }
 
-  /** Checkers that were asked to rest; survives no change of leader. */
+  /** Returns the checker pauses, which are not preserved across a leader change. */
   public CheckerPauses pauses() {
     return pauses;
   }
 
-  /** The traffic. */
+  /** Returns the traffic statistics. */
   public HotRegionStatistics flow() {
     return flow;
   }
@@ -116,7 +120,7 @@ public final class Scheduling {
     return catalog;
   }
 
-  /** Begins anew: a leadership begins. */
+  /** Resets the in-memory state when this member becomes leader. */
   public void reset() {
     controller.reset();
     flow.reset();
@@ -127,25 +131,25 @@ public final class Scheduling {
     patrol.reset();
   }
 
-  /** A region's leader has reported, and the report was taken. */
+  /** Processes an accepted region heartbeat. */
   public void heard(RegionInfo region, ReportOutcome.Accepted outcome) {
     flow.report(region);
     changed(region, outcome);
   }
 
-  /** A region has got another shape, as its leader or the store where it was split says. */
+  /** Processes region metadata from a heartbeat or a split report. */
   public void changed(RegionInfo region, ReportOutcome.Accepted outcome) {
     outcome.removed().forEach(flow::forget);
     patrol.heard(
         region, outcome.shapeChanged(), settings.config().get(ClusterSettings.MAX_REPLICAS));
   }
 
-  /** A region came of a split. */
+  /** Records that a region has just been split. */
   public void split(long regionId) {
     splits.split(regionId);
   }
 
-  /** A store has reported. */
+  /** Processes a store heartbeat. */
   public void heard(StoreStats stats) {
     reportedMib.put(stats.getStoreId(), regions.storePeers(stats.getStoreId()).mib());
     flow.report(stats);
@@ -153,7 +157,7 @@ public final class Scheduling {
     stats.getDamagedRegionsIdList().forEach(patrol::suspect);
   }
 
-  /** The cluster as schedulers see it now. */
+  /** Returns a view of the current cluster state for schedulers. */
   public ClusterView view() {
     ClusterView view = new ClusterView(sources, stores.all());
     for (SchedulerCatalog.Entry entry : catalog.entries()) {
@@ -163,12 +167,12 @@ public final class Scheduling {
     return view;
   }
 
-  /** Where a region of a group should be, so that the group is spread. */
+  /** Chooses a placement for a region that spreads its group across the stores. */
   public Optional<Scatterer.Result> scatter(RegionInfo region, String group) {
     return scatterer.scatter(view(), region, group);
   }
 
-  /** Begins what the cluster needs and the limits allow. */
+  /** Runs one scheduling round, starting operators as far as the limits allow. */
   public void round() {
     controller.sweep();
     flow.sweep();
@@ -197,8 +201,8 @@ public final class Scheduling {
   }
 
   /**
-   * Stores that were to be emptied, and are empty: by what all regions say, and by what the store
-   * itself says, if it is still heard of.
+   * Returns the offline stores that are fully drained: no region lists a peer on them and, if still
+   * connected, they report no regions themselves.
    */
   public List<Long> emptied() {
     List<StoreStatus> all = stores.all();

@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.function.Supplier;
 
 /**
- * Regions that came of a split a short while ago. What was split for a reason is not merged at
- * once. After a change of leaders nobody knows, and every region may have been.
+ * Tracks recently split regions so that they are not immediately merged again. Split times are lost
+ * on a leader change, so a new leader initially treats all regions as recently split.
  */
 final class SplitTimes {
   private static final int REGIONS_MAX = 200_000;

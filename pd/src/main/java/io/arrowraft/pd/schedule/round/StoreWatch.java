@@ -9,7 +9,9 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notes in the log when a store comes, falls silent, is given up, or leaves. */
+/**
+ * Logs store state changes, such as a store joining, disconnecting, going down or being removed.
+ */
 final class StoreWatch {
   private static final Logger LOG = LoggerFactory.getLogger(StoreWatch.class);
 
@@ -22,7 +24,7 @@ final class StoreWatch {
     states.clear();
   }
 
-  /** Looks at all stores, and returns what has been noted. */
+  /** Logs and returns the state changes since the last call. */
   List<Change> look(List<StoreStatus> stores, ScheduleConfig config) {
     List<Change> changes =
         stores.stream()

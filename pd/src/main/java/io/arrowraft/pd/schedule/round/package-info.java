@@ -1,19 +1,19 @@
 /**
- * Running schedulers and checkers, round after round, within their limits.
+ * Runs schedulers and checkers in periodic rounds, within their operator limits.
  *
- * <p>{@link io.arrowraft.pd.schedule.round.Scheduling} is all that the rest of the placement driver
- * sees of scheduling: it is told what was heard, makes a round when asked, and knows the operators.
+ * <p>{@link io.arrowraft.pd.schedule.round.Scheduling} is the only entry point for the rest of the
+ * placement driver. It receives heartbeats, runs a round on request, and owns the operators.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>A round's cost does not grow with the number of regions: a patrol looks at a batch of them,
- *       and first at those of which a report said that something is wrong.
- *   <li>Repair comes before balance.
- *   <li>A scheduler that found nothing rests for a while, at most {@code IDLE_MAX}.
- *   <li>A store that has been emptied becomes a tombstone by itself, and only then.
+ *   <li>The cost of a round does not grow with the number of regions. The patrol checks one batch
+ *       per round, starting with regions whose heartbeat indicated a problem.
+ *   <li>Repair takes priority over balancing.
+ *   <li>A scheduler that found no work backs off for at most {@code IDLE_MAX}.
+ *   <li>A store becomes a tombstone automatically when it has been drained, and never earlier.
  * </ol>
  *
- * <p>Threading: one thread at a time, that of the placement driver's event loop.
+ * <p>Threading: confined to the placement driver's event loop.
  */
 package io.arrowraft.pd.schedule.round;

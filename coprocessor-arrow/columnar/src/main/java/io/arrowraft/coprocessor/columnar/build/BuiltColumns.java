@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The columns that one pass over a chunk's rows has made.
+ * The columns built by one pass over a chunk's rows.
  *
- * @param tried those and the ones that no pass will make of these rows; at least one, if any was
- *     asked for
+ * @param tried the packed columns plus the columns that can never be built from these rows; not
+ *     empty if any column was requested
  */
 public record BuiltColumns(Map<ScanColumn, PackedColumn> packed, List<ScanColumn> tried) {}

@@ -15,21 +15,27 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The build of one chunk, which ends where the chunk is full. Rows that are newer than the read
- * which asked for it also go into its delta, while they are few: that keeps the horizon low enough
- * for the queries that are running.
+ * Builds one chunk, stopping when the chunk is full. If only a few rows are newer than the read
+ * that triggered the build, they are also added to the delta. This keeps the horizon low enough for
+ * running queries to use the chunk.
  */
 public final class ChunkBuild implements VersionSink {
-  /** Columns lie unpacked in memory until the end. */
+  /**
+   * Limits the size of a chunk's rows, because columns are held unpacked in memory until the build
+   * finishes.
+   */
   private static final long ROW_BYTES_MAX = 16 << 20;
 
-  /** Never reached: the keys are part of the rows, and fewer than six copies of them exist. */
+  /**
+   * This limit is never reached: keys count toward the row bytes, and fewer than six copies of them
+   * exist.
+   */
   private static final long KEY_MEMORY_BYTES_MAX = 6 * ROW_BYTES_MAX;
 
-  /** Bounds the time of a step where nearly all rows are deleted. */
+  /** Limits the duration of a build step when nearly all rows are deleted. */
   private static final int KEYS_MAX = 4 * PackedColumn.ROWS_MAX;
 
-  /** All that a chunk is made of. */
+  /** The components of a built chunk. */
   public record Result(ChunkHeader header, PackedKeys keys, BuiltColumns columns, Delta delta) {}
 
   private final BuildStep.NewChunk step;
@@ -47,7 +53,7 @@ public final class ChunkBuild implements VersionSink {
   private long newestTsOfOthers;
 
   /**
-   * @param readTs of the read that asked for the chunk
+   * @param readTs the timestamp of the read that triggered the build
    */
   public ChunkBuild(BuildStep.NewChunk step, long readTs, int chunkRowsMax) {
     this.step = step;
@@ -89,7 +95,10 @@ public final class ChunkBuild implements VersionSink {
     return new Result(header, keys.build(), columns.finish(), delta);
   }
 
-  /** Half of what would have the chunk folded again. */
+  /**
+   * Returns whether the recent rows number at most half of the changes that would trigger a fold (a
+   * rebuild of the chunk).
+   */
   private boolean recentAreFewOf(int chunkRows) {
     return recent.size() <= Chunk.changesMax(chunkRows, chunkRowsMax) / 2;
   }

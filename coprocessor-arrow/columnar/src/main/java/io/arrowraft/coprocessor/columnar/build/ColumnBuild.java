@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The build of further columns for a chunk, from the rows as they are now. A row that has changed
- * since is hidden for good, and the version that the chunk had may be collected: its place gets the
- * values of another row.
+ * Builds additional columns for an existing chunk from the current rows. A row that changed after
+ * the chunk was built is permanently hidden, and its old version may have been garbage collected,
+ * so its position is padded with the values of another row.
  */
 public final class ColumnBuild implements VersionSink {
   /**
-   * @param padded the keys whose places hold the values of others
+   * @param padded the keys whose positions were padded with another row's values
    */
   public record Result(BuiltColumns columns, List<Bytes> padded) {
-    /** Whether no read can see the padding. */
+    /** Returns whether the delta hides all padded rows from readers. */
     public boolean fits(Delta delta) {
       return padded.stream().allMatch(delta::contains);
     }
@@ -33,7 +33,7 @@ public final class ColumnBuild implements VersionSink {
   private final ColumnPacker columns;
   private final List<Bytes> padded = new ArrayList<>();
 
-  /** The shortest unchanged row so far, so that padding takes little room; or null. */
+  /** The shortest unchanged row so far, used as padding to save space. Null until one is found. */
   private Row padding;
 
   private int row;
@@ -78,7 +78,7 @@ public final class ColumnBuild implements VersionSink {
     }
   }
 
-  /** Empty if all rows have changed. */
+  /** Completes the build. Returns empty if all rows have changed. */
   public Optional<Result> finish() {
     if (padding == null && keys.rows() > 0) {
       return Optional.empty();

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Some columns of the same rows, while they are packed. Until then they lie in memory unpacked, and
- * may be far larger than the rows: NULLs, defaults and padding are stored once or not at all. So
- * columns for which there is no room wait for another pass, and one that alone has none is left to
- * the rows.
+ * Packs several columns of the same rows within a memory limit. Until they are packed, the columns
+ * are held unpacked in memory and can be much larger than the stored rows, which hold NULLs,
+ * defaults and padding only once or not at all. Columns that do not fit are deferred to another
+ * pass. A column that does not fit by itself is not built, and is read from the row store instead.
  */
 final class ColumnPacker {
   private static final long UNPACKED_BYTES_MAX = 64 << 20;
@@ -25,7 +25,7 @@ final class ColumnPacker {
   /** The hard limit. It also covers the spare capacity of buffers and the encoded columns. */
   private static final long MEMORY_BYTES_MAX = 96 << 20;
 
-  /** A column under construction, and the allocator of all its memory. */
+  /** A column under construction, with the allocator for all of its memory. */
   private record Pending(PackedColumn.Builder builder, MemoryBudget.Share memory) {}
 
   private final MemoryBudget budget = MemoryBudget.standalone(MEMORY_BYTES_MAX);
@@ -57,7 +57,7 @@ final class ColumnPacker {
       try {
         PackedColumn built = pending.get(column).builder().build();
         remove(column);
-        budget.reserve(built.byteSize()); // a part of what was just released
+        budget.reserve(built.byteSize()); // part of the memory just released
         packed.put(column, built);
       } catch (MemoryLimitExceeded exceeded) {
         removeForLackOfMemory(column, pending.size() + packed.size() == 1);
@@ -92,7 +92,7 @@ final class ColumnPacker {
   }
 
   /**
-   * A column that is too large even alone is left to the rows; any other waits for another pass.
+   * Drops a column from this pass. It is retried in a later pass unless it is too large by itself.
    */
   private void removeForLackOfMemory(ScanColumn column, boolean tooLargeAlone) {
     remove(column);

@@ -3,11 +3,13 @@ package io.arrowraft.coprocessor.columnar.build;
 import io.arrowraft.coprocessor.columnar.delta.Change;
 import io.arrowraft.keys.Bytes;
 
-/** The receiver of the newest version of each key of a range, in key order. */
+/** Receives the newest version of each key in a range, in key order. */
 public interface VersionSink {
   /**
+   * Receives the next key.
+   *
    * @param version a put or a delete
-   * @return false if it takes neither this nor any further one
+   * @return false if the sink accepts neither this key nor any later one
    */
   boolean add(Bytes key, Change version);
 }

@@ -1,11 +1,11 @@
 /**
- * Chunks and their columns, made of the newest version of each row.
+ * Builds chunks and their columns from the newest version of each row.
  *
  * <ol>
- *   <li>No build needs an old version, so garbage collection has to wait for none.
- *   <li>Row {@code i} of every column belongs to key {@code i}, or that key is in the delta.
+ *   <li>A build never needs an old version, so it never holds back garbage collection.
+ *   <li>Row {@code i} of every column belongs to key {@code i}, unless that key is in the delta.
  * </ol>
  *
- * <p>A build is for one thread, and touches nothing that is shared.
+ * <p>A build is single-threaded and accesses no shared state.
  */
 package io.arrowraft.coprocessor.columnar.build;

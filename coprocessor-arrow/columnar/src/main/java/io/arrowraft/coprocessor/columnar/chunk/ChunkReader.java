@@ -4,12 +4,15 @@ import io.arrowraft.coprocessor.engine.source.ColumnReader;
 import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import java.util.List;
 
-/** One execution's reader of a chunk. Its windows share dictionaries and the text last unpacked. */
+/**
+ * Reads a chunk for one execution. Its windows share dictionaries and the most recently
+ * decompressed string block.
+ */
 public final class ChunkReader {
   private final List<ColumnReader> readers;
 
   /**
-   * @param columns those of the scan, in its order
+   * @param columns the scan's columns, in scan order
    */
   public ChunkReader(List<PackedColumn> columns) {
     for (PackedColumn column : columns) {

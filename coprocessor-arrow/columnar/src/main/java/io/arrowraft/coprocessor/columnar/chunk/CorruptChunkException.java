@@ -1,6 +1,6 @@
 package io.arrowraft.coprocessor.columnar.chunk;
 
-/** Bytes that are not the part of a chunk that they were taken for. */
+/** Thrown when a stored chunk part is corrupt or is not the expected part. */
 public final class CorruptChunkException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -8,9 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * What surrounds each part of a chunk.
+ * The header that wraps each stored part of a chunk. The label identifies the body's contents.
  *
- * <pre>CRC32C of the rest | version | length of the label | label: what the body holds | body</pre>
+ * <pre>CRC32C of the rest | version | label length | label | body</pre>
  */
 final class Envelope {
   private static final int VERSION = 1;
@@ -18,7 +18,7 @@ final class Envelope {
 
   private Envelope() {}
 
-  /** A sink for the body. */
+  /** Writes the header and returns the sink to which the body is appended. */
   static ByteSink begin(String label, HeapAllocator memory) {
     byte[] text = label.getBytes(StandardCharsets.UTF_8);
     return new ByteSink(memory)
@@ -34,7 +34,7 @@ final class Envelope {
     return bytes;
   }
 
-  /** Checks the envelope and returns a buffer that stands at the body. */
+  /** Validates the envelope and returns a buffer positioned at the body. */
   static ByteBuffer open(byte[] bytes, String label) {
     ByteBuffer in = view(bytes);
     if (bytes.length < HEADER_BYTES || in.getInt() != checksum(bytes)) {

@@ -21,18 +21,20 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * One column of a chunk: immutable, and read in the form in which it is stored.
+ * An immutable column of a chunk, read directly from its stored form.
  *
- * <pre>rows | NULL count | row of the minimum | row of the maximum | NULL bitmap | encoded values
+ * <pre>
+ * rows | NULL count | row of the minimum | row of the maximum | NULL bitmap |
+ * encoded values
  * </pre>
  */
 public final class PackedColumn {
   public static final int ROWS_MAX = 1 << 16;
 
-  /** Longer text is not kept as minimum or maximum. */
+  /** Longer strings are not recorded as the minimum or maximum. */
   private static final int EXTREME_BYTES_MAX = 256;
 
-  /** The vectors that hold and decode the two extremes. */
+  /** Memory limit for the vectors that decode and hold the minimum and maximum. */
   private static final int STATISTICS_BYTES_MAX = 16 * EXTREME_BYTES_MAX;
 
   private final DataType type;
@@ -75,22 +77,23 @@ public final class PackedColumn {
   }
 
   /**
-   * @param memory for the unpacked values
+   * @param memory the allocator for the unpacked values
    */
   public static Builder builder(ScanColumn column, HeapAllocator memory) {
     return new Builder(column, memory);
   }
 
   /**
-   * The column that {@link #toBytes} gave; the array is not copied.
+   * Wraps bytes returned by {@link #toBytes} without copying them.
    *
-   * @throws CorruptChunkException if it is damaged, or of another type or version
+   * @throws CorruptChunkException if the bytes are corrupt or have a different type or format
+   *     version
    */
   public static PackedColumn fromBytes(DataType type, byte[] bytes) {
     return new PackedColumn(type, bytes);
   }
 
-  /** The column's own array, which nobody may change. */
+  /** Returns the backing array, which must not be modified. */
   public byte[] toBytes() {
     return bytes;
   }
@@ -152,12 +155,12 @@ public final class PackedColumn {
   }
 
   /**
-   * Gathers a column from stored rows, and holds it unpacked until it is built. A row that is older
-   * than the column gets the default of the {@link ScanColumn}, so the result serves equal scan
-   * columns alone.
+   * Collects a column from stored rows and holds it unpacked until it is built. Rows that predate
+   * the column get the default of the {@link ScanColumn}, so the result is valid only for an equal
+   * scan column.
    */
   public static final class Builder {
-    /** A wide decimal, or the place and length of a text. */
+    /** Size of a wide decimal, or of a string's offset and length. */
     private static final int SLOT_BYTES = 16;
 
     /** The decoder copies the default for each row, so fewer rows are decoded if it is long. */
@@ -180,7 +183,10 @@ public final class PackedColumn {
       values = Vector.of(column.type(), memory);
     }
 
-    /** About the most memory that its values take after so many more rows of such a stored size. */
+    /**
+     * Estimates the peak memory of the values after adding {@code moreRows} rows with a total
+     * stored size of {@code storedBytes}.
+     */
     public long unpackedBytesWith(int moreRows, int storedBytes) {
       long slots = (long) (rows + moreRows) * SLOT_BYTES;
       return values instanceof BytesVector text
@@ -191,7 +197,8 @@ public final class PackedColumn {
     /**
      * Appends at most {@link RowBatch#ROWS_MAX} rows.
      *
-     * @throws io.arrowraft.table.CorruptRowException if one has no value of the column's type
+     * @throws io.arrowraft.table.CorruptRowException if a stored value is not valid for the
+     *     column's type
      */
     public Builder add(KeyValueBatch batch) {
       int count = batch.rows();

@@ -11,11 +11,13 @@ import java.util.Objects;
 import java.util.stream.LongStream;
 
 /**
- * The ascending keys of a chunk's rows, front coded: "apple", "apply" are (0, "apple"), (4, "y").
- * Every sixteenth key is a restart point, which shares its prefix with the first key instead of the
- * one before.
+ * The sorted row keys of a chunk, prefix-compressed. For example, "apple" and "apply" are stored as
+ * (0, "apple") and (4, "y"). Every 16th key is a restart point, which is encoded relative to the
+ * first key instead of the previous key.
  *
- * <pre>rows | longest key | shared lengths | suffix lengths | offsets of restarts | suffixes</pre>
+ * <pre>
+ * rows | longest key | shared lengths | suffix lengths | restart offsets | suffixes
+ * </pre>
  */
 public final class PackedKeys {
   private static final String LABEL = "keys";
@@ -45,15 +47,15 @@ public final class PackedKeys {
   }
 
   /**
-   * The keys that {@link #toBytes} gave; the array is not copied.
+   * Wraps bytes returned by {@link #toBytes} without copying them.
    *
-   * @throws CorruptChunkException if it is damaged or of another version
+   * @throws CorruptChunkException if the bytes are corrupt or have a different format version
    */
   public static PackedKeys fromBytes(byte[] bytes) {
     return new PackedKeys(bytes);
   }
 
-  /** The keys' own array, which nobody may change. */
+  /** Returns the backing array, which must not be modified. */
   public byte[] toBytes() {
     return bytes;
   }
@@ -79,7 +81,7 @@ public final class PackedKeys {
     return Bytes.wrap(Arrays.copyOf(cursor.key, cursor.length));
   }
 
-  /** The row of a key; if it is absent, {@code -(the row that it would get) - 1}. */
+  /** Returns the row of a key, or {@code -(insertion point) - 1} if the key is absent. */
   public int search(Bytes key) {
     Cursor cursor = new Cursor();
     int low = 0;
@@ -108,7 +110,7 @@ public final class PackedKeys {
     private int length;
     private int suffixAt;
 
-    /** To a restart point, or to the row behind the current one. */
+    /** Moves to {@code row}, which must be a restart point or the row after the current one. */
     void moveTo(int row) {
       int prefix = shared.getInt(row);
       int suffix = suffixLengths.getInt(row);
@@ -126,7 +128,7 @@ public final class PackedKeys {
     }
   }
 
-  /** Takes keys in ascending order, and is built once. */
+  /** Collects keys in ascending order. A builder can be built only once. */
   public static final class Builder {
     private final LongStream.Builder shared = LongStream.builder();
     private final LongStream.Builder suffixLengths = LongStream.builder();

@@ -6,15 +6,16 @@ import io.arrowraft.keys.Timestamps;
 /**
  * A committed version of a row.
  *
- * @param index the entry of the region's log that brought it; 0 if every reader has that entry
- * @param value in the row format; empty but for a {@link Kind#PUT}
+ * @param index the index of the Raft log entry that wrote it, or 0 if every reader has applied that
+ *     entry
+ * @param value the encoded row; empty unless the kind is {@link Kind#PUT}
  */
 public record Change(Kind kind, long commitTs, long index, Bytes value) {
-  /** What is known of the row. */
+  /** The kind of change. */
   public enum Kind {
     PUT,
     DELETE,
-    /** Only that it has changed: the row store is asked. */
+    /** Records only that the row changed. Its value must be read from the row store. */
     MARK
   }
 
@@ -30,7 +31,10 @@ public record Change(Kind kind, long commitTs, long index, Bytes value) {
     return new Change(Kind.MARK, commitTs, 0, Bytes.EMPTY);
   }
 
-  /** Whether this, as the newest version of its key, is what a read sees. */
+  /**
+   * Returns whether a read can use this change, the newest version of its key, without a row store
+   * lookup.
+   */
   boolean answers(long readTs, long appliedIndex) {
     return kind != Kind.MARK && index <= appliedIndex && !Timestamps.isAfter(commitTs, readTs);
   }

@@ -3,7 +3,10 @@ package io.arrowraft.coprocessor.columnar.delta;
 import io.arrowraft.coprocessor.columnar.chunk.PackedKeys;
 import io.arrowraft.keys.Bytes;
 
-/** A key of a delta. It remembers its place among the chunk's keys from one overlay to the next. */
+/**
+ * A key in a delta. Caches its position among the chunk's keys, so that successive overlays do not
+ * repeat the search.
+ */
 final class ChangedKey {
   private static final int UNKNOWN = Integer.MIN_VALUE;
 
@@ -18,7 +21,7 @@ final class ChangedKey {
     return key;
   }
 
-  /** As {@link PackedKeys#search}. */
+  /** Returns the key's position as defined by {@link PackedKeys#search}. */
   int placeIn(PackedKeys keys) {
     if (place == UNKNOWN) {
       place = keys.search(key);

@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
-/** The newest change of each key in a chunk's range for which the chunk no longer answers. */
+/** Holds the newest change of each key in a chunk's range for which the chunk is out of date. */
 public final class Delta {
-  /** What the objects around a key and its value take. */
+  /** Estimated object overhead per entry. */
   private static final int OVERHEAD_BYTES = 200;
 
   record Entry(ChangedKey key, Change change) {}
@@ -20,17 +20,17 @@ public final class Delta {
   private long valueBytes;
   private int marks;
 
-  /** Null after a change, until somebody reads. */
+  /** Cached snapshot. Cleared by every change and rebuilt by the next read. */
   private Overlay overlay;
 
   /**
-   * @param horizon no key outside of the delta has a version above this timestamp
+   * @param horizon a timestamp such that no key outside the delta has a newer version
    */
   public Delta(long horizon) {
     this.horizon = horizon;
   }
 
-  /** Takes a change; they may come twice, and in another order than that of their timestamps. */
+  /** Records a change. Changes may arrive more than once and out of timestamp order. */
   public void add(Bytes key, Change change) {
     Entry known = entries.get(key);
     if (known == null) {
@@ -40,7 +40,8 @@ public final class Delta {
     } else {
       count(known.change(), -1);
     }
-    // At or below the horizon the chunk's own row may be the newer one.
+    // At or below the horizon, the chunk's row may be newer than this change, so record only a
+    // mark.
     Change newest =
         Timestamps.isAfter(change.commitTs(), horizon) ? change : Change.mark(change.commitTs());
     entries.put(key, new Entry(known == null ? new ChangedKey(key) : known.key(), newest));
@@ -48,13 +49,16 @@ public final class Delta {
     overlay = null;
   }
 
-  /** Frees the rows' bytes, and leaves marks. */
+  /** Frees the row values by replacing puts with marks. */
   public void dropValues() {
     replaceAll(
         change -> change.kind() == Change.Kind.PUT ? Change.mark(change.commitTs()) : change);
   }
 
-  /** Forgets which entries brought the changes, since another region's log counts from now on. */
+  /**
+   * Clears the Raft log indexes of the changes. Used when the chunk moves to another region, which
+   * has a different log.
+   */
   public void forgetIndexes() {
     replaceAll(change -> new Change(change.kind(), change.commitTs(), 0, change.value()));
   }
@@ -75,7 +79,7 @@ public final class Delta {
     marks += change.kind() == Change.Kind.MARK ? sign : 0;
   }
 
-  /** The changes as they are now. */
+  /** Returns a snapshot of the current changes. */
   public Overlay overlay() {
     if (overlay == null) {
       overlay = new Overlay(entries.values().toArray(Delta.Entry[]::new));
@@ -83,7 +87,7 @@ public final class Delta {
     return overlay;
   }
 
-  /** Tells of all changes, in key order. */
+  /** Passes each change to {@code action}, in key order. */
   public void forEach(BiConsumer<Bytes, Change> action) {
     entries.forEach((key, entry) -> action.accept(key, entry.change()));
   }
@@ -92,7 +96,7 @@ public final class Delta {
     return entries.containsKey(key);
   }
 
-  /** The oldest timestamp at which the chunk can be read. */
+  /** Returns the oldest timestamp at which the chunk can be read. */
   public long horizon() {
     return horizon;
   }
@@ -105,12 +109,12 @@ public final class Delta {
     return marks;
   }
 
-  /** Memory that it takes, an estimate. */
+  /** Returns the estimated memory usage. */
   public long bytes() {
     return keyBytes + valueBytes;
   }
 
-  /** What {@link #dropValues} would free. */
+  /** Returns the number of bytes that {@link #dropValues} would free. */
   public long valueBytes() {
     return valueBytes;
   }

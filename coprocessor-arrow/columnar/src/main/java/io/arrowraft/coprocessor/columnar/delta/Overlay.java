@@ -3,7 +3,7 @@ package io.arrowraft.coprocessor.columnar.delta;
 import io.arrowraft.coprocessor.columnar.chunk.PackedKeys;
 import io.arrowraft.keys.Bytes;
 
-/** A delta at one moment, in key order. It serves reads at all timestamps. Safe for any thread. */
+/** A snapshot of a delta, in key order. It can serve reads at any timestamp and is thread-safe. */
 public final class Overlay {
   private final Delta.Entry[] entries;
   private long[] hidden;
@@ -16,7 +16,7 @@ public final class Overlay {
     return entries[position];
   }
 
-  /** How many changes lie before a key. */
+  /** Returns the number of changes whose key is less than {@code key}. */
   int countBefore(Bytes key) {
     int low = 0;
     int high = entries.length;
@@ -31,7 +31,7 @@ public final class Overlay {
     return low;
   }
 
-  /** A bit for each row of the chunk, set if it has changed. Not to be written to. */
+  /** Returns a bitmap of the chunk's rows that have changed. The caller must not modify it. */
   synchronized long[] hidden(PackedKeys keys) {
     if (hidden == null) {
       hidden = new long[(keys.rows() + Long.SIZE - 1) / Long.SIZE];

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A scan of a chunk with its overlay: unchanged rows come as windows of columns, changed ones as
- * batches of rows. Of the keys 10 20 30 40, with 20 updated and 35 inserted:
+ * Scans a chunk merged with its overlay. Unchanged rows are returned as column windows and changed
+ * rows as row batches. For example, with the keys 10 20 30 40, where 20 was updated and 35 was
+ * inserted:
  *
  * <pre>
  * in key order   window [10], rows [20], window [30], rows [35], window [40]
@@ -32,19 +33,19 @@ public final class OverlayScan {
   private int change;
   private int changeEnd;
 
-  /** Whether the range's changes come after all its windows. */
+  /** Whether the changed rows are returned after all windows of the range. */
   private boolean changesLast;
 
   /**
-   * What one fill has yielded.
+   * The result of one fill.
    *
-   * @param chunkRows in a window
-   * @param deltaRows in the batch
-   * @param deltaBytes of the batch
+   * @param chunkRows number of rows returned in a window
+   * @param deltaRows number of rows returned in the batch
+   * @param deltaBytes size of the batch in bytes
    */
   public record Fill(FillResult result, int chunkRows, int deltaRows, int deltaBytes) {}
 
-  /** A scan that is exhausted until it is told to {@link #seek}. */
+  /** Creates a scan that is exhausted until {@link #seek} is called. */
   public OverlayScan(
       PackedKeys keys,
       List<PackedColumn> columns,
@@ -58,12 +59,12 @@ public final class OverlayScan {
     this.keyOrder = keyOrder;
   }
 
-  /** How many of a chunk's keys lie in a bounded range. */
+  /** Returns the number of a chunk's keys in a bounded range. */
   public static int rowsIn(PackedKeys keys, KeyRange range) {
     return rowsBefore(keys.search(range.end())) - rowsBefore(keys.search(range.start()));
   }
 
-  /** Begins with a part of the chunk's range. */
+  /** Starts scanning a subrange of the chunk's range. */
   public void seek(KeyRange range) {
     row = rowsBefore(keys.search(range.start()));
     rowEnd = rowsBefore(keys.search(range.end()));
@@ -72,7 +73,10 @@ public final class OverlayScan {
     changesLast = !keyOrder && change < changeEnd;
   }
 
-  /** Heap bytes that hold changed rows; they grow by at most one row beyond a batch. */
+  /**
+   * Returns the heap bytes used to buffer changed rows. The buffer exceeds one batch by at most one
+   * row.
+   */
   public long bufferBytes() {
     return buffer.capacityBytes();
   }
@@ -81,7 +85,10 @@ public final class OverlayScan {
     return row == rowEnd && change == changeEnd;
   }
 
-  /** The key below which all rows, and from which none, have been yielded, if there is such. */
+  /**
+   * Returns a key such that all rows below it and no other rows have been returned, or empty if
+   * there is no such key.
+   */
   public Optional<Bytes> resumeKey() {
     if (changesLast || isExhausted()) {
       return Optional.empty();
@@ -89,7 +96,7 @@ public final class OverlayScan {
     return Optional.of(row < windowEnd() ? keys.key(row) : overlay.get(change).key().key());
   }
 
-  /** Yields a window, or else fills the batch, perhaps with no row. */
+  /** Returns the next window, or else fills the batch with zero or more changed rows. */
   public Fill fill(KeyValueBatch batch, int batchRowsMax, long windowRowsMax) {
     int length = (int) Math.min(windowEnd() - row, windowRowsMax);
     if (length > 0) {

@@ -5,7 +5,7 @@ import io.arrowraft.keys.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Single rows, gathered on the heap until they are worth a batch. */
+/** Collects individual rows on the heap until they fill a batch. */
 public final class RowBuffer {
   private static final int ROWS_MAX = 1_024;
   private static final int BYTES_MAX = 256 << 10;
@@ -39,7 +39,7 @@ public final class RowBuffer {
     return keyOffsets[rows] + valueOffsets[rows];
   }
 
-  /** Heap bytes of its arrays, which grow with the longest rows. */
+  /** Returns the heap size of the backing arrays, which grow to fit the largest rows. */
   public long capacityBytes() {
     return (long) keys.length + values.length;
   }
@@ -48,7 +48,9 @@ public final class RowBuffer {
     return rows == ROWS_MAX || bytes() >= BYTES_MAX;
   }
 
-  /** Empties itself into a batch, which is good until the next row is added. */
+  /**
+   * Moves the rows to a batch without copying them. The batch is valid until the next row is added.
+   */
   public void drainTo(KeyValueBatch batch) {
     batch.borrow(ByteBuffer.wrap(keys), keyOffsets, ByteBuffer.wrap(values), valueOffsets, rows);
     rows = 0;

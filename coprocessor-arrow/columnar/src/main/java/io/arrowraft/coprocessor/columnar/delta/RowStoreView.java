@@ -5,10 +5,11 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The rows as one read sees them, for the changes that a delta cannot answer for.
+ * One read's view of the row store, used for changed keys whose visible version is not in the
+ * delta.
  *
- * @param appliedIndex the region's last entry in the read's view
- * @param lookup the value of a key at the timestamp, if it has one
+ * @param appliedIndex the region's applied index in the read's snapshot
+ * @param lookup returns the value of a key at the read timestamp, if it has one
  */
 public record RowStoreView(
     long readTs, long appliedIndex, Function<Bytes, Optional<Bytes>> lookup) {

@@ -1,12 +1,13 @@
 /**
- * What has changed in a chunk's range since the chunk was built, and how a read lays that over it.
+ * Tracks the changes in a chunk's key range since the chunk was built, and merges them with the
+ * chunk during reads.
  *
  * <ol>
- *   <li>A key that is in a {@link io.arrowraft.coprocessor.columnar.delta.Delta} stays there, and
+ *   <li>A key is never removed from a {@link io.arrowraft.coprocessor.columnar.delta.Delta}, and it
  *       hides the chunk's row at every timestamp.
- *   <li>Only the newest version of a key is held. The row store has the others.
+ *   <li>A delta holds only the newest version of a key. Older versions are read from the row store.
  * </ol>
  *
- * <p>A delta and a scan are for one thread at a time; an overlay is shared among readers.
+ * <p>A delta or a scan is used by one thread at a time. An overlay is shared among readers.
  */
 package io.arrowraft.coprocessor.columnar.delta;

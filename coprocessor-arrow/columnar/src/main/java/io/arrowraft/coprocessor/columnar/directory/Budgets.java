@@ -4,13 +4,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** The rules by which the directories of a store keep within its memory and its disk. */
+/** Eviction policies that keep a store's chunk directories within their memory and disk budgets. */
 public final class Budgets {
   private record Held(ChunkDirectory directory, Chunk chunk) {}
 
   private Budgets() {}
 
-  /** Turns the largest deltas into marks, and if that is not enough drops their chunks. */
+  /**
+   * Enforces the delta memory limit by reducing the largest deltas to marks and, if that is not
+   * enough, dropping their chunks.
+   */
   public static void limitDeltas(List<ChunkDirectory> directories, long bytesMax) {
     long excess = sum(directories, chunk -> chunk.delta().bytes()) - bytesMax;
     if (excess <= 0) {
@@ -32,11 +35,12 @@ public final class Budgets {
   }
 
   /**
-   * Drops chunks, the longest unread first, until there is room on the disk. Those in use stay: a
-   * table that is larger than the budget would otherwise be built anew by every scan.
+   * Evicts the least recently used chunks until there is free space in the disk budget. Chunks in
+   * use are kept, because otherwise every scan of a table larger than the budget would rebuild its
+   * chunks.
    *
-   * @param inUseSince a chunk that was used at this time or later stays
-   * @return whether there is room
+   * @param inUseSince chunks used at or after this time are kept
+   * @return whether there is free space
    */
   public static boolean makeRoom(List<ChunkDirectory> directories, long bytesMax, long inUseSince) {
     long room = bytesMax - sum(directories, Chunk::storedBytes);
@@ -52,7 +56,7 @@ public final class Budgets {
     return room > 0;
   }
 
-  /** A measure of all chunks together. */
+  /** Sums a measure over all chunks. */
   public static long sum(List<ChunkDirectory> directories, ToLongFunction<Chunk> measure) {
     return directories.stream()
         .flatMap(directory -> directory.chunks().stream())

@@ -13,15 +13,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A chunk as its directory knows it: where its parts are, its delta, and how it is used. */
+/** The directory entry of a chunk: the locations of its parts, its delta and its usage. */
 public final class Chunk {
-  /** A fold is worth its cost when one row in so many has changed. */
+  /** A fold (a rebuild that absorbs the delta) pays off once one in this many rows has changed. */
   private static final int ROWS_PER_CHANGE = 10;
 
-  /** However small a chunk is, it may have this fraction of a full one's rows as changes. */
+  /**
+   * Even a small chunk tolerates as many changes as a full chunk's row count divided by this
+   * number.
+   */
   private static final int SMALL_CHUNK_DIVISOR = 256;
 
-  /** Asking the row store for a mark costs about as much as folding so many rows. */
+  /** One row store lookup for a mark costs about as much as folding this many rows. */
   private static final int ROWS_PER_LOOKUP = 2;
 
   private final ChunkHeader header;
@@ -37,7 +40,7 @@ public final class Chunk {
   private boolean foldRequested;
 
   /**
-   * @param index the region's last entry in the view that it was built from
+   * @param index the region's applied index in the snapshot from which the chunk was built
    */
   public Chunk(ChunkHeader header, Part keys, Delta delta, long index, long now) {
     this.header = header;
@@ -47,7 +50,9 @@ public final class Chunk {
     this.usedAt = now;
   }
 
-  /** How many changes a chunk of so many rows takes before it is folded. */
+  /**
+   * Returns the number of changes that a chunk of {@code rows} rows tolerates before it is folded.
+   */
   public static int changesMax(int rows, int chunkRowsMax) {
     return Math.max(2, Math.max(rows / ROWS_PER_CHANGE, chunkRowsMax / SMALL_CHUNK_DIVISOR));
   }
@@ -72,7 +77,7 @@ public final class Chunk {
     return Collections.unmodifiableMap(columns);
   }
 
-  /** Its keys and all its columns. */
+  /** Returns the keys part and all column parts. */
   public Stream<Part> parts() {
     return Stream.concat(Stream.of(keys), columns.values().stream());
   }
@@ -82,7 +87,8 @@ public final class Chunk {
   }
 
   /**
-   * @param asked those that were to be built; who is not among {@code built} is left to the rows
+   * @param asked the columns that the build attempted; any that are not in {@code built} are read
+   *     from the row store
    */
   public void addColumns(Collection<ScanColumn> asked, Map<ScanColumn, Part> built) {
     tried.addAll(asked);
@@ -93,31 +99,36 @@ public final class Chunk {
     return !tried.contains(column);
   }
 
-  /** Whether it can answer a read of a view, all of whose entries the delta has. */
+  /**
+   * Returns whether the chunk can serve a read. The delta must already contain all log entries of
+   * the read's snapshot.
+   */
   public boolean serves(List<ScanColumn> wanted, long readTs, long appliedIndex) {
     return index <= appliedIndex
         && !Timestamps.isAfter(delta.horizon(), readTs)
         && columns.keySet().containsAll(wanted);
   }
 
-  /** Notes a read. */
+  /** Records a read. */
   public void onRead(long readTs, long now) {
     usedAt = now;
     lastReadTs = readTs;
     lookups += delta.marks();
   }
 
-  /** The timestamp of its last reader; 0 if it has had none. */
+  /** Returns the timestamp of the last read, or 0 if the chunk has never been read. */
   public long lastReadTs() {
     return lastReadTs;
   }
 
-  /** When it was last read, or else made. */
+  /** Returns the time of the last read, or the creation time if the chunk has never been read. */
   public long usedAt() {
     return usedAt;
   }
 
-  /** Whether it should be built anew. One that nobody has read is not worth it. */
+  /**
+   * Returns whether the chunk should be rebuilt. A chunk that has never been read is not rebuilt.
+   */
   public boolean needsFold(int chunkRowsMax) {
     return lastReadTs != 0
         && (squeezed
@@ -125,20 +136,26 @@ public final class Chunk {
             || lookups * ROWS_PER_LOOKUP > header.rows());
   }
 
-  /** True the first time only: a fold that has failed is tried again when a plan asks. */
+  /**
+   * Requests a fold and returns true only for the first request. A failed fold is retried when a
+   * plan next requests the chunk.
+   */
   public boolean requestFold() {
     boolean first = !foldRequested;
     foldRequested = true;
     return first;
   }
 
-  /** Frees the delta's values, and asks for a fold. */
+  /** Frees the delta's values and marks the chunk as needing a fold. */
   void squeeze() {
     delta.dropValues();
     squeezed = true;
   }
 
-  /** Every view of the region that takes it over has all that it holds. */
+  /**
+   * Clears the log indexes when the chunk moves to another region. Every snapshot of that region
+   * already includes all of the chunk's data.
+   */
   void changeRegion() {
     index = 0;
     delta.forgetIndexes();

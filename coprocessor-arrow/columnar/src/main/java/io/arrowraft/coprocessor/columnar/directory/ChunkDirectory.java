@@ -16,12 +16,18 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The chunks of one region by key, and the columns that plans have asked of it. */
+/**
+ * The chunks of one region, indexed by key, and the columns that plans have requested from the
+ * region.
+ */
 public final class ChunkDirectory {
-  /** Bounds the memory of one step, however wide the table is. */
+  /** Limits the memory of one build step for wide tables. */
   private static final int STEP_COLUMNS_MAX = 32;
 
-  /** Any plan can request a column with a new default, which is then kept in memory. */
+  /**
+   * Limits the memory for requested columns, because any plan can request a column with a new
+   * default, which is then kept in memory.
+   */
   private static final long WANTED_BYTES_MAX = 1 << 20;
 
   private static final long WANTED_OVERHEAD_BYTES = 200;
@@ -40,14 +46,14 @@ public final class ChunkDirectory {
   private long wantedBytes;
 
   /**
-   * @param dropped told of each chunk whose parts nobody needs any more
+   * @param dropped called for each dropped chunk, whose parts are no longer needed
    */
   public ChunkDirectory(int chunkRowsMax, Consumer<Chunk> dropped) {
     this.chunkRowsMax = chunkRowsMax;
     this.dropped = dropped;
   }
 
-  /** All, in key order; a copy. */
+  /** Returns a copy of the list of chunks, in key order. */
   public List<Chunk> chunks() {
     return List.copyOf(byStart.values());
   }
@@ -60,33 +66,33 @@ public final class ChunkDirectory {
     return chunk.equals(byStart.get(chunk.range().start()));
   }
 
-  /** The chunk in whose range a key lies. */
+  /** Returns the chunk whose range contains a key. */
   public Optional<Chunk> at(Bytes key) {
     return Optional.ofNullable(byStart.floorEntry(key))
         .map(Map.Entry::getValue)
         .filter(chunk -> chunk.range().contains(key));
   }
 
-  /** The first chunk that has any of a range. */
+  /** Returns the first chunk that overlaps a range. */
   public Optional<Chunk> firstIn(KeyRange range) {
     return at(range.start())
         .or(() -> Optional.ofNullable(byStart.higherEntry(range.start())).map(Map.Entry::getValue))
         .filter(chunk -> !chunk.range().within(range).isEmpty());
   }
 
-  /** Adds a chunk in the place of all that it overlaps. */
+  /** Adds a chunk, dropping all chunks that overlap it. */
   public void put(Chunk chunk) {
     dropIf(other -> !other.range().within(chunk.range()).isEmpty());
     byStart.put(chunk.range().start(), chunk);
   }
 
-  /** Adds a chunk that was built for others, and wants its columns from now on. */
+  /** Adds a chunk that was built outside this directory and registers its columns as requested. */
   public void adopt(Chunk chunk) {
     put(chunk);
     want(chunk.header().tableId(), chunk.columns().keySet(), chunk.usedAt());
   }
 
-  /** Gives away the chunks that lie wholly within a range of encoded keys. */
+  /** Moves the chunks that are fully contained in a range of encoded keys to another directory. */
   public void moveTo(ChunkDirectory other, KeyRange encoded) {
     for (Chunk chunk : chunks()) {
       if (isInside(chunk, encoded)) {
@@ -97,7 +103,7 @@ public final class ChunkDirectory {
     }
   }
 
-  /** Drops the chunks that do not lie wholly within a range of encoded keys. */
+  /** Drops the chunks that are not fully contained in a range of encoded keys. */
   public void narrowTo(KeyRange encoded) {
     dropIf(chunk -> !isInside(chunk, encoded));
   }
@@ -106,7 +112,10 @@ public final class ChunkDirectory {
     return plainPart(chunk.range(), encoded).equals(Optional.of(chunk.range()));
   }
 
-  /** The keys of a bounded range whose encodings lie in another one, as a region's is. */
+  /**
+   * Intersects a bounded range of plain keys with a range of encoded keys, such as a region's
+   * range. Returns the result as plain keys.
+   */
   public static Optional<KeyRange> plainPart(KeyRange plain, KeyRange encoded) {
     return Memcomparable.encode(plain)
         .intersection(encoded)
@@ -117,7 +126,7 @@ public final class ChunkDirectory {
         .filter(both -> !both.isEmpty());
   }
 
-  /** Does nothing if the chunk is not here. */
+  /** Drops a chunk. Does nothing if it is not in this directory. */
   public void drop(Chunk chunk) {
     if (byStart.remove(chunk.range().start(), chunk)) {
       dropped.accept(chunk);
@@ -132,7 +141,10 @@ public final class ChunkDirectory {
     chunks().forEach(this::drop);
   }
 
-  /** Adds to a chunk's delta; one that has more changes than a full chunk has rows is dropped. */
+  /**
+   * Adds a change to a chunk's delta. Drops the chunk if the delta has more changes than a full
+   * chunk has rows.
+   */
   public void change(Chunk chunk, Bytes key, Change change) {
     chunk.delta().add(key, change);
     if (chunk.delta().size() > chunkRowsMax) {
@@ -140,7 +152,10 @@ public final class ChunkDirectory {
     }
   }
 
-  /** Notes that a plan has requested columns. Those beyond a memory limit are left to the rows. */
+  /**
+   * Records that a plan has requested columns. Columns beyond the memory limit are not recorded and
+   * are read from the row store.
+   */
   public void want(long tableId, Collection<ScanColumn> columns, long now) {
     for (ScanColumn column : columns) {
       Wanted wanted = new Wanted(tableId, column);
@@ -152,7 +167,10 @@ public final class ChunkDirectory {
     }
   }
 
-  /** Drops the chunks, and builds no more of the columns, that nobody has asked for since then. */
+  /**
+   * Drops the chunks, and stops building the columns, that have not been requested since {@code
+   * then}.
+   */
   public void forgetUnusedSince(long then) {
     if (askedAt.values().removeIf(at -> at - then < 0)) {
       wantedBytes = askedAt.keySet().stream().mapToLong(Wanted::bytes).sum();
@@ -160,7 +178,10 @@ public final class ChunkDirectory {
     dropIf(chunk -> chunk.usedAt() - then < 0);
   }
 
-  /** The first thing to be built in a bounded range of a table's rows. */
+  /**
+   * Returns the next build step in a bounded range of a table's rows, or empty if there is nothing
+   * to build.
+   */
   public Optional<BuildStep> nextStep(long tableId, KeyRange range) {
     for (KeyRange rest = range; !rest.isEmpty(); ) {
       Optional<Chunk> here = at(rest.start());
@@ -190,7 +211,8 @@ public final class ChunkDirectory {
   }
 
   /**
-   * One that may have outgrown the limit is cut in the middle, or each fold would shed a sliver.
+   * Returns the row limit for a fold. A chunk that may have outgrown the limit is split in half,
+   * because otherwise each fold would split off a tiny chunk.
    */
   private int rowsAfterFold(Chunk chunk) {
     int most = chunk.header().rows() + chunk.delta().size();

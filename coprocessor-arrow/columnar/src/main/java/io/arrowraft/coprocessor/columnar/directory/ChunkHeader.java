@@ -3,9 +3,10 @@ package io.arrowraft.coprocessor.columnar.directory;
 import io.arrowraft.keys.KeyRange;
 
 /**
- * What never changes of a chunk.
+ * The immutable metadata of a chunk.
  *
- * @param range plain keys, bounded at both ends; it answers for the absent ones, too
- * @param rowBytes what its rows take in the row format
+ * @param range the plain keys that the chunk covers, bounded at both ends; a key in this range that
+ *     is not in the chunk did not exist at build time
+ * @param rowBytes the size of the chunk's rows in the row format
  */
 public record ChunkHeader(long tableId, KeyRange range, int rows, long rowBytes) {}

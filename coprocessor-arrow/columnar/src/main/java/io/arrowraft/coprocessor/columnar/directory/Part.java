@@ -1,8 +1,9 @@
 package io.arrowraft.coprocessor.columnar.directory;
 
 /**
- * The address of a chunk's stored keys, or of one of its stored columns.
+ * Identifies a stored part of a chunk: its keys or one of its columns.
  *
- * @param checksum CRC32C of the bytes; it also tells them from others that once had this id
+ * @param checksum CRC32C of the bytes; also distinguishes them from an earlier part with the same
+ *     id
  */
 public record Part(long id, int bytes, int checksum) {}

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The parts that are held in memory; the least recently used leave first. Safe for any thread. */
+/** A thread-safe, in-memory LRU cache of chunk parts. */
 public final class PartCache {
   private record Held(Object content, long bytes) {}
 

@@ -1,14 +1,16 @@
 /**
- * Which chunks a region has, which are to be built next, and which leave when room is short.
+ * Tracks the chunks of each region, selects the next chunks to build, and evicts chunks when space
+ * is low.
  *
  * <ol>
- *   <li>The chunks of a directory do not overlap; each lies in one table and one region.
- *   <li>For a key outside of its delta a chunk says what the row store says, at every timestamp
- *       from its horizon on and in every view from its index on.
- *   <li>Any chunk may be removed at any time: rows answer for a gap.
+ *   <li>The chunks of a directory do not overlap, and each is contained in one table and one
+ *       region.
+ *   <li>For a key that is not in its delta, a chunk matches the row store at every timestamp at or
+ *       after its horizon and in every snapshot at or after its applied index.
+ *   <li>Any chunk may be removed at any time. Ranges without a chunk are read from the row store.
  * </ol>
  *
- * <p>For one thread at a time, unless a class says otherwise. Times are nanoseconds of the caller's
- * clock.
+ * <p>Classes are used by one thread at a time unless documented otherwise. Times are in nanoseconds
+ * of the caller's clock.
  */
 package io.arrowraft.coprocessor.columnar.directory;

@@ -3,7 +3,7 @@ package io.arrowraft.coprocessor.columnar.encoding;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import java.nio.ByteBuffer;
 
-/** A growing array of bytes; numbers are written little endian. */
+/** A growable byte buffer that writes numbers in little-endian order. */
 public final class ByteSink {
   private final HeapAllocator memory;
   private ByteBuffer buffer;

@@ -13,15 +13,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Text with few distinct values: each once, and a code for each row. The engine gets the codes.
+ * Dictionary encoding for strings with few distinct values. Stores each distinct value once and a
+ * code per row. The codes are passed to the engine without being resolved.
  *
- * <pre>entries | their lengths, -1 for NULL | their bytes | codes</pre>
+ * <pre>entry count | entry lengths, -1 for NULL | entry bytes | codes</pre>
  */
 final class DictionaryText implements ValueDecoder {
-  /** Bounds the bytes that a batch of codes stands for. */
+  /** Maximum size of an entry, which limits the decoded size of a batch of codes. */
   private static final int ENTRY_BYTES_MAX = 1024;
 
-  /** The vector of entries: a start, a length and a NULL flag for each, and its objects. */
+  /**
+   * Memory limit for the entries vector: a start, a length and a NULL flag per entry, plus object
+   * overhead.
+   */
   private static final int VECTOR_BYTES_MAX = 10 * RowBatch.ROWS_MAX;
 
   private final long entryBytesMax;
@@ -49,7 +53,10 @@ final class DictionaryText implements ValueDecoder {
     codes = new PackedLongs(in, rows);
   }
 
-  /** Empty where values are too many or too long, or hardly repeat. */
+  /**
+   * Encodes a column. Returns empty if the distinct values are too many or too long, or rarely
+   * repeat.
+   */
   static Optional<ByteSink> encode(BytesVector text, int rows, HeapAllocator memory) {
     long[] lengths = memory.longs(Math.min(RowBatch.ROWS_MAX, rows / 2));
     long[] codes = memory.longs(rows);

@@ -9,7 +9,10 @@ import java.nio.ByteBuffer;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
-/** The choice among encodings. Values begin with the number of theirs, which is never reused. */
+/**
+ * Selects the encoding of a column and opens its decoder. Encoded values start with an encoding
+ * number, and these numbers are never reused.
+ */
 public final class Encodings {
   private static final int LONGS = 1;
   private static final int WIDE_DECIMALS = 2;
@@ -20,8 +23,8 @@ public final class Encodings {
   private Encodings() {}
 
   /**
-   * Writes the values of a vector that owns its bytes; which of them are NULL is the caller's to
-   * keep.
+   * Encodes the values of a vector that owns its bytes. The caller must store the NULL flags
+   * separately.
    */
   public static void write(Vector values, int rows, ByteSink out) {
     if (values instanceof LongVector longs) {
@@ -45,13 +48,19 @@ public final class Encodings {
     }
   }
 
-  /** A NULL takes the value of another row, so that it widens no code. */
+  /**
+   * Writes bit-packed words. A NULL is replaced by another row's value so that it does not increase
+   * the bit width.
+   */
   private static void writeWords(Vector values, int rows, IntToLongFunction word, ByteSink out) {
     int present = IntStream.range(0, rows).filter(row -> !values.isNull(row)).findFirst().orElse(0);
     PackedLongs.write(rows, row -> word.applyAsLong(values.isNull(row) ? present : row), out);
   }
 
-  /** A decoder of the values at the position of a heap buffer, which it takes over. */
+  /**
+   * Returns a decoder for the values at a heap buffer's position. The decoder takes ownership of
+   * the buffer.
+   */
   public static ValueDecoder open(ByteBuffer in, DataType type, int rows) {
     int encoding = in.getInt();
     return switch (encoding) {

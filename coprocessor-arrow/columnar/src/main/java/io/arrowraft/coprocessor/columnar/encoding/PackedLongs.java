@@ -8,9 +8,9 @@ import java.util.Arrays;
 import java.util.function.IntToLongFunction;
 
 /**
- * Numbers as {@code base + code * step}, with bit-packed codes (frame of reference): 500, 100, 300
- * are base 100, step 200 and the codes 2, 0, 1 of two bits each. Any value is one unaligned load
- * away.
+ * Frame-of-reference encoding: stores each number as {@code base + code * step}, with bit-packed
+ * codes. For example, 500, 100 and 300 are stored as base 100, step 200 and the 2-bit codes 2, 0
+ * and 1. Reading any value takes one unaligned load.
  *
  * <pre>base | step | width | codes | a word of padding</pre>
  */
@@ -18,7 +18,7 @@ public final class PackedLongs {
   private static final VarHandle WORD =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /** A wider code could span nine bytes, and takes a whole word instead. */
+  /** A wider code could span nine bytes, so it is stored as a whole word instead. */
   private static final int PACKED_WIDTH_MAX = 56;
 
   private final byte[] bytes;
@@ -28,7 +28,10 @@ public final class PackedLongs {
   private final int width;
   private final long mask;
 
-  /** A view of {@code count} values at the position of a heap buffer, which moves past them. */
+  /**
+   * Creates a view of {@code count} values at a heap buffer's position and advances the buffer past
+   * them.
+   */
   public PackedLongs(ByteBuffer in, int count) {
     base = in.getLong();
     step = in.getLong();
@@ -50,7 +53,7 @@ public final class PackedLongs {
       min = Math.min(min, value);
       max = Math.max(max, value);
     }
-    // A span beyond a long wraps, and wraps back when it is read.
+    // A span that overflows a long wraps around, and decoding reverses the wrap.
     long step = max - min > 0 ? commonStep(values, min) : 1;
     int needed = Long.SIZE - Long.numberOfLeadingZeros((max - min) / step);
     int width = needed > PACKED_WIDTH_MAX ? Long.SIZE : needed;
@@ -75,7 +78,7 @@ public final class PackedLongs {
     write(values, out);
   }
 
-  /** The greatest common divisor of the distances from the least value. */
+  /** Returns the greatest common divisor of the differences from the minimum. */
   private static long commonStep(long[] values, long min) {
     long divisor = 0;
     for (int i = 0; i < values.length && divisor != 1; i++) {
@@ -94,7 +97,10 @@ public final class PackedLongs {
     return base + code(index) * step;
   }
 
-  /** At least the largest value and less than twice it, for values that are not negative. */
+  /**
+   * Returns an upper bound that is less than twice the largest value. Valid only for non-negative
+   * values.
+   */
   long upperLimit() {
     return base + mask * step;
   }
@@ -111,7 +117,10 @@ public final class PackedLongs {
     return (long) WORD.get(bytes, offset + (bit >>> 3)) >>> (bit & 7);
   }
 
-  /** Puts the values at {@code indexes[0..count)}, which ascend or descend, into {@code target}. */
+  /**
+   * Writes the values at {@code indexes[0..count)} to {@code target}. The indexes must be ascending
+   * or descending.
+   */
   void gather(int[] indexes, int count, long[] target) {
     boolean dense = indexes[count - 1] - indexes[0] < count + count / 8;
     int done = dense && 4 * width <= PACKED_WIDTH_MAX ? gatherByFours(indexes, count, target) : 0;
@@ -120,7 +129,10 @@ public final class PackedLongs {
     }
   }
 
-  /** Takes four neighbours from one load; returns how many values it has put. */
+  /**
+   * Decodes four values at a time, with a single load if they are adjacent. Returns the number of
+   * values written.
+   */
   private int gatherByFours(int[] indexes, int count, long[] target) {
     int bits = width;
     long codeMask = mask;
@@ -141,7 +153,7 @@ public final class PackedLongs {
     return i;
   }
 
-  /** Four codes, as if they were neighbours. */
+  /** Packs four non-adjacent codes into one word, as if they were adjacent. */
   private long scattered(int[] indexes, int at) {
     return code(indexes[at])
         | (code(indexes[at + 1]) << width)

@@ -10,16 +10,16 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Text in blocks that Zstandard compresses one by one. A block is one batch of the engine, so none
- * is unpacked whose rows were all filtered out; it has fewer rows where values are long.
+ * Stores strings in blocks that are compressed individually with Zstandard. A block corresponds to
+ * one engine batch, so a block whose rows were all filtered out is never decompressed. Blocks have
+ * fewer rows when values are long.
  *
- * <pre>rows of a block | bytes of the largest | lengths of values | offsets of blocks | blocks
- * </pre>
+ * <pre>rows per block | largest block size | value lengths | block offsets | blocks</pre>
  */
 final class TextBlocks implements ValueDecoder {
   private static final int LEVEL = 1;
 
-  /** Unpacked, but for a single longer value. */
+  /** Maximum uncompressed size of a block, unless a single value is larger. */
   private static final int BLOCK_BYTES_MAX = 1 << 20;
 
   private final int rowCount;

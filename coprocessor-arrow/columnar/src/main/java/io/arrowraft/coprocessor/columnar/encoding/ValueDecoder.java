@@ -3,26 +3,29 @@ package io.arrowraft.coprocessor.columnar.encoding;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 
-/** One thread's view of encoded values. */
+/** Decodes a column's encoded values. An instance is used by one thread. */
 @FunctionalInterface
 public interface ValueDecoder {
   /**
-   * Sets the first values of a vector that has been reset to those at {@code rows[0..count)}, which
-   * are of one block. What it yields for a NULL is arbitrary.
+   * Decodes the values at {@code rows[0..count)}, which must be in one block, into the first rows
+   * of a reset vector. The value written for a NULL row is unspecified.
    */
   void decode(int[] rows, int count, Vector target);
 
-  /** Rows that are unpacked together; a power of two. */
+  /** Returns the number of rows that are unpacked together, a power of two. */
   default int blockRows() {
     return RowBatch.ROWS_MAX;
   }
 
-  /** Most heap bytes that it takes to unpack them. */
+  /** Returns the maximum heap bytes needed to unpack a block. */
   default int bufferBytes() {
     return 0;
   }
 
-  /** An upper limit of the bytes of any {@code rows} values of one block; 0 for numbers. */
+  /**
+   * Returns an upper bound on the total bytes of any {@code rows} values in one block, or 0 for
+   * numeric columns.
+   */
   default long stringBytesMax(int rows) {
     return 0;
   }

@@ -1,5 +1,5 @@
 /**
- * The encodings of a column's values. Each writes itself to a {@code ByteSink}, and is then read in
- * place from those bytes, little endian, by any number of threads.
+ * Column value encodings. Each is written to a {@code ByteSink} in little-endian order, and any
+ * number of threads can then read the bytes in place.
  */
 package io.arrowraft.coprocessor.columnar.encoding;

@@ -13,31 +13,36 @@ abstract class Accumulator {
     this.memory = memory;
   }
 
-  /** Makes room for so many groups; new ones are empty. */
+  /** Grows the state to hold {@code groups} groups. New groups are empty. */
   abstract void grow(int groups);
 
-  /** Heap bytes behind one group, values of any length left out. */
+  /** Returns the heap bytes per group, excluding variable-length values. */
   abstract int bytesPerGroup();
 
   /**
-   * Takes a batch of values.
+   * Accumulates a batch of values.
    *
-   * @param values null where the aggregate has no argument
-   * @param groupOf the group of each row
+   * @param values the argument values, or null if the aggregate has no argument
+   * @param groupOf the group id of each row
    */
   abstract void add(Vector values, int[] groupOf, int count);
 
-  /** Takes a batch in a way that is quicker for few groups; false if there is none for it. */
+  /**
+   * Accumulates a batch using a fast path for few groups. Returns false if no fast path applies.
+   */
   boolean tryAdd(Vector values, FewGroups groups) {
     return false;
   }
 
-  /** How many rows the result of a group needs, 1 or more. */
+  /** Returns the number of output rows needed for a group's result, at least 1. */
   int parts(int group) {
     return 1;
   }
 
-  /** Sets a row to a part of a group's result; parts beyond its own add nothing to a total. */
+  /**
+   * Writes one part of a group's result to a row. For a part beyond {@link #parts}, writes a value
+   * that does not affect the merged result.
+   */
   abstract void emit(int group, int part, Vector target, int row);
 
   static Accumulator of(AggregateCall aggregate, HeapAllocator memory, WorkMeter meter) {
@@ -49,7 +54,7 @@ abstract class Accumulator {
               : new SumAccumulator(aggregate.type(), memory);
       case MIN -> extreme(aggregate, -1, memory, meter);
       case MAX -> extreme(aggregate, 1, memory, meter);
-      // With a sign of 0 no later value is better.
+      // With a sign of 0, no later value replaces the first.
       case FIRST -> extreme(aggregate, 0, memory, meter);
       case BIT_AND -> new BitsAccumulator((a, b) -> a & b, memory);
       case BIT_OR -> new BitsAccumulator((a, b) -> a | b, memory);

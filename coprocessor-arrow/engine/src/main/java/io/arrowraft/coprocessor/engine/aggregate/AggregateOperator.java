@@ -19,12 +19,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Partial hash aggregation. Keys become words of fixed width ({@link KeyColumn}), words become
- * group numbers ({@link GroupTable}), and each aggregate adds its column up by group number. Where
- * memory is short the groups so far are handed on as they are, and their next rows begin new ones.
+ * Partial hash aggregation operator. {@link KeyColumn} encodes group keys as fixed-width words,
+ * {@link GroupTable} maps the words to group ids, and each accumulator aggregates its column by
+ * group id. When memory is low, the current groups are emitted as partial results and later rows
+ * start new groups.
  */
 public final class AggregateOperator extends PhysicalOperator {
-  /** Most text that is handed on at a time, but for a single longer row. */
+  /** Maximum string bytes in one emitted batch, unless a single row is larger. */
   private static final int BATCH_TEXT_BYTES = 1 << 20;
 
   private final PlanStep.PartialAggregation node;
@@ -35,7 +36,7 @@ public final class AggregateOperator extends PhysicalOperator {
   private final RowFootprint resultFootprint;
   private final WorkMeter meter;
   private final MemoryBudget.Share memory;
-  // Behind the words of the keys: bits that tell which of them are NULL.
+  // Offset of the NULL bitmap, which follows the key words and has one bit per key.
   private final int nullWordsAt;
   private final int width;
   private final long[] words;
@@ -48,7 +49,8 @@ public final class AggregateOperator extends PhysicalOperator {
   private GroupTable table;
   private GroupsByCode byCode;
   private int capacity;
-  // Texts of group keys are kept once, and handed on with each of their groups.
+  // Estimated string bytes of the keys on output. A string is stored once but emitted with every
+  // group that contains it.
   private long keyTextBytes;
   private int drainedGroup;
   private int drainedPart;
@@ -92,7 +94,7 @@ public final class AggregateOperator extends PhysicalOperator {
     memory.fixBaseline();
   }
 
-  /** Without any group. */
+  /** Resets the operator to an empty state. */
   private void begin() {
     table = new GroupTable(width, memory, meter);
     byCode = new GroupsByCode(node.groupBy(), memory);
@@ -102,7 +104,7 @@ public final class AggregateOperator extends PhysicalOperator {
         node.aggregates().stream()
             .map(aggregate -> Accumulator.of(aggregate, memory, meter))
             .toList();
-    // Without keys there is one group, with or without rows: a COUNT over nothing is 0.
+    // Without keys there is always exactly one group, so COUNT over empty input returns 0.
     capacity = keyColumns.isEmpty() ? 1 : table.capacity();
     accumulators.forEach(accumulator -> accumulator.grow(capacity));
     keyTextBytes = 0;
@@ -210,7 +212,7 @@ public final class AggregateOperator extends PhysicalOperator {
     }
     int before = table.groups();
     table.find(words, count, groupOf);
-    // As if the new groups had the average texts of their batch.
+    // Estimate that the new groups have the average string length of this batch.
     keyTextBytes += textBytes * (table.groups() - before) / Math.max(1, count);
   }
 

@@ -6,9 +6,12 @@ import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import java.nio.ByteBuffer;
 
-/** MIN and MAX of text and binary. A better value is rare, so each may be an object of its own. */
+/**
+ * MIN and MAX of string and binary values. The extreme rarely changes, so a separate buffer per
+ * group is affordable.
+ */
 final class BytesExtremeAccumulator extends Accumulator {
-  /** Of a buffer and its array. */
+  /** Heap overhead of a ByteBuffer and its array. */
   private static final long HEADER_BYTES = 72;
 
   private final int sign;

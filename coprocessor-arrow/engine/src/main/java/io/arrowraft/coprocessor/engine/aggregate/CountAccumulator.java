@@ -4,7 +4,7 @@ import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 
-/** COUNT(*), and COUNT of what is not NULL. */
+/** Accumulator for COUNT(*) and for COUNT of non-NULL values. */
 final class CountAccumulator extends Accumulator {
   private long[] counts = new long[0];
 

@@ -4,7 +4,7 @@ import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 
-/** MIN and MAX of FLOAT and DOUBLE; NaN is largest. */
+/** MIN and MAX of FLOAT and DOUBLE values. NaN is greater than every other value. */
 final class DoubleExtremeAccumulator extends Accumulator {
   private final int sign;
   private double[] best = new double[0];

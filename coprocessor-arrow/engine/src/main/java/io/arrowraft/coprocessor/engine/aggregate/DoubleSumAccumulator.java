@@ -4,7 +4,7 @@ import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 
-/** SUM of FLOAT and DOUBLE in row order, which a request has to ask for. */
+/** SUM of FLOAT and DOUBLE values, added in row order. A request must explicitly allow it. */
 final class DoubleSumAccumulator extends Accumulator {
   private double[] sums = new double[0];
   private boolean[] seen = new boolean[0];

@@ -5,14 +5,14 @@ import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import java.util.Arrays;
 
 /**
- * The rows of a batch by group, while there are few groups. Neighbouring rows add to different
- * lanes of their group, so that no addition waits for the one before; rows are counted once for all
- * aggregates.
+ * Fast path for aggregating a batch into a small number of groups. Adjacent rows add to different
+ * lanes of their group, which avoids a data dependency between consecutive additions. Rows are
+ * counted once for all aggregates.
  */
 final class FewGroups {
   static final int GROUPS_MAX = 64;
 
-  /** A batch of values with so many bits adds up within a long. */
+  /** Maximum value width for which the sum of a batch cannot overflow a long. */
   static final int VALUE_BITS_MAX =
       Long.SIZE - 2 - Integer.numberOfTrailingZeros(RowBatch.ROWS_MAX);
 
@@ -32,7 +32,7 @@ final class FewGroups {
     sums = memory.longs(GROUPS_MAX);
   }
 
-  /** Goes on to a batch. */
+  /** Starts a new batch and counts its rows per group. */
   void show(int[] groupOf, int count, int groupCount) {
     groups = groupCount;
     rows = count;
@@ -60,7 +60,7 @@ final class FewGroups {
     return sizes[group];
   }
 
-  /** The sum of each group, good until the next call. */
+  /** Returns the sum for each group. The array is valid until the next call. */
   long[] sum(long[] values) {
     if (groups == 1) {
       long sum = 0;

@@ -5,12 +5,12 @@ import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import java.util.Arrays;
 
-/** Numbers group keys of a fixed count of words: an open-addressing table. */
+/** An open-addressing hash table that maps fixed-width group keys to dense group ids. */
 final class GroupTable {
-  /** So that a few groups never need more, however many batches come. */
+  /** Large enough that a table with few groups never has to grow before a batch. */
   static final int CAPACITY_MIN = 2 * RowBatch.ROWS_MAX;
 
-  /** Of one array. */
+  /** Maximum length of an array. */
   private static final int LENGTH_MAX = 1 << 30;
 
   private final int width;
@@ -37,7 +37,7 @@ final class GroupTable {
     return groups;
   }
 
-  /** How many groups there is room for. */
+  /** Returns the number of groups that fit without growing. */
   int capacity() {
     return capacity;
   }
@@ -51,7 +51,9 @@ final class GroupTable {
     return mixed ^ (mixed >>> 29);
   }
 
-  /** Makes room for the groups that one more batch may bring; false if there is none. */
+  /**
+   * Ensures capacity for the new groups of one more batch. Returns false if the table cannot grow.
+   */
   boolean makeRoom() {
     if (groups + RowBatch.ROWS_MAX <= capacity) {
       return true;
@@ -65,7 +67,10 @@ final class GroupTable {
     return true;
   }
 
-  /** Puts the group of each row's key, {@code words[row * width]} and on, into {@code target}. */
+  /**
+   * Looks up or inserts the key of each row, which starts at {@code words[row * width]}, and writes
+   * its group id to {@code target}.
+   */
   void find(long[] words, int count, int[] target) {
     if (groups + count > capacity) {
       throw new IllegalStateException("no room was made for " + count + " groups");

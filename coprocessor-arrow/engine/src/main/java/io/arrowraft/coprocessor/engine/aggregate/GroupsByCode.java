@@ -10,14 +10,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A cache before the {@link GroupTable} for keys that are all codes of small dictionaries: with (A,
- * N, R) and (F, O), the group of "R", "O" is kept at place 2 * 2 + 1. Nothing is hashed and no text
- * is read.
+ * A cache in front of the {@link GroupTable}, used when all keys are codes of small dictionaries.
+ * It indexes group ids directly by code, which avoids hashing and reading strings. For example,
+ * with the dictionaries (A, N, R) and (F, O), the group of ("R", "O") is at index 2 * 2 + 1.
  */
 final class GroupsByCode {
   private static final int PLACES_MAX = 4096;
 
-  // Of each key its column, or -1 if it is computed.
+  // The input column of each key, or -1 if the key is computed.
   private final int[] columns;
   private final Dictionary[] dictionaries;
   private final int[] placeOf;
@@ -35,7 +35,10 @@ final class GroupsByCode {
     dictionaries = new Dictionary[columns.length];
   }
 
-  /** Finds the group of every row; or returns false, and then wants to {@link #learn} them. */
+  /**
+   * Looks up the group of every row. Returns false on a cache miss, in which case the caller must
+   * compute the groups and call {@link #learn}.
+   */
   boolean find(RowBatch batch, int[] groupOf) {
     placedRows = 0;
     if (!adoptDictionaries(batch)) {
@@ -60,7 +63,7 @@ final class GroupsByCode {
     return signs >= 0;
   }
 
-  /** Remembers the groups of the batch that {@link #find} last saw. */
+  /** Caches the groups of the batch last passed to {@link #find}. */
   void learn(int[] groupOf) {
     for (int i = 0; i < placedRows; i++) {
       groupAt[placeOf[i]] = groupOf[i];

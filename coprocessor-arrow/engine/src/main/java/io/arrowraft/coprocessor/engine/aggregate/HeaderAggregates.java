@@ -8,8 +8,8 @@ import io.arrowraft.coprocessor.plan.Expression.ColumnReference;
 import java.util.Optional;
 
 /**
- * COUNT, MIN and MAX without keys from a chunk's statistics. Hidden rows and a partial window do no
- * harm to an extreme as long as the row that holds it is visible.
+ * Computes ungrouped COUNT, MIN and MAX from a chunk's statistics. MIN and MAX remain usable with
+ * hidden rows or a partial window, provided that the row with the extreme value is visible.
  */
 final class HeaderAggregates {
   private HeaderAggregates() {}
@@ -30,7 +30,9 @@ final class HeaderAggregates {
     };
   }
 
-  /** Adds a window that {@link #answers} the aggregate to group 0. */
+  /**
+   * Adds a window's statistics to group 0. {@link #answers} must have returned true for the window.
+   */
   static void add(AggregateCall aggregate, ColumnWindow window, Accumulator accumulator) {
     Optional<ColumnStatistics> statistics =
         aggregate.argument().map(column -> window.statistics(((ColumnReference) column).index()));
@@ -38,7 +40,8 @@ final class HeaderAggregates {
       count.addRows(
           0, window.visibleRows() - statistics.map(ColumnStatistics::nullCount).orElse(0));
     } else if (statistics.orElseThrow().hasExtremes()) {
-      // The other extreme, whose row may be hidden, cannot win.
+      // Adding both extremes is safe: the opposite one, whose row may be hidden, cannot be the
+      // result.
       accumulator.add(statistics.get().extremes(), new int[2], 2);
     }
   }

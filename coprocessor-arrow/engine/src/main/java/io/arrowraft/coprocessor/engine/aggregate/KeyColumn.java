@@ -10,8 +10,9 @@ import io.arrowraft.table.DataType;
 import java.nio.ByteBuffer;
 
 /**
- * Turns the values of one group key column into words that are equal exactly where the values are,
- * and back. Text of up to seven bytes is its own word; longer text is numbered in a dictionary.
+ * Encodes and decodes one group key column as 64-bit words that are equal exactly when the values
+ * are equal. Strings of up to seven bytes are stored inline, and longer strings are replaced by a
+ * dictionary id.
  */
 final class KeyColumn {
   private static final int SHORT_TEXT_MAX = 7;
@@ -19,7 +20,7 @@ final class KeyColumn {
 
   private final DataType type;
 
-  /** Null where values are numbers. */
+  /** Null for non-string types. */
   private final TextDictionary texts;
 
   KeyColumn(DataType type, MemoryBudget.Share memory, WorkMeter meter) {
@@ -35,12 +36,15 @@ final class KeyColumn {
     };
   }
 
-  /** Makes room for the values that one more batch may bring; false if there is none. */
+  /** Ensures capacity for the values of one more batch. Returns false if memory is unavailable. */
   boolean makeRoom() {
     return texts == null || texts.makeRoom();
   }
 
-  /** Words for one value: two for decimals that may be wide. */
+  /**
+   * Returns the number of words per value: two for decimals that may not fit in a long, otherwise
+   * one.
+   */
   static int words(DataType type) {
     return type instanceof DataType.Decimal decimal && !decimal.fitsLong() ? 2 : 1;
   }
@@ -49,7 +53,7 @@ final class KeyColumn {
     return words(type);
   }
 
-  /** Puts the words of all rows into {@code target[at + row * stride]}; NULL is zero. */
+  /** Writes the words of each row to {@code target[at + row * stride]}. NULL is encoded as zero. */
   void encode(Vector vector, int count, long[] target, int at, int stride) {
     if (vector instanceof LongVector longs) {
       for (int i = 0; i < count; i++) {
@@ -80,13 +84,13 @@ final class KeyColumn {
     for (int i = 0; i < length; i++) {
       word = word << 8 | (data.get(start + i) & 0xFF);
     }
-    // The length goes to the top byte, whatever the number of bytes behind it.
+    // Store the length in the top byte, regardless of the number of data bytes.
     return length == SHORT_TEXT_MAX
         ? word
         : (word & ~(-1L << (8 * length))) | ((long) length << 56);
   }
 
-  /** Sets a row of {@code target} to the value that the words stand for. */
+  /** Decodes the words at {@code at} into a row of {@code target}. */
   void decode(long[] words, int at, Vector target, int row) {
     if (target instanceof LongVector longs) {
       if (words() == 2) {

@@ -5,7 +5,7 @@ import io.arrowraft.coprocessor.engine.vector.Int128;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 
-/** MIN and MAX of what a {@link LongVector} holds. */
+/** MIN and MAX of the types stored in a {@link LongVector}. */
 final class LongExtremeAccumulator extends Accumulator {
   private final int sign;
   private long[] low = new long[0];
@@ -13,7 +13,7 @@ final class LongExtremeAccumulator extends Accumulator {
   private boolean[] seen = new boolean[0];
 
   /**
-   * @param sign of a comparison of a better value with the one so far: 1 for MAX, -1 for MIN
+   * @param sign 1 for MAX, -1 for MIN
    */
   LongExtremeAccumulator(int sign, HeapAllocator memory) {
     super(memory);

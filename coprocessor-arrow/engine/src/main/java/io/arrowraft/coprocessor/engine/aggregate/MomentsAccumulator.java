@@ -6,7 +6,10 @@ import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import java.nio.ByteBuffer;
 
-/** MOMENTS by Welford's method, which keeps its digits where the mean dwarfs the deviations. */
+/**
+ * Computes MOMENTS with Welford's algorithm, which is numerically stable when the mean is much
+ * larger than the deviations.
+ */
 final class MomentsAccumulator extends Accumulator {
   private double[] counts = new double[0];
   private double[] means = new double[0];

@@ -6,7 +6,10 @@ import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.function.hash.HllRegister;
 
-/** HLL_SKETCH. The registers of a group grow to the greatest index that it meets. */
+/**
+ * Accumulator for HLL_SKETCH. Each group's register array grows on demand to cover the highest
+ * index seen.
+ */
 final class SketchAccumulator extends Accumulator {
   private static final long ARRAY_HEADER_BYTES = 16;
 

@@ -8,18 +8,20 @@ import io.arrowraft.table.DataType;
 import java.math.BigInteger;
 
 /**
- * SUM of integers and decimals in 128 bits. What a group has beyond 124 bits is moved to a number
- * of any length, so nothing ever overflows; a result that does not fit the declared type comes in
- * parts that each do.
+ * SUM of integers and decimals, accumulated in 128 bits. A sum that exceeds 124 bits is moved to a
+ * {@code BigInteger}, so it never overflows. A result that does not fit the declared type is
+ * emitted as several parts that each fit.
  */
 final class SumAccumulator extends Accumulator {
-  // Below this, one more value of at most 38 digits cannot leave 128 bits.
+  // While the high word is below this limit, adding a value of up to 38 digits cannot overflow 128
+  // bits.
   private static final long HIGH_LIMIT = 1L << 60;
 
   private static final long BIG_INTEGER_BYTES = 80;
 
   private final BigInteger limit;
-  // The limit as a long, or 0 if it is beyond: then a sum within a long needs no look.
+  // The limit as a long, or 0 if it exceeds the long range. In that case, a sum that fits in a long
+  // needs no range check.
   private final long longLimit;
   private long[] low = new long[0];
   private long[] high = new long[0];
@@ -76,7 +78,7 @@ final class SumAccumulator extends Accumulator {
     }
     for (int group = 0; numbers.hasNulls && group < groups.groups(); group++) {
       if (!seen[group] && groups.size(group) > 0) {
-        return false; // a sum of zero would not tell whether all its values were NULL
+        return false; // a zero sum would not show whether all values were NULL
       }
     }
     long[] sums = groups.sum(numbers.values);
@@ -96,7 +98,7 @@ final class SumAccumulator extends Accumulator {
   private void addTo(int group, long value) {
     long sum = low[group] + value;
     low[group] = sum;
-    // The carry out of the lower half, and the sign of the value in the upper one.
+    // Add the value's sign extension and the carry from the low word.
     high[group] += (value >> 63) + (sum + Long.MIN_VALUE < value + Long.MIN_VALUE ? 1 : 0);
   }
 

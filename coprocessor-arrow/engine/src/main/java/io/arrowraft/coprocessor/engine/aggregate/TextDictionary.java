@@ -7,12 +7,12 @@ import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Numbers texts, the first one 0, and gives each back by its number. */
+/** String dictionary: assigns each distinct string a dense id, starting at 0. */
 final class TextDictionary {
   private static final int TEXTS_MIN = 2 * RowBatch.ROWS_MAX;
   private static final int TEXT_BYTES_MIN = 64 << 10;
 
-  /** As many bytes of text come in one batch, but for a single longer row. */
+  /** Maximum string bytes in one batch, unless a single row is larger. */
   private static final int BATCH_BYTES = 1 << 20;
 
   private final MemoryBudget.Share memory;
@@ -34,7 +34,10 @@ final class TextDictionary {
     return 3L * texts * Integer.BYTES;
   }
 
-  /** Makes room for the texts that one more batch may bring; false if there is none. */
+  /**
+   * Ensures capacity for the strings of one more batch. Returns false if the dictionary cannot
+   * grow.
+   */
   boolean makeRoom() {
     return makeRoomForNumbers() && makeRoomForBytes();
   }
@@ -74,7 +77,7 @@ final class TextDictionary {
     return true;
   }
 
-  /** The number of a text, a new one if it was never seen. */
+  /** Returns the id of a string, adding the string if it is new. */
   int number(ByteBuffer data, int start, int length) {
     meter.charge(length);
     int mask = slots.length - 1;
@@ -119,7 +122,7 @@ final class TextDictionary {
     return (int) (hash >>> 32);
   }
 
-  /** Sets a row of {@code target} to the text of a number. */
+  /** Copies the string with the given id to a row of {@code target}. */
   void copy(int number, BytesVector target, int row) {
     int from = start(number);
     target.set(row, text, from, ends[number] - from);

@@ -1,5 +1,5 @@
 /**
- * Hash aggregation: keys become words, a table numbers the groups, and accumulators add up by group
- * number.
+ * Hash aggregation. Group keys are encoded as 64-bit words, a hash table maps them to group ids,
+ * and accumulators keep aggregate state per group id.
  */
 package io.arrowraft.coprocessor.engine.aggregate;

@@ -3,11 +3,12 @@ package io.arrowraft.coprocessor.engine.cancellation;
 import java.util.function.BooleanSupplier;
 
 /**
- * Counts the work of one execution and checks for cancellation at a fixed interval of it. A step is
- * about one byte read or compared. Kernels charge the work that the number of rows does not limit.
+ * Counts the work of one execution and checks for cancellation after a fixed amount of work. A step
+ * is roughly one byte read or compared. Kernels charge any work that is not bounded by the number
+ * of rows.
  */
 public final class WorkMeter {
-  /** Well below a millisecond. */
+  /** This many steps take well under a millisecond. */
   public static final int STEPS_PER_CHECK = 1 << 16;
 
   private final BooleanSupplier cancelled;

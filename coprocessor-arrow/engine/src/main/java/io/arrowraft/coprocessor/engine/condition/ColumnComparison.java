@@ -15,14 +15,17 @@ import java.math.BigDecimal;
 import java.util.Optional;
 
 /**
- * A comparison of a column with a constant, in a normal form: {@code 5 <= x} accepts values that
- * are equal to or above 5. NULL never passes.
+ * A normalized comparison of a column with a constant. For example, {@code 5 <= x} accepts values
+ * equal to or above 5. NULL never passes.
  *
- * @param constant one value, of the column's scale
+ * @param constant a single-value vector with the column's scale
  */
 record ColumnComparison(int column, Vector constant, boolean below, boolean equal, boolean above) {
 
-  /** Empty for any other expression, and for a constant that the column's scale cannot hold. */
+  /**
+   * Normalizes a comparison. Returns empty for any other expression, or if the constant cannot be
+   * represented in the column's scale.
+   */
   static Optional<ColumnComparison> of(Expression expression, HeapAllocator memory) {
     if (!(expression instanceof Call call) || !call.function().isComparison()) {
       return Optional.empty();
@@ -76,7 +79,7 @@ record ColumnComparison(int column, Vector constant, boolean below, boolean equa
     return Optional.of(vector);
   }
 
-  /** For values from one extreme to the other. */
+  /** Evaluates the comparison against a chunk's minimum and maximum. */
   Verdict judge(Vector extremes) {
     int least = extremes.compareValue(ColumnStatistics.MIN, constant, 0);
     int greatest = extremes.compareValue(ColumnStatistics.MAX, constant, 0);

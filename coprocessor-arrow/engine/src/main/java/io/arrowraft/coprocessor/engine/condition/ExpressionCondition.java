@@ -15,7 +15,7 @@ import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.Expression;
 import java.util.Optional;
 
-/** One condition of a selection, applied in the cheapest way that a batch allows. */
+/** One condition of a selection, evaluated with the cheapest method available for each batch. */
 final class ExpressionCondition implements ScanCondition {
   private final Evaluator evaluator;
   private final int[] columns;
@@ -25,7 +25,7 @@ final class ExpressionCondition implements ScanCondition {
   private final RowFootprint footprint;
   private final HeapAllocator memory;
 
-  // The dictionary last seen, and 1 for each of its entries that passes.
+  // The most recent dictionary, and for each of its entries, 1 if the entry passes.
   private Dictionary dictionary;
   private long[] entryPasses = new long[0];
   private boolean entriesDecide;
@@ -70,8 +70,9 @@ final class ExpressionCondition implements ScanCondition {
   }
 
   /**
-   * Evaluates the entries once. One that fails may belong to no row that is alive: rows decide
-   * then.
+   * Evaluates the condition once per dictionary and returns whether the results can be used. If an
+   * entry raises an error, the caller falls back to row-by-row evaluation, because no remaining row
+   * may use that entry.
    */
   private boolean decides(Dictionary next) {
     if (!next.equals(dictionary)) {

@@ -9,7 +9,8 @@ import io.arrowraft.coprocessor.plan.ScalarFunction;
 import java.util.Optional;
 
 /**
- * The values from {@code low} to {@code high}, both included: the commonest condition, in one pass.
+ * An inclusive range from {@code low} to {@code high}. Range predicates are the most common
+ * conditions, and this class evaluates them in a single pass.
  */
 public record LongRange(long low, long high) {
   private static final LongRange EMPTY = new LongRange(1, 0);
@@ -26,7 +27,10 @@ public record LongRange(long low, long high) {
         : new LongRange(included ? bound : bound + 1, Long.MAX_VALUE);
   }
 
-  /** Empty unless the expression says no more than that one column lies in a range. */
+  /**
+   * Returns the range if the expression is exactly a range predicate on one column, and empty
+   * otherwise.
+   */
   static Optional<LongRange> of(Expression expression, HeapAllocator memory) {
     if (expression instanceof Call call
         && call.function() == ScalarFunction.AND
@@ -61,7 +65,8 @@ public record LongRange(long low, long high) {
   }
 
   /**
-   * Puts the positions of a narrow vector's values in the range into {@code kept}, and counts them.
+   * Writes the positions of the values that are in the range to {@code kept} and returns their
+   * count. The vector must be narrow.
    */
   public int passing(LongVector vector, int count, int[] kept) {
     if (low > high) {
@@ -75,7 +80,7 @@ public record LongRange(long low, long high) {
       long bits = 0;
       for (int i = Math.min(count, start + Long.SIZE) - 1; i >= start; i--) {
         long offset = values[i] - first;
-        // offset <= span without sign and without a branch (Hacker's Delight, 2-12).
+        // Branch-free unsigned comparison offset <= span (Hacker's Delight, 2-12).
         bits = (bits << 1) | (((~offset | span) & ((offset ^ span) | ~(span - offset))) >>> 63);
       }
       for (; bits != 0; bits &= bits - 1) {

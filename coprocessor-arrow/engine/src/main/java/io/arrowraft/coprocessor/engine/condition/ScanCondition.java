@@ -8,20 +8,26 @@ import io.arrowraft.coprocessor.plan.ScalarFunction;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A test by which a scan drops rows before it reads their other columns. */
+/** A predicate that the scan uses to discard rows before reading their other columns. */
 public interface ScanCondition {
-  /** The columns of the scan that it reads. */
+  /** Returns the scan columns that the condition reads. */
   int[] columns();
 
-  /** Whether some row might raise an error; then no later condition may skip that row unseen. */
+  /**
+   * Returns whether evaluation can raise an error. If so, a later condition must not cause rows to
+   * be skipped before this condition is evaluated on them.
+   */
   boolean canFail();
 
   Verdict judge(ColumnWindow window);
 
-  /** Puts the positions of the rows that pass into {@code kept}; returns how many there are. */
+  /** Writes the positions of the passing rows to {@code kept} and returns their count. */
   int passing(RowBatch batch, int[] kept);
 
-  /** The conditions of a selection, in order; neighbouring bounds of one column become one. */
+  /**
+   * Compiles the conditions of a selection in order, merging adjacent bounds on the same column
+   * into one range.
+   */
   static List<ScanCondition> of(List<Expression> conditions, ExpressionCompiler compiler) {
     List<Expression> fused = new ArrayList<>();
     for (Expression condition : conditions) {

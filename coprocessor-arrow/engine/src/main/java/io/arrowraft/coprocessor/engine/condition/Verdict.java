@@ -1,6 +1,9 @@
 package io.arrowraft.coprocessor.engine.condition;
 
-/** Which rows of a chunk pass a condition, as far as its statistics tell. */
+/**
+ * The result of evaluating a condition against a chunk's statistics: no rows pass, all rows pass,
+ * or unknown.
+ */
 public enum Verdict {
   NONE,
   UNKNOWN,

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The test of a condition against minimum, maximum and NULL count of a chunk's columns. */
+/** Evaluates a condition against the minimum, maximum and NULL count of a chunk's columns. */
 @FunctionalInterface
 interface ZoneMap {
   ZoneMap UNDECIDED = window -> Verdict.UNKNOWN;
@@ -27,7 +27,7 @@ interface ZoneMap {
   Verdict judge(ColumnWindow window);
 
   /**
-   * @param condition one that cannot fail
+   * @param condition a condition that cannot raise an error
    */
   static ZoneMap of(Expression condition, HeapAllocator memory) {
     Optional<ColumnComparison> comparison = ColumnComparison.of(condition, memory);
@@ -104,7 +104,7 @@ interface ZoneMap {
     };
   }
 
-  /** For a condition that NULL does not pass. */
+  /** Creates a min/max test for a condition that rejects NULL. */
   private static ZoneMap byExtremes(int column, Function<Vector, Verdict> test) {
     ZoneMap notNull = byNulls(column, Verdict.NONE, Verdict.ALL);
     return window -> {

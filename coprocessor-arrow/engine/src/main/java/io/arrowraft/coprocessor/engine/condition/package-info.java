@@ -1,5 +1,6 @@
 /**
- * The conditions that a scan applies: to a chunk by its statistics, to a dictionary by its entries,
- * and to what is left row by row. No shortcut hides an error that the rows would raise.
+ * Predicate evaluation in the scan. A condition is evaluated on chunk statistics or dictionary
+ * entries where possible, and otherwise row by row. These optimizations never suppress an error
+ * that row-by-row evaluation would raise.
  */
 package io.arrowraft.coprocessor.engine.condition;

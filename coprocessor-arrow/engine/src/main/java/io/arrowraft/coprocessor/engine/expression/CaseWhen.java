@@ -8,8 +8,8 @@ import io.arrowraft.table.DataType;
 import java.util.List;
 
 /**
- * CASE and IF: the value behind the first true condition. Errors of conditions and values that a
- * row does not come to are left aside.
+ * Evaluates CASE and IF, returning the value of the first true condition. Errors in conditions and
+ * values that a row does not reach are ignored.
  */
 final class CaseWhen implements Evaluator {
   private final List<Evaluator> arguments;
@@ -17,7 +17,7 @@ final class CaseWhen implements Evaluator {
   private final Vector result;
 
   /**
-   * @param arguments condition, value, ..., and a last value where there is an "else"
+   * @param arguments pairs of a condition and a value, followed by an optional ELSE value
    */
   CaseWhen(List<Evaluator> arguments, DataType type, HeapAllocator memory) {
 

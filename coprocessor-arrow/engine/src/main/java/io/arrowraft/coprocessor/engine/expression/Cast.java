@@ -11,7 +11,10 @@ import io.arrowraft.table.DataType;
 import io.arrowraft.table.DataType.Kind;
 import java.math.BigInteger;
 
-/** Casts among numbers. Out of range is an error under ANSI; else it wraps, or is NULL. */
+/**
+ * Evaluates numeric casts. An out-of-range value is an error in ANSI mode. Otherwise it wraps
+ * around (integers) or becomes NULL (decimals).
+ */
 final class Cast implements Evaluator {
   private final Evaluator argument;
   private final DataType from;

@@ -7,12 +7,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The calls of one step, each computed once a batch however many expressions contain it. */
+/**
+ * Common subexpression elimination for one step: each distinct call is evaluated once per batch.
+ */
 public final class CommonSubexpressions {
   private final Map<Call, Evaluator> calls = new HashMap<>();
   private long batchNumber;
 
-  /** Forgets all results; the step calls it before it evaluates anything of a batch. */
+  /** Invalidates the cached results. The step must call this before evaluating each batch. */
   public void nextBatch() {
     batchNumber++;
   }

@@ -12,7 +12,9 @@ import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.table.DataType;
 import java.math.BigDecimal;
 
-/** {@code = <> < <= > >= <=>} on values of one kind; decimals may differ in scale. */
+/**
+ * Evaluates {@code = <> < <= > >= <=>} on values of the same kind. Decimals may differ in scale.
+ */
 final class Comparison implements Evaluator {
   private final ScalarFunction function;
   private final Evaluator left;
@@ -22,7 +24,7 @@ final class Comparison implements Evaluator {
   private final LongVector result;
   private final HeapAllocator memory;
   private final WorkMeter meter;
-  // Signs of left against right, between the two halves of a kernel.
+  // The sign of each row's comparison, passed from the first pass of a kernel to the second.
   private byte[] signs = new byte[0];
 
   Comparison(
@@ -161,7 +163,7 @@ final class Comparison implements Evaluator {
   }
 
   private void fromSigns(long[] out, int count) {
-    // A bit for each of the signs -1, 0, 1 that make the operator true.
+    // One bit for each of the signs -1, 0 and 1, set if the operator is true for that sign.
     int truth =
         switch (function) {
           case EQUAL, NULL_SAFE_EQUAL -> 0b010;

@@ -6,7 +6,7 @@ import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.Expression;
 
-/** A literal, repeated for as many rows as the largest batch so far. */
+/** Evaluates a literal to a vector that is as long as the largest batch so far. */
 final class Constant implements Evaluator {
   private final Expression.Literal literal;
   private final Vector vector;

@@ -14,13 +14,13 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 
 /**
- * {@code + - * / %} on decimals and integers, with the result type that the plan gives.
+ * Evaluates {@code + - * / %} on decimals and integers, with the result type given by the plan.
  *
- * <p>A batch whose values are narrow enough for no step to leave 64 bits, found out from the bits
- * that its largest value needs, is computed on longs; sums and products that need no rounding, in
- * 128 bits. Any other goes through {@link BigDecimal}, rounding where Spark's {@code Decimal} does:
- * a product to 38 digits, a quotient to 38 fractional digits, then either to the result's scale,
- * halves away from zero.
+ * <p>If the bit width of a batch's largest values shows that no intermediate result can exceed 64
+ * bits, the batch is computed with longs. Otherwise, sums and products that need no rounding are
+ * computed in 128 bits. All other cases use {@link BigDecimal} and round as Spark's {@code Decimal}
+ * does: a product to 38 digits, a quotient to 38 fractional digits, and then to the result scale,
+ * with halves rounded away from zero.
  */
 final class DecimalArithmetic implements Evaluator {
   private static final MathContext CONTEXT =
@@ -76,7 +76,10 @@ final class DecimalArithmetic implements Evaluator {
     return result;
   }
 
-  /** Whether a number of so many bits times ten to the {@code exponent} stays within a long. */
+  /**
+   * Returns whether a {@code bits}-bit number multiplied by 10 to the power of {@code exponent}
+   * fits in a long.
+   */
   static boolean scalable(int bits, int exponent) {
     return exponent <= 18 && bits + bitsOf(exponent) <= LONG_BITS;
   }
@@ -89,7 +92,7 @@ final class DecimalArithmetic implements Evaluator {
     if (a.wide || b.wide) {
       return false;
     }
-    // A bound costs nothing, but may be far above what this batch holds.
+    // Try the known bound first. It is free, but may be much larger than the actual values.
     return computeNarrow(a, b, a.magnitudeBound(count), b.magnitudeBound(count), count)
         || computeNarrow(a, b, a.magnitudeBits(count), b.magnitudeBits(count), count);
   }
@@ -150,7 +153,10 @@ final class DecimalArithmetic implements Evaluator {
     return true;
   }
 
-  /** Sums and products in 128 bits, where the result needs no other scale than the exact one. */
+  /**
+   * Computes sums and products in 128 bits. Returns false if the operation is not one of these or
+   * needs rescaling.
+   */
   private boolean computeWide(LongVector a, LongVector b, int count) {
     if (function == ScalarFunction.MULTIPLY) {
       if (a.wide || b.wide || type.scale() != leftScale + rightScale) {
@@ -187,7 +193,8 @@ final class DecimalArithmetic implements Evaluator {
           high = xHigh - yHigh - (Long.compareUnsigned(x, y) < 0 ? 1 : 0);
         }
       }
-      // A sum that left 128 bits, at most twice 10^38, comes back beyond 10^38 as well.
+      // A sum that overflows 128 bits is at most 2 * 10^38, so after wrapping its magnitude still
+      // exceeds 10^38.
       if (!within(low, high, limitLow, limitHigh)) {
         result.set(i, 0);
         markFailure(result, i, ansi, EvaluationError.NUMERIC_VALUE_OUT_OF_RANGE);
@@ -199,7 +206,7 @@ final class DecimalArithmetic implements Evaluator {
     return true;
   }
 
-  /** Whether the magnitude is below the limit. */
+  /** Returns whether the absolute value is below the limit. */
   private static boolean within(long low, long high, long limitLow, long limitHigh) {
     if (high >= 0) {
       return Int128.compare(low, high, limitLow, limitHigh) < 0;
@@ -224,7 +231,7 @@ final class DecimalArithmetic implements Evaluator {
     fitPrecision(result, type, count, ansi, EvaluationError.NUMERIC_VALUE_OUT_OF_RANGE);
   }
 
-  /** Marks narrow values that have more digits than the type: an error, or NULL. */
+  /** Marks narrow values that exceed the type's precision as errors or as NULL. */
   static void fitPrecision(
       LongVector vector, DataType.Decimal type, int count, boolean error, EvaluationError code) {
     if (!type.fitsLong() || vector.magnitudeBound(count) < bitsOf(type.precision())) {
@@ -273,7 +280,10 @@ final class DecimalArithmetic implements Evaluator {
     setRounded(result, type, row, value, ansi, EvaluationError.NUMERIC_VALUE_OUT_OF_RANGE);
   }
 
-  /** Sets a row to a value rounded to the type's scale, or marks that it does not fit. */
+  /**
+   * Sets a row to the value rounded to the type's scale. If it does not fit, marks the row as an
+   * error or as NULL.
+   */
   static void setRounded(
       LongVector vector,
       DataType.Decimal type,

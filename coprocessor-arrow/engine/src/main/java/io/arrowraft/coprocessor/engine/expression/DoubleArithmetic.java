@@ -9,8 +9,8 @@ import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.table.DataType;
 
 /**
- * {@code + - * / %} on FLOAT and DOUBLE. Computing FLOAT in double and rounding once gives the bits
- * of FLOAT arithmetic, since a double has more than twice its digits.
+ * Evaluates {@code + - * / %} on FLOAT and DOUBLE. FLOAT is computed as a double and rounded once.
+ * The result is identical to FLOAT arithmetic because a double has more than twice the precision.
  */
 final class DoubleArithmetic implements Evaluator {
   private final ScalarFunction function;

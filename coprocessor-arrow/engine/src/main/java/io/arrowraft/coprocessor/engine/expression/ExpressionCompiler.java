@@ -12,7 +12,10 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
 
-/** Turns validated expressions into evaluators; picks the kernel by type once, not per row. */
+/**
+ * Compiles validated expressions to evaluators. Kernels are selected by type at compile time, not
+ * per row.
+ */
 public final class ExpressionCompiler {
   private final boolean ansi;
   private final HeapAllocator memory;
@@ -37,7 +40,7 @@ public final class ExpressionCompiler {
     common = Optional.of(calls);
   }
 
-  /** The working memory of the execution. */
+  /** Returns the allocator for the execution's working memory. */
   public HeapAllocator memory() {
     return memory;
   }
@@ -46,7 +49,10 @@ public final class ExpressionCompiler {
     return meter;
   }
 
-  /** A compiler for the expressions of one step, whose equal calls are computed once a batch. */
+  /**
+   * Returns a compiler for one step's expressions that evaluates identical calls only once per
+   * batch.
+   */
   public ExpressionCompiler sharing(CommonSubexpressions calls) {
     return new ExpressionCompiler(this, calls);
   }
@@ -138,7 +144,10 @@ public final class ExpressionCompiler {
         memory);
   }
 
-  /** The 1 of {@code 1 - discount} becomes 1.00 once, not for each row. */
+  /**
+   * Rescales a literal at compile time instead of per row. For example, the 1 in {@code 1 -
+   * discount} becomes 1.00.
+   */
   private static Expression scaledUp(Expression operand, int scale) {
     if (operand instanceof Literal literal
         && literal.value().orElse(null) instanceof BigDecimal number

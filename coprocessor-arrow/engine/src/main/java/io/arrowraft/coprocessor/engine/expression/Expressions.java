@@ -5,11 +5,11 @@ import io.arrowraft.coprocessor.plan.Expression.Call;
 import io.arrowraft.coprocessor.plan.Expression.ColumnReference;
 import java.util.BitSet;
 
-/** What can be told of an expression without a row. */
+/** Static analysis of expressions. */
 public final class Expressions {
   private Expressions() {}
 
-  /** The columns that it reads, ascending. */
+  /** Returns the indexes of the columns that the expression reads, in ascending order. */
   public static int[] columnsOf(Expression expression) {
     BitSet columns = new BitSet();
     collect(expression, columns);
@@ -24,7 +24,10 @@ public final class Expressions {
     }
   }
 
-  /** False only if no row can make it raise an error. */
+  /**
+   * Returns whether the expression might raise an error. The check is conservative: false means
+   * that no row can cause one.
+   */
   public static boolean canFail(Expression expression) {
     if (!(expression instanceof Call call)) {
       return false;

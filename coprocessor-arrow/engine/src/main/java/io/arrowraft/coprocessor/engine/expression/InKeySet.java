@@ -10,7 +10,7 @@ import io.arrowraft.coprocessor.plan.KeyHash;
 import io.arrowraft.coprocessor.plan.KeySet;
 import io.arrowraft.table.DataType;
 
-/** The test of values against the keys of a join. */
+/** Tests values for membership in the key set of a runtime join filter. */
 final class InKeySet implements Evaluator {
   private final Evaluator argument;
   private final KeySet set;
@@ -38,7 +38,10 @@ final class InKeySet implements Evaluator {
     return result;
   }
 
-  /** Values as keys: numbers where they are, the hashes of texts in {@code room}. */
+  /**
+   * Converts values to keys. Returns the vector's own array for numbers. For strings, writes their
+   * hashes to {@code room} and returns it.
+   */
   static long[] keys(Vector values, int count, long[] room, WorkMeter meter) {
     if (values instanceof LongVector numbers) {
       return numbers.values;

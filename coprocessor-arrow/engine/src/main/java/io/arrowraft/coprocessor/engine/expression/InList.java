@@ -17,9 +17,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 
-/** {@code IN} over literals: a search in a sorted array for each row. */
+/** Evaluates {@code IN} over a list of literals, using a binary search for each row. */
 final class InList implements Evaluator {
-  /** A place in a sorted array, or a node of a tree. */
+  /** Estimated heap size per literal: a sorted array element or a tree node. */
   private static final long LITERAL_BYTES = 64;
 
   private final Evaluator argument;
@@ -27,7 +27,7 @@ final class InList implements Evaluator {
   private final Set set;
   private final LongVector result;
 
-  /** The literals that are not NULL. */
+  /** The set of non-NULL literals. */
   @FunctionalInterface
   private interface Set {
     boolean contains(Vector vector, int row);
@@ -41,7 +41,7 @@ final class InList implements Evaluator {
   }
 
   /**
-   * @param arguments those of the IN: the value, then literals
+   * @param arguments the arguments of the IN call: the value, followed by the literals
    */
   static Evaluator of(
       Evaluator value, List<Expression> arguments, HeapAllocator memory, WorkMeter meter) {

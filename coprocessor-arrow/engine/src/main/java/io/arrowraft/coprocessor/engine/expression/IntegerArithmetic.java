@@ -8,7 +8,10 @@ import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.table.DataType;
 
-/** {@code + - * %} on integers. Overflow is an error under ANSI and wraps otherwise. */
+/**
+ * Evaluates {@code + - * %} on integers. Overflow is an error in ANSI mode and wraps around
+ * otherwise.
+ */
 final class IntegerArithmetic implements Evaluator {
   private final ScalarFunction function;
   private final Evaluator left;
@@ -46,7 +49,7 @@ final class IntegerArithmetic implements Evaluator {
     long[] x = a.values;
     long[] y = b.values;
     long[] out = result.values;
-    // The sign bit is set where a 64-bit operation overflowed.
+    // The sign bit is set if any 64-bit operation overflowed.
     long overflows = 0;
     switch (function) {
       case ADD -> {
@@ -109,7 +112,7 @@ final class IntegerArithmetic implements Evaluator {
     }
   }
 
-  /** Bits by which a type is shorter than a long; 0 for all that are no integers. */
+  /** Returns how many bits narrower than a long an integer type is, or 0 for other types. */
   private static int unusedBits(DataType type) {
     return switch (type.kind()) {
       case TINYINT -> 56;
@@ -124,7 +127,10 @@ final class IntegerArithmetic implements Evaluator {
     return value << shift >> shift == value;
   }
 
-  /** Brings 64-bit values into a shorter type: an error or wrapped. */
+  /**
+   * Narrows 64-bit values to the vector's type. Out-of-range values are marked as errors if {@code
+   * error} is set, and wrap around otherwise.
+   */
   static void fitType(LongVector vector, int count, boolean error, EvaluationError code) {
     int shift = unusedBits(vector.type);
     if (shift == 0) {

@@ -8,12 +8,12 @@ import io.arrowraft.table.DataType;
 import java.util.List;
 
 /**
- * AND and OR of any number of arguments, three-valued. An argument behind one that decides the row
- * does not count, whatever error it had: Spark does not evaluate it.
+ * Evaluates three-valued AND and OR over any number of arguments. Once an argument determines a
+ * row's result, errors in later arguments are ignored, because Spark short-circuits.
  */
 final class Logic implements Evaluator {
   private final List<Evaluator> arguments;
-  // The value that decides: false for AND, true for OR.
+  // The value that determines the result: false for AND, true for OR.
   private final long decisive;
   private final LongVector result;
 

@@ -8,7 +8,7 @@ import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.table.DataType;
 
-/** Unary minus. Only the least integer of a type has no opposite. */
+/** Evaluates unary minus. It overflows only for the minimum value of an integer type. */
 final class Negation implements Evaluator {
   private final Evaluator argument;
   private final boolean ansi;

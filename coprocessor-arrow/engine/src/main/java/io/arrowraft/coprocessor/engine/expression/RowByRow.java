@@ -18,7 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/** Evaluator of a {@link RowFunction}, which sees one row of the columns at a time. */
+/** Evaluates a {@link RowFunction} by applying it to each row of a batch. */
 final class RowByRow implements Evaluator, RowFunction.Arguments, RowFunction.Result {
   private final RowFunction function;
   private final List<Evaluator> evaluators;
@@ -30,7 +30,7 @@ final class RowByRow implements Evaluator, RowFunction.Arguments, RowFunction.Re
 
   private int row;
 
-  /** What an argument that the function has looked at failed with; 0 for none. */
+  /** The first error among the arguments that the function accessed, or 0 if there is none. */
   private int failed;
 
   RowByRow(
@@ -73,7 +73,10 @@ final class RowByRow implements Evaluator, RowFunction.Arguments, RowFunction.Re
     return result;
   }
 
-  /** From left to right, as Spark does: an error before the first NULL counts. */
+  /**
+   * Returns whether any argument is NULL or has an error. Checks from left to right, as Spark does,
+   * so an error before the first NULL is raised.
+   */
   private boolean anyNull() {
     for (int i = 0; i < arguments.length && failed == 0; i++) {
       if (isNull(i)) {
@@ -83,7 +86,7 @@ final class RowByRow implements Evaluator, RowFunction.Arguments, RowFunction.Re
     return failed != 0;
   }
 
-  // What the function reads.
+  // RowFunction.Arguments implementation.
 
   @Override
   public int count() {
@@ -178,7 +181,7 @@ final class RowByRow implements Evaluator, RowFunction.Arguments, RowFunction.Re
         (BytesVector) arguments[left], row, (BytesVector) arguments[right], row);
   }
 
-  // What it yields.
+  // RowFunction.Result implementation.
 
   @Override
   public void setNull() {

@@ -11,7 +11,10 @@ import io.arrowraft.table.DataType;
 import java.util.Arrays;
 import java.util.List;
 
-/** The draw of a sample: a hash of all arguments, as a fraction. NULL counts as zero or empty. */
+/**
+ * Evaluates SAMPLE by hashing all arguments to a fraction in [0, 1). NULL is treated as zero or
+ * empty.
+ */
 final class Sample implements Evaluator {
   private final List<Evaluator> arguments;
   private final WorkMeter meter;

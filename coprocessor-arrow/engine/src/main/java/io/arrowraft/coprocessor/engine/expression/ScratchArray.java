@@ -3,7 +3,7 @@ package io.arrowraft.coprocessor.engine.expression;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 
-/** One array that all row functions of an execution share for a copy of their argument. */
+/** A scratch array for copies of argument values, shared by all row functions of an execution. */
 final class ScratchArray {
   private final HeapAllocator memory;
   private byte[] bytes = new byte[0];

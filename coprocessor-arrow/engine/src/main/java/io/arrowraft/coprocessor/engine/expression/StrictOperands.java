@@ -3,11 +3,16 @@ package io.arrowraft.coprocessor.engine.expression;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 
-/** NULL and errors of operators that are NULL where an argument is, and look left to right. */
+/**
+ * Propagates NULLs and errors for strict operators, which return NULL if any argument is NULL and
+ * evaluate their arguments from left to right.
+ */
 final class StrictOperands {
   private StrictOperands() {}
 
-  /** Resets {@code result} and marks the rows that need no value. */
+  /**
+   * Resets {@code result} and marks the rows that are NULL or have an error because of an argument.
+   */
   static void begin(Vector result, Vector left, Vector right, int count) {
     result.reset(count);
     if (left.hasNulls || right.hasNulls) {
@@ -31,7 +36,7 @@ final class StrictOperands {
     }
   }
 
-  /** For arithmetic: Spark looks at a divisor first. */
+  /** Variant for arithmetic operators, where Spark evaluates a divisor before the dividend. */
   static void begin(ScalarFunction function, Vector result, Vector a, Vector b, int count) {
     boolean divides = function == ScalarFunction.DIVIDE || function == ScalarFunction.REMAINDER;
     begin(result, divides ? b : a, divides ? a : b, count);
@@ -41,7 +46,7 @@ final class StrictOperands {
     begin(result, argument, argument, count);
   }
 
-  /** After a kernel that wrote every row: values of NULL and failed rows go back to zero. */
+  /** Resets the values of NULL and failed rows to zero after a kernel has written every row. */
   static void finish(Vector result, int count) {
     if (result.hasNulls || result.hasErrors) {
       for (int i = 0; i < count; i++) {
@@ -52,7 +57,7 @@ final class StrictOperands {
     }
   }
 
-  /** Whether the row needs a value. */
+  /** Returns whether the row is neither NULL nor marked with an error. */
   static boolean needsValue(Vector result, int row) {
     return !result.isNull(row) && result.errorAt(row) == 0;
   }

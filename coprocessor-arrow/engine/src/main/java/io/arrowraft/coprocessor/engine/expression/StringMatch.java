@@ -9,7 +9,10 @@ import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.table.DataType;
 
-/** STARTS_WITH, ENDS_WITH and CONTAINS by bytes, which for UTF-8 is by characters too. */
+/**
+ * Evaluates STARTS_WITH, ENDS_WITH and CONTAINS bytewise, which for UTF-8 is equivalent to matching
+ * characters.
+ */
 final class StringMatch implements Evaluator {
   private final ScalarFunction function;
   private final Evaluator text;

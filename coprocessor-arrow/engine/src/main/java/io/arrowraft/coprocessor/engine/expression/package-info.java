@@ -1,5 +1,5 @@
 /**
- * Expressions compiled to kernels over vectors. A kernel runs over all rows of a batch and keeps an
- * error with its row; the step that uses the value raises it.
+ * Compiles expressions to vectorized kernels. A kernel runs over all rows of a batch and records
+ * errors per row. The step that uses a value raises its error.
  */
 package io.arrowraft.coprocessor.engine.expression;

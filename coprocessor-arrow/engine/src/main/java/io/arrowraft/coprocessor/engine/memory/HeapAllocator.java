@@ -17,7 +17,7 @@ public abstract sealed class HeapAllocator permits MemoryBudget, MemoryBudget.Sh
   /** Keeps offsets into a buffer, and their sums, within an {@code int}. */
   private static final int BUFFER_BYTES_MAX = 1 << 30;
 
-  /** Reserves memory that the caller allocates in another form: objects, or off the heap. */
+  /** Reserves memory that the caller allocates itself, as objects or off-heap. */
   public abstract void reserve(long bytes);
 
   public abstract void release(long bytes);
@@ -25,7 +25,7 @@ public abstract sealed class HeapAllocator permits MemoryBudget, MemoryBudget.Sh
   /** Whether owners should shrink the buffers that they have not filled recently. */
   public abstract boolean isUnderPressure();
 
-  /** Whether so many more bytes are within the limit that this allocator should keep to. */
+  /** Returns whether {@code bytes} more bytes would stay within this allocator's limit. */
   abstract boolean isWithinLimit(long bytes);
 
   /** Grows a buffer to twice its capacity, or only to {@code needed} bytes if memory is short. */
@@ -45,8 +45,10 @@ public abstract sealed class HeapAllocator permits MemoryBudget, MemoryBudget.Sh
   }
 
   /**
-   * @throws OutOfMemoryException if the budget has room but the heap does not. The budgets of a
-   *     store are independent, and all of them together can exceed a small heap.
+   * Allocates a byte array.
+   *
+   * @throws OutOfMemoryException if the budget allows the allocation but the heap is full. The
+   *     budgets of a store are independent, so their sum can exceed a small heap.
    */
   public final byte[] bytes(int length) {
     reserve((long) length * Byte.BYTES);
@@ -58,7 +60,7 @@ public abstract sealed class HeapAllocator permits MemoryBudget, MemoryBudget.Sh
     }
   }
 
-  /** A little-endian heap buffer. */
+  /** Allocates a little-endian heap buffer. */
   public final ByteBuffer buffer(long capacity) {
     if (capacity > BUFFER_BYTES_MAX) {
       throw MemoryLimitExceeded.ofTotal(capacity, BUFFER_BYTES_MAX);

@@ -1,12 +1,12 @@
 package io.arrowraft.coprocessor.engine.memory;
 
 /**
- * Account that an execution asks before it takes memory, on the heap or outside of it. A store puts
- * one account behind all executions; each has its own side of it and uses that from one thread at a
- * time.
+ * The account from which an execution reserves memory, on or off the heap, before allocating it. On
+ * a store, all executions share one pool. Each execution has a separate view of the pool, which it
+ * uses from one thread at a time.
  */
 public interface MemoryAccount {
-  /** For executions that nobody else has to share with. */
+  /** An unlimited account, for executions that do not share a memory pool. */
   MemoryAccount UNSHARED =
       new MemoryAccount() {
         @Override
@@ -22,20 +22,22 @@ public interface MemoryAccount {
       };
 
   /**
-   * Asks for bytes that the execution can do without, by handing on what it holds instead.
+   * Tries to reserve optional memory. If this fails, the execution can emit a partial result
+   * instead.
    *
-   * @param bytes 0 asks whether there is any room at all
+   * @param bytes the number of bytes to reserve; 0 tests whether any memory is available
    */
   boolean tryGrow(long bytes);
 
   /**
-   * Takes bytes that the execution cannot go on without.
+   * Reserves memory that the execution needs in order to continue.
    *
-   * @throws RuntimeException of the owner's choice if there is no room; it ends the execution and
-   *     reaches the caller of {@link CoprocessorExecutor#next}
+   * @throws RuntimeException if the memory is not available. The implementation chooses the
+   *     exception, which aborts the execution and propagates to the caller of {@link
+   *     CoprocessorExecutor#next}.
    */
   void grow(long bytes);
 
-  /** Gives bytes back. */
+  /** Releases reserved memory. */
   void shrink(long bytes);
 }

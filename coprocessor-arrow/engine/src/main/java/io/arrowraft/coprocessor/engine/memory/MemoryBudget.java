@@ -1,17 +1,17 @@
 package io.arrowraft.coprocessor.engine.memory;
 
 /**
- * The memory of one execution, of two kinds.
+ * Tracks and limits the memory of one execution. There are two kinds of memory:
  *
  * <ul>
- *   <li><em>Working memory</em> holds one batch on its way through the plan. It is allocated from
- *       the budget itself.
- *   <li><em>Gathered memory</em> holds the groups or top rows of a step, and is allocated from its
- *       {@link Share}. When it runs short, the step emits a partial result; a plan that cannot do
- *       that fails.
+ *   <li><em>Working memory</em> holds the batch that is currently passing through the plan. It is
+ *       allocated from the budget itself.
+ *   <li><em>Gathered memory</em> holds a step's groups or top-N rows, and is allocated from the
+ *       step's {@link Share}. When it runs low, the step emits a partial result. A plan that cannot
+ *       do so fails.
  * </ul>
  *
- * <p>Both together never exceed the total limit, whatever the {@link MemoryAccount} would grant.
+ * <p>Their sum never exceeds the total limit, even if the {@link MemoryAccount} would grant more.
  */
 public final class MemoryBudget extends HeapAllocator {
   private final long limit;
@@ -23,19 +23,19 @@ public final class MemoryBudget extends HeapAllocator {
   private boolean wasShort;
 
   /**
-   * @param limit of gathered memory, in bytes
-   * @param totalLimit of all memory, in bytes
-   * @param canHandOn whether the execution can send what it has gathered at any time
+   * @param limit the limit on gathered memory, in bytes
+   * @param totalLimit the limit on all memory, in bytes
+   * @param canHandOn whether the execution can emit a partial result at any time
    */
   public MemoryBudget(long limit, long totalLimit, MemoryAccount account, boolean canHandOn) {
-    // The rest is for working memory, and for the copy that growing or sorting needs.
+    // Leave the rest for working memory and for the temporary copy made when growing or sorting.
     this.limit = canHandOn ? Math.min(limit, totalLimit / 3) : limit;
     this.totalLimit = totalLimit;
     this.account = account;
     this.canHandOn = canHandOn;
   }
 
-  /** A budget for work that is not part of a plan and has a fixed limit of its own. */
+  /** Creates a budget with a fixed limit for work that is not part of a plan. */
   public static MemoryBudget standalone(long totalLimit) {
     return new MemoryBudget(totalLimit, totalLimit, MemoryAccount.UNSHARED, false);
   }
@@ -70,7 +70,9 @@ public final class MemoryBudget extends HeapAllocator {
     }
   }
 
-  /** Whether there is room to gather more. */
+  /**
+   * Tries to reserve gathered memory. Returns false if a partial result should be emitted instead.
+   */
   private boolean tryGather(long bytes) {
     if (!canHandOn) {
       gather(bytes);
@@ -83,7 +85,10 @@ public final class MemoryBudget extends HeapAllocator {
     return true;
   }
 
-  /** Takes what rows bring that are already here, and remembers if there was no room for it. */
+  /**
+   * Reserves gathered memory for rows that are already being processed, and records whether that
+   * caused memory pressure.
+   */
   private void gather(long bytes) {
     if (gathered + bytes > limit) {
       requireHandingOn();
@@ -109,7 +114,7 @@ public final class MemoryBudget extends HeapAllocator {
     }
   }
 
-  /** Whether what is gathered had better be handed on. */
+  /** Returns whether memory is low enough that a partial result should be emitted. */
   public boolean isShort() {
     wasShort = canHandOn && wasShort && (gathered > limit || !account.tryGrow(0));
     return wasShort;
@@ -122,7 +127,7 @@ public final class MemoryBudget extends HeapAllocator {
     }
   }
 
-  /** Gives everything back. */
+  /** Releases all reserved memory. */
   public void close() {
     account.shrink(working + gathered);
     working = 0;
@@ -132,19 +137,23 @@ public final class MemoryBudget extends HeapAllocator {
   /** The allocator of one step's groups or top rows. */
   public final class Share extends HeapAllocator {
     private long allocated;
-    // At least what is allocated and at least the baseline; the excess over that is gathered.
+    // Never less than the allocated bytes or the baseline. The amount above the baseline counts as
+    // gathered memory.
     private long reserved;
     private long baseline = Long.MAX_VALUE;
 
     /**
-     * Ends the construction of the step. What it has allocated so far is working memory and stays
-     * reserved, so that a few groups never depend on memory to spare.
+     * Marks the end of the step's construction. Memory allocated so far counts as working memory
+     * and stays reserved, so a small number of groups fits even under memory pressure.
      */
     public void fixBaseline() {
       baseline = reserved;
     }
 
-    /** Reserves {@code bytes} for the next allocations, if that much memory is to spare. */
+    /**
+     * Tries to reserve {@code bytes} for upcoming allocations. Returns false if the memory is not
+     * available.
+     */
     public boolean tryReserve(long bytes) {
       long missing = allocated + bytes - reserved;
       if (missing > 0) {

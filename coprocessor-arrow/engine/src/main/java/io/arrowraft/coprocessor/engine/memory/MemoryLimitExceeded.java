@@ -1,6 +1,9 @@
 package io.arrowraft.coprocessor.engine.memory;
 
-/** An execution needs more memory than a plan may have. A retry fails in the same way. */
+/**
+ * Thrown when an execution exceeds its memory limit. Not retryable, because a retry would fail the
+ * same way.
+ */
 public final class MemoryLimitExceeded extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -22,7 +25,7 @@ public final class MemoryLimitExceeded extends RuntimeException {
             .formatted(needed, limit));
   }
 
-  /** A result row that does not fit into a response. */
+  /** Creates the exception for a result row that does not fit in a response. */
   public static MemoryLimitExceeded ofResult(long bytes, long limit) {
     return new MemoryLimitExceeded(
         "a result batch has %d bytes and the limit is %d bytes; return fewer or shorter values for each row"

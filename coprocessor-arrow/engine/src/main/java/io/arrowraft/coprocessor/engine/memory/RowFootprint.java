@@ -18,22 +18,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An estimate of the working memory that one row takes on its way through some steps: a fixed part,
- * and a multiple of the row's own bytes. It determines how many rows are processed at a time.
+ * Estimates the working memory that one row needs in a sequence of steps, as a fixed size plus a
+ * multiple of the row's input bytes. The estimate determines the number of rows per batch.
  *
- * <p>For {@code length(concat(comment, <500,000 bytes>))} it is 500,000 bytes plus one copy of the
- * comment, so a batch has 8 rows instead of 1,024. Reading a string counts a little too, which
- * keeps the time for a batch short. The estimate only has to be roughly right: {@link MemoryBudget}
- * enforces the limit.
+ * <p>For {@code length(concat(comment, <500,000 bytes>))}, the estimate is 500,000 bytes plus one
+ * copy of the comment, so a batch has 8 rows instead of 1,024. Reading a string also adds a small
+ * amount, which limits the time spent on a batch. The estimate can be approximate because {@link
+ * MemoryBudget} enforces the limit.
  */
 public final class RowFootprint {
-  /** The target for one batch. */
+  /** Target working memory per batch. */
   private static final long BATCH_BYTES = 4 << 20;
 
-  /** A 128-bit value and its NULL flag. */
+  /** Size of a 128-bit value and its NULL flag. */
   private static final int SLOT_BYTES = 17;
 
-  /** The longest digest or formatted number. */
+  /** Maximum length of a digest or formatted number. */
   private static final int SHORT_STRING_BYTES = 128;
 
   /** Reading a byte counts as this fraction of copying it. */
@@ -45,7 +45,7 @@ public final class RowFootprint {
 
   private RowFootprint() {}
 
-  /** The footprint of a scanned row, up to the first step that gathers rows or the output. */
+  /** Estimates the footprint of a scanned row, up to the first buffering step or the output. */
   public static RowFootprint of(TableScan scan, List<PlanStep> steps) {
     RowFootprint footprint = new RowFootprint();
     Map<Integer, Double> copies = footprint.add(scan.types(), steps);
@@ -66,13 +66,16 @@ public final class RowFootprint {
     return footprint;
   }
 
-  /** The footprint of a row that a step emits, up to the next step that gathers or the output. */
+  /**
+   * Estimates the footprint of a row emitted by a step, up to the next buffering step or the
+   * output.
+   */
   public static RowFootprint of(List<DataType> columns, List<PlanStep> steps) {
     RowFootprint footprint = new RowFootprint();
     return footprint.withFactorOf(footprint.add(columns, steps));
   }
 
-  /** The footprint of evaluating one condition. */
+  /** Estimates the footprint of evaluating one condition. */
   public static RowFootprint of(Expression condition) {
     RowFootprint footprint = new RowFootprint();
     Map<Integer, Double> copies = new HashMap<>();
@@ -86,18 +89,19 @@ public final class RowFootprint {
   }
 
   /**
-   * Whether a batch of so many rows, whose strings have so many bytes in total, is small enough.
+   * Returns whether a batch of {@code rows} rows with {@code inputBytes} bytes of strings is within
+   * the target size.
    */
   public boolean fits(int rows, long inputBytes) {
     return rows <= 1 || rows * fixedBytes + factor * inputBytes <= BATCH_BYTES;
   }
 
-  /** The most rows that can {@link #fits fit}, from 1 to {@code limit}. */
+  /** Returns the largest number of rows that can {@link #fits fit}, between 1 and {@code limit}. */
   public int rowsMax(int limit) {
     return (int) Math.max(1, Math.min(limit, BATCH_BYTES / fixedBytes));
   }
 
-  /** Adds the steps; returns how often they copy the bytes of each input column. */
+  /** Adds the footprint of the steps, and returns how many times they copy each input column. */
   private Map<Integer, Double> add(List<DataType> input, List<PlanStep> steps) {
     fixedBytes += (double) SLOT_BYTES * input.size();
     PlanStep step = steps.isEmpty() ? null : steps.get(0);
@@ -147,7 +151,8 @@ public final class RowFootprint {
     } else if (expression instanceof Literal literal) {
       fixedBytes += (count + READ) * literal.stringBytes();
     } else if (expression instanceof Call call) {
-      // A string result is about as long as its arguments together, and is one more copy of them.
+      // A string result is about as long as all its arguments, so it counts as one more copy of
+      // them.
       double ofArguments = isString ? count + 1 : 0;
       fixedBytes += ofArguments * addedBytes(call);
       add(call.arguments().get(0), ofArguments + searchCost(call), copies);
@@ -182,7 +187,10 @@ public final class RowFootprint {
     };
   }
 
-  /** Each row may start a group with a sketch of its own. */
+  /**
+   * Returns the size of one sketch. In the worst case, every row starts a new group with a new
+   * sketch.
+   */
   private static long sketchBytes(Expression register) {
     return 1L
         << (register instanceof Call call && call.function() == ScalarFunction.HLL_REGISTER

@@ -1,2 +1,2 @@
-/** The memory of an execution, which is asked for before it is taken. */
+/** Memory accounting for an execution. Memory is reserved before it is allocated. */
 package io.arrowraft.coprocessor.engine.memory;

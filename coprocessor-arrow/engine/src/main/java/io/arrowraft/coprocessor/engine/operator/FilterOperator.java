@@ -9,7 +9,7 @@ import io.arrowraft.table.DataType;
 import java.util.Arrays;
 import java.util.List;
 
-/** A selection that is not directly above the scan. */
+/** Filter operator for a selection that does not directly follow the scan. */
 public final class FilterOperator extends PhysicalOperator {
   private final List<Evaluator> conditions;
   private final RowBatch survivors;

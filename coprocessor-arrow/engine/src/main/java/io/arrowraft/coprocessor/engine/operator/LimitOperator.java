@@ -2,7 +2,7 @@ package io.arrowraft.coprocessor.engine.operator;
 
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 
-/** Lets the first rows through. */
+/** Limit operator: emits the first N rows of its input. */
 public final class LimitOperator extends PhysicalOperator {
   private long left;
 

@@ -5,7 +5,10 @@ import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import java.util.Optional;
 
-/** One step above the scan. Rows are pushed in; a step hands its own on to the next one. */
+/**
+ * A push-based operator that follows the scan. It receives batches and pushes its output to the
+ * next operator.
+ */
 public abstract class PhysicalOperator {
   public final PhysicalOperator next;
 
@@ -16,45 +19,50 @@ public abstract class PhysicalOperator {
   public abstract void accept(RowBatch batch);
 
   /**
-   * Called before a batch is pushed: asks for the memory that its rows may need here and in the
-   * steps above.
+   * Reserves the memory that this operator and downstream operators may need for the next batch.
+   * Called before each batch is pushed.
    *
-   * @return false if there is none, and this step or one above holds rows that it could hand on
+   * @return false if the memory is not available and this or a downstream operator has buffered
+   *     rows that it could emit
    */
   public boolean makeRoom() {
     return next == null || next.makeRoom();
   }
 
   /**
-   * Called when no more rows will be pushed into this step: hands on some of the rows that it held
-   * back, at most {@link RowBatch#ROWS_MAX}. When none is left the step can take rows again.
+   * Emits up to {@link RowBatch#ROWS_MAX} buffered rows. Called while no input is being pushed to
+   * this operator. Once it is fully drained, the operator can accept input again.
    *
-   * @return whether there may be more
+   * @return whether more rows may remain
    */
   public boolean drain() {
     return false;
   }
 
-  /** Whether this step needs no further input. */
+  /** Returns whether this operator needs no further input. */
   public boolean satisfied() {
     return next != null && next.satisfied();
   }
 
-  /** For the step above the scan: a test that rows must pass to be of any use to it. */
+  /**
+   * Returns a filter with which the scan can discard rows that cannot affect this operator's
+   * output. Called only on the operator that directly follows the scan.
+   */
   public Optional<ScanCondition> dynamicFilter() {
     return Optional.empty();
   }
 
   /**
-   * For the step above the scan: takes all visible rows of a window by its statistics alone.
+   * Tries to consume all visible rows of a window using only its statistics. Called only on the
+   * operator that directly follows the scan.
    *
-   * @return false if it needs the rows; it has taken nothing then
+   * @return false, with no state changed, if the operator needs the actual rows
    */
   public boolean acceptStatistics(ColumnWindow window) {
     return false;
   }
 
-  /** Whether text may be pushed as codes of a dictionary that are not resolved. */
+  /** Returns whether the operator accepts strings as unresolved dictionary codes. */
   public boolean acceptsCodes() {
     return false;
   }

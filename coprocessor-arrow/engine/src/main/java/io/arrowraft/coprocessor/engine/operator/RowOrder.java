@@ -8,7 +8,10 @@ import java.util.function.IntBinaryOperator;
 final class RowOrder {
   private RowOrder() {}
 
-  /** The numbers from 0 to {@code count - 1} in a stable order; the caller releases the array. */
+  /**
+   * Returns the row numbers 0 to {@code count - 1}, stably sorted. The caller must release the
+   * array's memory.
+   */
   static int[] sorted(int count, IntBinaryOperator comparator, HeapAllocator memory) {
     int[] from = memory.ints(count);
     int[] to = memory.ints(count);

@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps the first rows of an order. Rows gather in a store of twice the size that is wanted; when
- * it is full it is sorted and the second half dropped. Where memory is short the first rows so far
- * are handed on; of later ones only those count that come before the last of them.
+ * Top-N operator: emits the first N rows in sort order. Rows are collected in a buffer of size 2N.
+ * When the buffer is full, it is sorted and truncated to N rows. When memory is low, the current
+ * top rows are emitted, and later rows are kept only if they sort before the N-th row so far.
  */
 public final class TopNOperator extends PhysicalOperator {
 
@@ -42,7 +42,7 @@ public final class TopNOperator extends PhysicalOperator {
   private final Vector[] rows;
   private final Vector[] keyRows;
   private int count;
-  // The keys of one row. There are as many rows as are wanted up to it, if hasBar is set.
+  // The threshold: the sort keys of the N-th row so far. Valid only if hasBar is set.
   private final Vector[] bar;
   private boolean hasBar;
   private int[] drainOrder;
@@ -91,7 +91,7 @@ public final class TopNOperator extends PhysicalOperator {
   public boolean makeRoom() {
     int after = count + RowBatch.ROWS_MAX;
     if (count >= 2 * wanted && bytesToMakeRoom(after) > 0) {
-      shrink(); // rows that cannot win leave before there is more memory for others
+      shrink(); // discard rows outside the top N before reserving more memory
       after = count + RowBatch.ROWS_MAX;
     }
     long bytes = bytesToMakeRoom(after);
@@ -129,7 +129,7 @@ public final class TopNOperator extends PhysicalOperator {
       }
     }
     if (count >= Math.max(2 * wanted, SHRINK_ROWS_MIN)) {
-      shrink(); // the sooner the bar rises, the fewer rows the scan decodes
+      shrink(); // an earlier threshold lets the scan decode fewer rows
     }
   }
 
@@ -152,7 +152,7 @@ public final class TopNOperator extends PhysicalOperator {
     }
   }
 
-  /** Keeps the first {@link #wanted} rows of the order. */
+  /** Keeps only the first {@link #wanted} rows in sort order. */
   private void shrink() {
     int[] order = first();
     retain(rows, order);
@@ -176,7 +176,10 @@ public final class TopNOperator extends PhysicalOperator {
     }
   }
 
-  /** The places of the first {@link #wanted} rows, in order. */
+  /**
+   * Returns the positions of the first {@link #wanted} rows in sort order, and updates the
+   * threshold.
+   */
   private int[] first() {
     int[] order = RowOrder.sorted(count, (a, b) -> compare(keyRows, a, keyRows, b), memory);
     if (order.length < wanted) {
@@ -220,7 +223,8 @@ public final class TopNOperator extends PhysicalOperator {
       drainOrder = wanted == 0 ? new int[0] : first();
     }
     if (drained == drainOrder.length) {
-      // One call after the last rows, because the output borrows their bytes until it is flushed.
+      // Release the memory one call after the last rows, because the output borrows their bytes
+      // until it is flushed.
       memory.releaseAll();
       begin();
       return false;
@@ -249,7 +253,10 @@ public final class TopNOperator extends PhysicalOperator {
     return bytes;
   }
 
-  /** Without any row; the bar stays, since the rows that it stands for have been handed on. */
+  /**
+   * Clears the buffered rows. The threshold stays valid, because the rows that established it have
+   * been emitted.
+   */
   private void begin() {
     Arrays.setAll(rows, c -> newVector(result.columns[c].type, 0));
     Arrays.setAll(keyRows, k -> newVector(bar[k].type, 0));

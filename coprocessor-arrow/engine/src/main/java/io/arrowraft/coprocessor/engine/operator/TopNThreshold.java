@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The first sort key of a top-n as a condition of the scan: a row, or a whole chunk, that lies
- * behind the n-th row so far is dropped before its other columns are read.
+ * A dynamic scan filter on the first sort key of a top-N. It discards a row, or a whole chunk, that
+ * sorts after the current N-th row before its other columns are read.
  */
 final class TopNThreshold implements ScanCondition {
   private final SortKey key;
@@ -27,7 +27,8 @@ final class TopNThreshold implements ScanCondition {
   private final long[] sorted;
 
   /**
-   * @param bar the first key of the n-th row so far; null while there are fewer
+   * @param bar supplies the first sort key of the current N-th row, or null while there are fewer
+   *     than N rows
    */
   TopNThreshold(
       List<SortKey> keys, int column, int wanted, Supplier<Vector> bar, HeapAllocator memory) {
@@ -96,7 +97,8 @@ final class TopNThreshold implements ScanCondition {
     if (passed / 2 <= wanted) {
       return passed;
     }
-    // Values that improve with the row key, as times do, all pass: the batch's own n-th is the bar.
+    // If values improve in row key order, as timestamps can, every row passes. Use the N-th value
+    // of this batch as the threshold instead.
     for (int i = 0; i < passed; i++) {
       sorted[i] = numbers.values[kept[i]];
     }

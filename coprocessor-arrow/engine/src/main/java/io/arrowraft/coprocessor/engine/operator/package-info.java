@@ -1,2 +1,2 @@
-/** The steps above the scan, each of which pushes batches into the next. */
+/** Push-based physical operators that follow the scan. Each operator pushes batches to the next. */
 package io.arrowraft.coprocessor.engine.operator;

@@ -17,16 +17,19 @@ import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
- * Writes record batches as encapsulated Arrow IPC messages: a marker, the length of the metadata,
- * the metadata, then the buffers of all columns, each begun at a multiple of eight bytes. One
- * buffer of the allocator takes message after message.
+ * Encodes record batches as encapsulated Arrow IPC messages: a continuation marker, the metadata
+ * length, the metadata, and the column buffers, each aligned to 8 bytes. One Arrow buffer is reused
+ * for all messages.
  */
 public final class BatchEncoder implements AutoCloseable {
   private static final int ALIGNMENT = 8;
   private static final int CONTINUATION = -1;
   private static final int PREFIX_BYTES = 8;
 
-  /** Below the 64 MiB that a client accepts; it would take a larger message for a broken stream. */
+  /**
+   * Stays below the client's limit of 64 MiB. The client would treat a larger message as a broken
+   * stream.
+   */
   private static final int MESSAGE_BYTES_MAX = 60 << 20;
 
   private final BufferAllocator allocator;
@@ -40,7 +43,7 @@ public final class BatchEncoder implements AutoCloseable {
 
   private record Segment(byte[] bytes, int length) {}
 
-  /** A message of {@code rows} rows, in a buffer that the next call writes over. */
+  /** Encodes a message of {@code rows} rows. The next call overwrites the returned buffer. */
   ByteBuffer encode(List<OutputColumn> columns, int rows) {
     List<Segment> body = new ArrayList<>();
     for (OutputColumn column : columns) {

@@ -5,13 +5,13 @@ import java.nio.ByteBuffer;
 /**
  * One encapsulated Arrow IPC record-batch message.
  *
- * @param message little endian, from position to limit; belongs to the executor and is written over
- *     by its next call
- * @param rows of the batch
+ * @param message the little-endian message, from position to limit; owned by the executor and
+ *     overwritten by its next call
+ * @param rows the number of rows in the batch
  */
 public record EncodedBatch(ByteBuffer message, int rows) {
 
-  /** A copy that outlives the executor. */
+  /** Returns a copy of the message that remains valid after the executor is closed. */
   public byte[] toByteArray() {
     byte[] bytes = new byte[message.remaining()];
     message.get(message.position(), bytes);

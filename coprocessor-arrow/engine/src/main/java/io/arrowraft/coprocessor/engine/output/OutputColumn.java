@@ -12,20 +12,23 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** One column of the batch that is being gathered for sending, already in Arrow's layout. */
+/** Buffers one column of the pending result batch in Arrow's layout. */
 final class OutputColumn {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /** Text up to this length is copied as three words, whatever follows it: no call, no branch. */
+  /**
+   * Strings up to this length are copied as three whole words, including any trailing bytes, to
+   * avoid calls and branches.
+   */
   private static final int SHORT_TEXT_BYTES = 3 * Long.BYTES;
 
   private static final int INITIAL_BYTES = 1024;
 
   private final DataType type;
-  // Bytes of one value; 0 for bits, -1 for values of any length.
+  // Bytes per value: 0 for bit-packed values, -1 for variable-length values.
   private final int width;
   private final HeapAllocator memory;
   private byte[] validity;
@@ -69,7 +72,10 @@ final class OutputColumn {
     dataBytes = 0;
   }
 
-  /** Appends rows {@code from} to {@code to} of a vector behind the {@code rows} that are there. */
+  /**
+   * Appends rows {@code from} to {@code to} (exclusive) of a vector after the existing {@code rows}
+   * rows.
+   */
   void append(Vector vector, int from, int to, int rows) {
     int total = rows + to - from;
     appendValidity(vector, from, to, rows, total);

@@ -9,7 +9,7 @@ import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Optional;
 
-/** Gathers rows until there are enough for a result batch. */
+/** Buffers rows until they fill a result batch. */
 public final class OutputOperator extends PhysicalOperator {
   private final int rowsMax;
   private final int bytesMax;
@@ -17,7 +17,7 @@ public final class OutputOperator extends PhysicalOperator {
 
   private int rows;
 
-  // Rows that came with the last ones but belong to the next batch.
+  // The rows of the last input batch that did not fit and belong to the next result batch.
   private RowBatch rest;
   private int restFrom;
   private int restTo;
@@ -52,11 +52,14 @@ public final class OutputOperator extends PhysicalOperator {
 
     rest = to < end ? batch : null;
     restFrom = to;
-    // Kept apart: a limit sets the count of its batch back when this step returns.
+    // Saved separately because a limit operator restores the batch's count when this call returns.
     restTo = end;
   }
 
-  /** The end of the rows of which no column has more bytes than a batch, but for the last row. */
+  /**
+   * Returns the exclusive end of the rows that fit, such that no column exceeds the batch's byte
+   * limit by more than one row.
+   */
   private int fitting(RowBatch batch, int from, int to) {
     long left = bytesMax - dataBytes();
     int end = to;
@@ -82,12 +85,12 @@ public final class OutputOperator extends PhysicalOperator {
     return bytes;
   }
 
-  /** Whether a batch should be taken before more rows are pushed. */
+  /** Returns whether the batch must be flushed before more rows are pushed. */
   public boolean isFull() {
     return rest != null || rows >= rowsMax || dataBytes() >= bytesMax;
   }
 
-  /** Encodes the rows gathered so far; empty if there are none. */
+  /** Encodes the buffered rows. Returns empty if there are none. */
   public Optional<EncodedBatch> flush(BatchEncoder encoder) {
     if (rows == 0) {
       return Optional.empty();

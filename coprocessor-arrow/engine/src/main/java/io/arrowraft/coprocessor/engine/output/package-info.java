@@ -1,2 +1,5 @@
-/** The last step: rows are gathered in Arrow's layout and leave as IPC record-batch messages. */
+/**
+ * The output stage, which buffers result rows in Arrow's layout and encodes them as IPC
+ * record-batch messages.
+ */
 package io.arrowraft.coprocessor.engine.output;

@@ -17,7 +17,7 @@ import io.arrowraft.table.RowLayout;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 
-/** Decodes one column of many rows into a vector: a tight loop for each type. */
+/** Decodes one column of a batch of rows into a vector, with a specialized loop for each type. */
 final class ColumnDecoder {
   private final DataType type;
   private final ColumnSource source;
@@ -31,7 +31,7 @@ final class ColumnDecoder {
   private DecimalLayout layout;
 
   /**
-   * @param wanted the column's position among those that {@link RawRows} looks for
+   * @param wanted the column's index in the list of columns given to {@link RawRows}
    * @param starts scratch space for one batch, as is {@code ends}
    */
   ColumnDecoder(ScanColumn column, int wanted, HeapAllocator memory, int[] starts, int[] ends) {
@@ -207,7 +207,7 @@ final class ColumnDecoder {
     return layout;
   }
 
-  /** NULL and missing columns: their places got no value above. */
+  /** Fills in the rows for which the column is NULL or absent, which the decoding loops skip. */
   private void fillGaps(int count, Vector target) {
     BytesVector bytes = target instanceof BytesVector vector ? vector : null;
     boolean defaultIsBytes = bytes != null && !defaultValue.isNull(0);
@@ -223,7 +223,10 @@ final class ColumnDecoder {
     }
   }
 
-  /** A default lies in another buffer than the rows' values, so all move to the vector's own. */
+  /**
+   * Fills in string defaults. The default is in a different buffer than the stored values, so all
+   * values are copied to the vector's own buffer.
+   */
   private void takeBytesDefaults(int count, BytesVector target) {
     ByteBuffer lent = target.data;
     for (int i = 0; i < count; i++) {

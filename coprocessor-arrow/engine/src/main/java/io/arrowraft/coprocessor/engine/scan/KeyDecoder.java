@@ -16,7 +16,7 @@ import io.arrowraft.table.TableKeys;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 
-/** Decodes a column that lies in the row key, or in an index entry. */
+/** Decodes a column that is stored in the row key or in an index entry. */
 final class KeyDecoder {
   private final DataType type;
   private final ColumnSource source;
@@ -80,7 +80,7 @@ final class KeyDecoder {
         at = Datums.skipDatum(datums, at, end);
       }
       if (at >= end) {
-        // The key of a distinct entry ends before the handle.
+        // A unique index entry stores the handle in its value, not in its key.
         datums = ByteBuffer.wrap(IndexEntries.handleDatums(valueOf(batch, alive[i])));
         end = datums.limit();
         for (at = 0; part < position; part++) {

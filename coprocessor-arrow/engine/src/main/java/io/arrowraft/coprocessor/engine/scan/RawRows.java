@@ -10,8 +10,8 @@ import io.arrowraft.table.RowShapes;
 import java.nio.ByteBuffer;
 
 /**
- * The rows of a {@link KeyValueBatch} with their shapes: finds where the value of a column lies,
- * for all rows that are still alive.
+ * Locates column values in the encoded rows of a {@link KeyValueBatch}, using the shape of each
+ * row. Values are located only for rows that have not been filtered out.
  */
 final class RawRows {
   private final RowShapes shapes;
@@ -26,7 +26,7 @@ final class RawRows {
     shapes = new RowShapes(columnIds);
   }
 
-  /** Goes on to the rows of a batch; their values are looked at only if a column needs them. */
+  /** Starts a new batch. Row values are parsed only if a column needs them. */
   void show(KeyValueBatch next) {
     batch = next;
     shapesKnown = false;
@@ -50,10 +50,10 @@ final class RawRows {
   }
 
   /**
-   * Puts where the values of a wanted column begin and end, or a negative start: {@link
-   * RowLayout#NULL} or {@link RowLayout#ABSENT}.
+   * Writes the start and end offsets of a column's value for each row. If a row has no value, its
+   * start is negative: {@link RowLayout#NULL} or {@link RowLayout#ABSENT}.
    *
-   * @param alive the rows to look at, in ascending order
+   * @param alive the rows to examine, in ascending order
    * @return whether all rows have a value
    */
   boolean locate(int wanted, int[] alive, int count, int[] starts, int[] ends) {

@@ -8,7 +8,7 @@ import io.arrowraft.coprocessor.plan.ScanColumn;
 import java.util.Arrays;
 import java.util.List;
 
-/** The decoder of stored rows into vectors, a column at a time. */
+/** Decodes stored rows into vectors, one column at a time. */
 public final class RowDecoder {
   private final ColumnDecoder[] decoders;
   private final RawRows rows;
@@ -21,7 +21,7 @@ public final class RowDecoder {
     rows = new RawRows(columns.stream().mapToLong(ScanColumn::columnId).toArray(), memory);
   }
 
-  /** Goes on to a batch of at most {@link RowBatch#ROWS_MAX} rows. */
+  /** Starts a new batch of at most {@link RowBatch#ROWS_MAX} rows. */
   public void show(KeyValueBatch next) {
     if (next.rows() > RowBatch.ROWS_MAX) {
       throw new IllegalStateException(
@@ -35,10 +35,11 @@ public final class RowDecoder {
   }
 
   /**
-   * Resets {@code target} to a column of the rows {@code alive[0..count)}; text is lent by the
-   * batch.
+   * Decodes one column of the rows {@code alive[0..count)} into {@code target}, replacing its
+   * contents. String values reference the batch's buffer.
    *
-   * @throws io.arrowraft.table.CorruptRowException if a row holds no value of the column's type
+   * @throws io.arrowraft.table.CorruptRowException if a stored value is not valid for the column's
+   *     type
    */
   public void decode(int column, int[] alive, int count, Vector target) {
     decoders[column].decode(rows, alive, count, target);

@@ -16,9 +16,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The first step: reads stored rows or windows of columns, and filters while it does. A column is
- * read only for the rows that the conditions before it let pass, and not at all if nothing needs
- * it.
+ * The scan operator: reads stored rows or column windows and filters them as it reads. A column is
+ * read only for rows that passed the preceding conditions, and unused columns are not read at all.
  */
 public final class ScanOperator {
   private final RowDecoder decoder;
@@ -29,7 +28,8 @@ public final class ScanOperator {
   private final RowFootprint footprint;
   private final MemoryBudget budget;
 
-  // Of each column the last condition that reads it: their number if a later step does, -1 if none.
+  // For each column, the index of the last condition that reads it. The number of conditions if a
+  // later step reads it, or -1 if it is unused.
   private final int[] lastReader;
 
   private final RowBatch batch;
@@ -40,14 +40,14 @@ public final class ScanOperator {
 
   // Null unless a window is being read.
   private WindowCursor cursor;
-  // Null unless stored rows are pending, from the row at storedFrom on.
+  // The pending stored rows, starting at storedFrom, or null if there are none.
   private KeyValueBatch stored;
   private int storedFrom;
   private long accountedBytes;
 
   /**
-   * @param selection the conditions directly above the scan, in order
-   * @param neededLater for each column whether a step above them reads it
+   * @param selection the conditions that directly follow the scan, in order
+   * @param neededLater for each column, whether a step after these conditions reads it
    */
   public ScanOperator(
       TableScan scan,
@@ -79,12 +79,12 @@ public final class ScanOperator {
     }
   }
 
-  /** How many stored rows to request from the source at a time. */
+  /** Returns the number of stored rows to request from the source at a time. */
   public int rowsMax() {
     return footprint.rowsMax(RowBatch.ROWS_MAX);
   }
 
-  /** Begins a batch of stored rows and pushes its first block, as {@link #pushBlock} does. */
+  /** Starts a batch of stored rows and pushes its first block, as {@link #pushBlock} does. */
   public boolean push(KeyValueBatch rows) {
     decoder.show(rows);
     Arrays.fill(passedByAll, false);
@@ -93,7 +93,9 @@ public final class ScanOperator {
     return pushBlock();
   }
 
-  /** Lists as many of the pending stored rows as the working memory is meant to hold. */
+  /**
+   * Selects as many pending stored rows as fit the working memory target, and returns their count.
+   */
   private int nextStoredRows() {
     int count = stored.rows() - storedFrom;
     while (!footprint.fits(count, stored.bytesOf(storedFrom, storedFrom + count))) {
@@ -117,7 +119,10 @@ public final class ScanOperator {
     return bytes;
   }
 
-  /** Begins a window, and is done with it at once if its statistics say enough. */
+  /**
+   * Starts reading a window. If the statistics suffice to skip or aggregate the window, no rows are
+   * left pending.
+   */
   public void open(ColumnWindow window) {
     boolean allPass = true;
     boolean canFail = false;
@@ -130,7 +135,8 @@ public final class ScanOperator {
       allPass &= passedByAll[c];
       canFail |= conditions.get(c).canFail();
     }
-    // Of 0.0 and -0.0 the first is the extreme, and statistics know the first from the front.
+    // When 0.0 and -0.0 tie, the first one read is the extreme. Statistics record the first in
+    // ascending order, so a descending scan cannot use them.
     if (window.visibleRows() == 0 || (allPass && !descending && next.acceptStatistics(window))) {
       return;
     }
@@ -152,12 +158,12 @@ public final class ScanOperator {
     cursor = new WindowCursor(window, blockRows, descending);
   }
 
-  /** Whether rows of the last window or batch are left for {@link #pushBlock}. */
+  /** Returns whether the current window or batch has rows left for {@link #pushBlock}. */
   public boolean hasPendingRows() {
     return cursor != null || stored != null;
   }
 
-  /** Pushes the rows of the next block that pass; returns whether there were any. */
+  /** Filters the next block and pushes the passing rows. Returns whether any row passed. */
   public boolean pushBlock() {
     if (cursor == null) {
       return filterAndPush(nextStoredRows());
@@ -205,7 +211,7 @@ public final class ScanOperator {
     }
   }
 
-  /** Drops the rows that did not pass a condition from the columns that are needed after it. */
+  /** Removes the rows rejected by a condition from the columns that are still needed. */
   private void keep(int passed, int condition) {
     if (passed == batch.count) {
       return;

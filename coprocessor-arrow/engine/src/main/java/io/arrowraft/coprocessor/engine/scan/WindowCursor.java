@@ -3,13 +3,13 @@ package io.arrowraft.coprocessor.engine.scan;
 import io.arrowraft.coprocessor.engine.source.ColumnReader;
 import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 
-/** A position in a {@link ColumnWindow}, which moves block by block in the scan's direction. */
+/** Iterates over a {@link ColumnWindow} block by block, in the scan's direction. */
 final class WindowCursor {
   private final ColumnWindow window;
   private final int blockRows;
   private final boolean descending;
 
-  // The rows that are left.
+  // The range of remaining rows.
   private int from;
   private int to;
 
@@ -29,7 +29,7 @@ final class WindowCursor {
     return window.column(index);
   }
 
-  /** Puts the visible rows of the next block into {@code rows}; returns how many there are. */
+  /** Writes the visible rows of the next block to {@code rows} and returns their count. */
   int next(int[] rows) {
     if (!descending) {
       int start = from;

@@ -1,5 +1,5 @@
 /**
- * The scan, with late materialisation: a column is decoded only for the rows that the conditions
- * before it let pass.
+ * The scan operator and its decoders. The scan uses late materialization: a column is decoded only
+ * for rows that passed the preceding conditions.
  */
 package io.arrowraft.coprocessor.engine.scan;

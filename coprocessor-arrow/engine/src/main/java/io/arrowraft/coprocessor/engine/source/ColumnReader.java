@@ -3,31 +3,35 @@ package io.arrowraft.coprocessor.engine.source;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 
-/** One column of a chunk, as one execution reads it. */
+/** Reads one column of a chunk for one execution. */
 public interface ColumnReader {
   ColumnStatistics statistics();
 
   /**
-   * Resets {@code target} to the values at {@code rows[0..count)}. Bytes that it lends are good
-   * until the next read.
+   * Reads the values at {@code rows[0..count)} into {@code target}, replacing its contents.
+   * Borrowed bytes are valid until the next read.
    *
-   * @param rows at least one; ascending or descending, and all of one block
+   * @param rows one or more rows of the same block, in ascending or descending order
    */
   void read(int[] rows, int count, Vector target);
 
   /**
-   * Rows of a block: a power of two, at most {@link RowBatch#ROWS_MAX}. The first begins at row 0.
+   * Returns the number of rows per block: a power of two, at most {@link RowBatch#ROWS_MAX}. The
+   * first block starts at row 0.
    */
   default int blockRows() {
     return RowBatch.ROWS_MAX;
   }
 
-  /** Most heap bytes that the reader takes to unpack a block. */
+  /** Returns the maximum heap bytes that the reader needs to unpack a block. */
   default int bufferBytes() {
     return 0;
   }
 
-  /** An upper limit of the bytes of any {@code rows} values of one block; 0 for numbers. */
+  /**
+   * Returns an upper bound on the total bytes of any {@code rows} values in one block, or 0 for
+   * numeric columns.
+   */
   default long stringBytesMax(int rows) {
     return 0;
   }

@@ -3,13 +3,13 @@ package io.arrowraft.coprocessor.engine.source;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 
 /**
- * What a chunk's header says of a column, hidden rows included.
+ * The statistics of a column from a chunk's header. They include hidden rows.
  *
- * @param extremes the least value at {@link #MIN} and the greatest at {@link #MAX}, in Spark's
- *     order; never changed
- * @param minRow the first row that holds the least value; negative where all are NULL or the
- *     extremes are too long to keep
- * @param maxRow likewise for the greatest
+ * @param extremes the minimum at index {@link #MIN} and the maximum at index {@link #MAX}, in
+ *     Spark's sort order; never modified
+ * @param minRow the first row with the minimum value; negative if all values are NULL or the
+ *     extremes are too long to store
+ * @param maxRow the same for the maximum value
  */
 public record ColumnStatistics(int rows, int nullCount, Vector extremes, int minRow, int maxRow) {
   public static final int MIN = 0;

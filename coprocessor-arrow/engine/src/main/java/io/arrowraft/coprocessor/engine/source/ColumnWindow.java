@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The rows {@code from} to {@code to} (excluded) of a chunk of columns, less those that are hidden.
+ * The rows {@code from} (inclusive) to {@code to} (exclusive) of a column chunk, excluding hidden
+ * rows.
  */
 public final class ColumnWindow {
   private final List<ColumnReader> columns;
@@ -14,9 +15,9 @@ public final class ColumnWindow {
   private final int visibleRows;
 
   /**
-   * @param columns one for each column of the scan, in its order
-   * @param hidden a bit for each row of the chunk, as {@link java.util.BitSet#toLongArray} gives
-   *     them; null for none. Not copied.
+   * @param columns one reader per scan column, in scan order
+   * @param hidden a bitmap of the chunk's hidden rows in the format of {@link
+   *     java.util.BitSet#toLongArray}, or null if there are none; not copied
    */
   public ColumnWindow(List<ColumnReader> columns, int from, int to, long[] hidden) {
     Objects.checkFromToIndex(from, to, columns.isEmpty() ? to : columns.get(0).statistics().rows());
@@ -31,7 +32,10 @@ public final class ColumnWindow {
     visibleRows = visible;
   }
 
-  /** A bit for each of the 64 rows from {@code first} that is in the interval and not hidden. */
+  /**
+   * Returns a bit mask of the 64 rows starting at {@code first}, with a bit set for each row that
+   * is in the interval and not hidden.
+   */
   private long visibleBits(int first, int start, int end) {
     int word = first / Long.SIZE;
     long bits = word < hidden.length ? ~hidden[word] : -1L;
@@ -66,7 +70,8 @@ public final class ColumnWindow {
   }
 
   /**
-   * Puts the visible rows of a part of the window into {@code rows}; returns how many there are.
+   * Writes the visible rows from {@code start} to {@code end} (exclusive) to {@code rows} and
+   * returns their count.
    */
   public int listVisible(int start, int end, int[] rows) {
     if (visibleRows == to - from) {

@@ -3,27 +3,30 @@ package io.arrowraft.coprocessor.engine.source;
 import io.arrowraft.keys.Bytes;
 import java.util.Objects;
 
-/** Result of one fill. The batch's rows are good in every case but {@link Cancelled}. */
+/**
+ * The result of one {@code RowSource.fill} call. The batch's rows are valid for every result except
+ * {@link Cancelled}.
+ */
 public sealed interface FillResult {
 
   /**
-   * The batch has rows.
+   * The batch was filled with rows.
    *
-   * @param exhausted whether there are none behind them
+   * @param exhausted whether the source has no more rows
    */
   record Filled(boolean exhausted) implements FillResult {}
 
   /**
-   * The next rows lie in columns, and the batch is empty. The window may have any length; a
+   * The next rows are in a column window, and the batch is empty. The window may have any length. A
    * descending scan reads it backwards.
    *
-   * @param exhausted whether there are no rows behind it
+   * @param exhausted whether the source has no more rows after the window
    */
   record Columns(ColumnWindow window, boolean exhausted) implements FillResult {}
 
   /**
-   * The source has used up what it may take in one request. The execution ends with the rows so
-   * far, and a further request goes on from the key.
+   * The source has reached its limit for one request. The execution ends with the rows read so far,
+   * and another request continues from the key.
    */
   record Paused(Bytes continuationKey) implements FillResult {
     public Paused {
@@ -31,6 +34,6 @@ public sealed interface FillResult {
     }
   }
 
-  /** Nobody wants the answer any more, or its deadline has passed. */
+  /** The request was cancelled or its deadline has passed. */
   record Cancelled() implements FillResult {}
 }

@@ -5,11 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Rows as a source yields them: keys and values, each in one buffer with offsets, and no object per
- * row. Row {@code i} is the bytes from {@code offsets[i]} to {@code offsets[i + 1]}.
+ * A batch of encoded rows from a source. Keys and values are each stored in one buffer with an
+ * offset array, so there is no object per row. Row {@code i} spans the bytes from {@code
+ * offsets[i]} to {@code offsets[i + 1]}.
  *
- * <p>A source either lends buffers of its own with {@link #borrow}, or appends to those of the
- * batch. What the batch shows stays unchanged until the next fill.
+ * <p>A source either passes its own buffers to {@link #borrow} or appends to the batch's buffers.
+ * The contents stay unchanged until the next fill.
  */
 public final class KeyValueBatch {
   private final HeapAllocator memory;
@@ -29,7 +30,7 @@ public final class KeyValueBatch {
   private long[] commitTimestamps = new long[0];
 
   /**
-   * @param memory for the rows that are appended
+   * @param memory the allocator for appended rows
    */
   public KeyValueBatch(HeapAllocator memory) {
     this.memory = memory;
@@ -52,9 +53,9 @@ public final class KeyValueBatch {
   }
 
   /**
-   * Shows rows that lie in buffers of the source, without a copy. Positions and limits of the
-   * buffers do not matter; each must reach to its last offset. The source leaves them unchanged
-   * until it is asked to fill again.
+   * Points the batch at rows in the source's buffers without copying them. Buffer positions and
+   * limits are ignored, but each buffer's capacity must cover its last offset. The source must not
+   * modify the buffers until the next fill.
    */
   public void borrow(
       ByteBuffer sourceKeys,
@@ -99,18 +100,21 @@ public final class KeyValueBatch {
     return needed <= buffer.capacity() ? buffer : memory.grow(buffer, needed, buffer.position());
   }
 
-  /** Tells where the rows lie and when each was committed; the array is lent like the buffers. */
+  /**
+   * Sets the region of the rows and the commit timestamp of each row. The array is borrowed, like
+   * the buffers.
+   */
   public void setOrigin(long region, long[] committed) {
     regionId = region;
     commitTimestamps = committed;
   }
 
-  /** 0 if the source does not know. */
+  /** Returns the region id, or 0 if the source did not provide it. */
   public long regionId() {
     return regionId;
   }
 
-  /** 0 if the source does not know. */
+  /** Returns the commit timestamp of a row, or 0 if the source did not provide it. */
   public long commitTimestamp(int row) {
     return row < commitTimestamps.length ? commitTimestamps[row] : 0;
   }
@@ -119,12 +123,14 @@ public final class KeyValueBatch {
     return rows;
   }
 
-  /** Bytes of the keys and values of the rows from {@code from} to {@code to}, exclusive. */
+  /**
+   * Returns the total key and value bytes of the rows from {@code from} to {@code to}, exclusive.
+   */
   public long bytesOf(int from, int to) {
     return (long) keyOffsets[to] - keyOffsets[from] + valueOffsets[to] - valueOffsets[from];
   }
 
-  /** Little endian; read it at absolute positions only. */
+  /** Returns the little-endian key buffer. Use only absolute reads. */
   public ByteBuffer keys() {
     return keys;
   }

@@ -1,17 +1,18 @@
 package io.arrowraft.coprocessor.engine.source;
 
-/** Source of rows: the committed versions of the keys of some ranges, as of one timestamp. */
+/** A source of rows: the committed versions in a set of key ranges, as of one timestamp. */
 @FunctionalInterface
 public interface RowSource {
 
   /**
-   * Replaces the rows of {@code batch} by the next ones, at most {@code maxRows}. May block for
-   * I/O. Yielding no row without being exhausted is allowed.
+   * Replaces the contents of {@code batch} with up to {@code maxRows} next rows. May block for I/O,
+   * and may return no rows even if the source is not exhausted.
    */
   FillResult fill(KeyValueBatch batch, int maxRows);
 
   /**
-   * Whether the caller has cancelled or its deadline has passed. Kernels poll it, so it is cheap.
+   * Returns whether the request was cancelled or its deadline has passed. Must be cheap, because
+   * kernels poll it.
    */
   default boolean isCancelled() {
     return false;

@@ -1,2 +1,2 @@
-/** The port through which an execution gets its input, batch by batch. */
+/** The interfaces through which an execution reads its input in batches. */
 package io.arrowraft.coprocessor.engine.source;

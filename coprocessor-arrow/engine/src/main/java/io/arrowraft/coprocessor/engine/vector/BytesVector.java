@@ -5,14 +5,15 @@ import io.arrowraft.table.DataType;
 import java.nio.ByteBuffer;
 
 /**
- * STRING, JSON and BINARY: each value a place in {@link #data}, which is either borrowed (the row
- * source's buffer, good until the next fill) or the vector's own.
+ * A vector of STRING, JSON or BINARY values. Each value is a byte range in {@link #data}, which is
+ * either the vector's own buffer or a buffer borrowed from the row source and valid until the next
+ * fill.
  *
- * <p>A scan may yield codes of a {@link Dictionary} instead. Then NULLs are marked, but the places
- * are good only after {@link #resolve}; evaluators yield resolved vectors alone.
+ * <p>A scan may produce {@link Dictionary} codes instead. In that case NULLs are marked, but the
+ * byte ranges are valid only after {@link #resolve}. Evaluators always return resolved vectors.
  */
 public final class BytesVector extends Vector {
-  /** As many bytes come in one batch, but for a single longer row. */
+  /** Maximum string bytes in one batch, unless a single row is larger. */
   private static final int BATCH_BYTES = 1 << 20;
 
   private static final int INITIAL_BYTES = 256;
@@ -22,7 +23,7 @@ public final class BytesVector extends Vector {
   public int[] starts = new int[0];
   public int[] lengths = new int[0];
 
-  /** Null unless the values came as {@link #codes}. */
+  /** Null unless the values are dictionary {@link #codes}. */
   public Dictionary dictionary;
 
   public long[] codes = new long[0];
@@ -63,14 +64,12 @@ public final class BytesVector extends Vector {
     lengths[row] = 0;
   }
 
-  /** Values lie in a buffer of somebody else from now on, until the vector is reset. */
+  /** Points the vector at an external buffer until the next reset. */
   public void borrow(ByteBuffer buffer) {
     data = buffer;
   }
 
-  /**
-   * Values are entries of a dictionary until the vector is reset; the caller fills {@link #codes}.
-   */
+  /** Switches to dictionary encoding until the next reset. The caller fills in {@link #codes}. */
   public void useDictionary(Dictionary used) {
     if (codes.length < starts.length) {
       codes = memory.resize(codes, starts.length);
@@ -80,7 +79,7 @@ public final class BytesVector extends Vector {
     resolved = false;
   }
 
-  /** Looks up the places of values that came as codes. */
+  /** Resolves dictionary codes to byte ranges. */
   public void resolve(int count) {
     if (resolved) {
       return;
@@ -95,7 +94,7 @@ public final class BytesVector extends Vector {
     resolved = true;
   }
 
-  /** Values lie in the vector's own buffer from now on. */
+  /** Points the vector back at its own buffer. */
   public void useOwn() {
     data = own;
   }
@@ -109,7 +108,7 @@ public final class BytesVector extends Vector {
     own.position(own.position() + length);
   }
 
-  /** Adds to the value of a row, which is the last that was set or is empty. */
+  /** Appends bytes to a row's value. The row must be empty or be the row that was set last. */
   public void append(int row, ByteBuffer source, int from, int length) {
     int before = lengths[row];
     int start = before == 0 ? own.position() : starts[row];
@@ -118,7 +117,9 @@ public final class BytesVector extends Vector {
     lengths[row] = before + length;
   }
 
-  /** Appends a code point in UTF-8 to the value of a row, under the rule of {@link #append}. */
+  /**
+   * Appends a code point in UTF-8 to a row's value, with the same restriction as {@link #append}.
+   */
   public void appendCodePoint(int row, int point) {
     int length = point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4;
     reserveBytes(length);
@@ -133,7 +134,7 @@ public final class BytesVector extends Vector {
     }
   }
 
-  /** Appends the lowest {@code length} bytes of a word, the highest of them first. */
+  /** Sets a row to the low {@code length} bytes of a word, in big-endian order. */
   public void set(int row, long word, int length) {
     reserveBytes(length);
     starts[row] = own.position();
@@ -150,7 +151,7 @@ public final class BytesVector extends Vector {
     own.put(bytes);
   }
 
-  /** Makes room for values of so many more bytes in total. */
+  /** Ensures capacity for {@code length} more bytes of values. */
   public void reserveBytes(long length) {
     if (own.remaining() < length) {
       boolean shown = isOwn();
@@ -161,12 +162,12 @@ public final class BytesVector extends Vector {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // which buffer it is, not what is in it
+  @SuppressWarnings("ReferenceEquality") // compares buffer identity, not contents
   private boolean isOwn() {
     return data == own;
   }
 
-  /** Bytes of the first {@code count} values. */
+  /** Returns the total size in bytes of the first {@code count} values. */
   public long bytesOf(int count) {
     long bytes = 0;
     for (int i = 0; i < count; i++) {
@@ -175,7 +176,7 @@ public final class BytesVector extends Vector {
     return bytes;
   }
 
-  /** Bytes of the values in the vector's own buffer. */
+  /** Returns the number of bytes used in the vector's own buffer. */
   public int ownBytes() {
     return own.position();
   }
@@ -228,7 +229,7 @@ public final class BytesVector extends Vector {
     }
   }
 
-  /** By unsigned bytes, as strings of UTF-8 order by code point. */
+  /** Compares two values as unsigned bytes, which orders UTF-8 strings by code point. */
   public static int compare(BytesVector a, int i, BytesVector b, int j) {
     return compare(a.data, a.starts[i], a.lengths[i], b.data, b.starts[j], b.lengths[j]);
   }
@@ -245,7 +246,10 @@ public final class BytesVector extends Vector {
     return aLength - bLength;
   }
 
-  /** Whether {@code length} bytes of both are the same; the buffers have one byte order. */
+  /**
+   * Returns whether two ranges of {@code length} bytes are equal. The buffers must have the same
+   * byte order.
+   */
   public static boolean same(ByteBuffer a, int aStart, ByteBuffer b, int bStart, int length) {
     int k = 0;
     for (; k + Long.BYTES <= length; k += Long.BYTES) {

@@ -3,7 +3,7 @@ package io.arrowraft.coprocessor.engine.vector;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.table.DataType;
 
-/** FLOAT and DOUBLE; a FLOAT is kept as the double of the same value. */
+/** A vector of FLOAT or DOUBLE values. A FLOAT is stored as the double with the same value. */
 public final class DoubleVector extends Vector {
   public double[] values = new double[0];
 
@@ -11,7 +11,10 @@ public final class DoubleVector extends Vector {
     super(type, memory);
   }
 
-  /** Spark's order: NaN equals NaN and is above all else, -0.0 equals 0.0. */
+  /**
+   * Compares in Spark's order: NaN equals NaN and is greater than every other value, and -0.0
+   * equals 0.0.
+   */
   public static int compare(double a, double b) {
     if (a < b) {
       return -1;
@@ -25,7 +28,7 @@ public final class DoubleVector extends Vector {
     return Boolean.compare(Double.isNaN(a), Double.isNaN(b));
   }
 
-  /** Equal bits for values that are equal as keys. */
+  /** Returns normalized bits, so that values that are equal as keys have equal bits. */
   public static long keyBits(double value) {
     return Double.doubleToLongBits(value == 0.0 ? 0.0 : value);
   }

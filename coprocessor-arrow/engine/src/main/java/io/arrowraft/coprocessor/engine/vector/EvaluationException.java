@@ -3,7 +3,10 @@ package io.arrowraft.coprocessor.engine.vector;
 import io.arrowraft.coprocessor.plan.EvaluationError;
 import java.util.Objects;
 
-/** A row for which an expression has no value, under ANSI rules. The same plan fails again. */
+/**
+ * Thrown when evaluating an expression for a row fails in ANSI mode. Retrying the same plan fails
+ * again.
+ */
 public final class EvaluationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,19 +1,19 @@
 package io.arrowraft.coprocessor.engine.vector;
 
-/** Selection of the rows that a condition lets pass. */
+/** Converts an evaluated condition to the positions of the passing rows. */
 public final class Filters {
   private Filters() {}
 
   /**
-   * Puts the positions of the rows that are true into {@code kept}; returns how many there are.
+   * Writes the positions of the rows that are true to {@code kept} and returns their count.
    *
-   * @throws EvaluationException for the first row whose condition failed
+   * @throws EvaluationException for the first row whose condition raised an error
    */
   public static int passing(Vector condition, int count, int[] kept) {
     condition.raiseErrors(count);
     long[] values = ((LongVector) condition).values;
     int passed = 0;
-    // NULL rows hold zero, so they fall out with the false ones; no branch on the data.
+    // Branch-free: NULL rows hold zero, so they are dropped like false rows.
     for (int i = 0; i < count; i++) {
       kept[passed] = i;
       passed += (int) values[i];

@@ -3,7 +3,7 @@ package io.arrowraft.coprocessor.engine.vector;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 
-/** 128-bit two's complement numbers in two longs, and powers of ten. */
+/** Helpers for 128-bit two's complement integers stored in two longs, and for powers of ten. */
 public final class Int128 {
   private static final BigInteger TWO_64 = BigInteger.ONE.shiftLeft(64);
   private static final long[] POWERS = new long[19];
@@ -23,7 +23,7 @@ public final class Int128 {
 
   private Int128() {}
 
-  /** 10 to the {@code exponent}, which is 0 to 18. */
+  /** Returns 10 to the power of {@code exponent}, which must be between 0 and 18. */
   public static long power(int exponent) {
     return POWERS[exponent];
   }
@@ -50,12 +50,12 @@ public final class Int128 {
     return highA != highB ? Long.compare(highA, highB) : Long.compareUnsigned(lowA, lowB);
   }
 
-  /** Whether the number has at most {@code digits} digits. */
+  /** Returns whether the number has at most {@code digits} digits. */
   public static boolean fits(BigInteger value, int digits) {
     return value.abs().compareTo(BIG_POWERS[digits]) < 0;
   }
 
-  /** Divides by a power of ten, a half rounded away from zero. */
+  /** Divides by a power of ten, rounding halves away from zero. */
   public static long divideHalfUp(long value, long power) {
     long quotient = value / power;
     long rest = Math.abs(value % power);

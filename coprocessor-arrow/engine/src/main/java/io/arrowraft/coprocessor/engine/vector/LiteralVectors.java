@@ -6,11 +6,11 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Vectors with the value of a literal in every row. */
+/** Helpers that write literal values to vectors. */
 public final class LiteralVectors {
   private LiteralVectors() {}
 
-  /** Resets a vector to the literal in at least {@code rows} rows. */
+  /** Resets a vector and fills at least {@code rows} rows with the literal. */
   public static void fill(Vector vector, Literal literal, int rows) {
     vector.reset(rows);
     if (vector instanceof BytesVector bytes && !literal.isNull()) {

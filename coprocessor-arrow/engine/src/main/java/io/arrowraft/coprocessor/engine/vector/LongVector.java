@@ -5,15 +5,17 @@ import io.arrowraft.table.DataType;
 import java.math.BigInteger;
 
 /**
- * BOOLEAN (0 and 1), integers, DATE (days), timestamps (microseconds) and DECIMAL (unscaled).
+ * A vector of BOOLEAN (0 or 1), integer, DATE (days), timestamp (microseconds) or DECIMAL
+ * (unscaled) values.
  *
- * <p>A decimal vector is <em>narrow</em> while every value fits a long, whatever its declared
- * precision; it becomes <em>wide</em>, with 128-bit values in two's complement, when one does not.
+ * <p>A decimal vector is <em>narrow</em> while every value fits in a long, regardless of its
+ * declared precision. Otherwise it becomes <em>wide</em> and stores 128-bit two's complement
+ * values.
  */
 public final class LongVector extends Vector {
   public long[] values = new long[0];
 
-  /** Upper halves, good only while {@link #wide}. */
+  /** The upper 64 bits of each value. Valid only while {@link #wide} is set. */
   public long[] high = new long[0];
 
   public boolean wide;
@@ -60,7 +62,7 @@ public final class LongVector extends Vector {
     wide = true;
   }
 
-  /** Sets a value within a long. */
+  /** Sets a value that fits in a long. */
   public void set(int row, long value) {
     values[row] = value;
     if (wide) {
@@ -68,7 +70,7 @@ public final class LongVector extends Vector {
     }
   }
 
-  /** Sets a 128-bit value; the vector widens if it must. */
+  /** Sets a 128-bit value, widening the vector if necessary. */
   public void set(int row, long low, long highPart) {
     if (!wide && highPart != low >> 63) {
       widen();
@@ -91,7 +93,7 @@ public final class LongVector extends Vector {
     set(row, value.longValue(), value.shiftRight(64).longValue());
   }
 
-  /** Goes back to narrow if all values allow it. */
+  /** Makes the vector narrow again if all values fit in a long. */
   public void narrowIfPossible(int count) {
     if (!wide) {
       return;
@@ -104,19 +106,26 @@ public final class LongVector extends Vector {
     wide = false;
   }
 
-  /** Promises, until the next reset, that {@link #magnitudeBits} is at most {@code bits}. */
+  /**
+   * Records that {@link #magnitudeBits} is at most {@code bits}. The bound holds until the next
+   * reset.
+   */
   public void boundMagnitude(int bits) {
     knownBits = bits;
   }
 
   /**
-   * At least {@link #magnitudeBits}; the values are not looked at if their producer gave a bound.
+   * Returns an upper bound on {@link #magnitudeBits}, without scanning the values if a bound was
+   * recorded.
    */
   public int magnitudeBound(int count) {
     return knownBits < Long.SIZE ? knownBits : magnitudeBits(count);
   }
 
-  /** Bits that the largest magnitude among the first {@code count} values needs, sign left out. */
+  /**
+   * Returns the number of bits, excluding the sign, needed for the largest of the first {@code
+   * count} values.
+   */
   public int magnitudeBits(int count) {
     long bits = 0;
     for (int i = 0; i < count; i++) {

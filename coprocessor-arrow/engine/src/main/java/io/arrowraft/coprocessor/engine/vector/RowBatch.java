@@ -1,8 +1,11 @@
 package io.arrowraft.coprocessor.engine.vector;
 
-/** Some rows between two steps. The vectors are good until the step that made them runs again. */
+/**
+ * A batch of rows passed between operators. The vectors are valid until the operator that produced
+ * them runs again.
+ */
 public final class RowBatch {
-  /** Rows that steps work on at a time: few enough for the columns to stay in the caches. */
+  /** Maximum number of rows per batch, small enough for the columns to stay in the CPU caches. */
   public static final int ROWS_MAX = 1024;
 
   public final Vector[] columns;
@@ -12,7 +15,7 @@ public final class RowBatch {
     columns = new Vector[columnCount];
   }
 
-  /** A column whose values can be read, even if it came as codes of a dictionary. */
+  /** Returns a column with any dictionary codes resolved, so that its values can be read. */
   public Vector resolved(int column) {
     if (columns[column] instanceof BytesVector text) {
       text.resolve(count);

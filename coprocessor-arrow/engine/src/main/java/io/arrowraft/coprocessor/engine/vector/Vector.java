@@ -6,13 +6,13 @@ import io.arrowraft.table.DataType;
 import java.util.Arrays;
 
 /**
- * One column of a batch. NULL and errors are marked per row, and only where the flags say that
- * there are any; the value at such a row is zero or empty.
+ * One column of a batch. NULLs and errors are marked per row, and the marks are present only if
+ * {@code hasNulls} or {@code hasErrors} is set. The value of a marked row is zero or empty.
  */
 public abstract sealed class Vector permits LongVector, DoubleVector, BytesVector {
   private static final EvaluationError[] CODES = EvaluationError.values();
 
-  /** The vector and the headers of its arrays. */
+  /** Estimated heap size of the vector object and its array headers. */
   private static final int OBJECT_BYTES = 256;
 
   final HeapAllocator memory;
@@ -36,7 +36,10 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
     };
   }
 
-  /** Makes room for {@code count} rows, none of them NULL; values are left as they were. */
+  /**
+   * Ensures capacity for {@code count} rows and clears all NULL and error marks. Values are not
+   * cleared.
+   */
   public void reset(int count) {
     if (nulls.length < count) {
       resize(Math.max(count, nulls.length * 2));
@@ -52,7 +55,7 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
     resetValues();
   }
 
-  /** Makes room for {@code count} rows and keeps those that are there. */
+  /** Ensures capacity for {@code count} rows, preserving the existing rows. */
   public final void reserve(int count) {
     if (nulls.length < count) {
       resize(Math.max(Math.max(count, 16), nulls.length * 2));
@@ -80,7 +83,7 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
   /** Sets the value of a NULL or failed row to zero or empty. */
   public abstract void clearValue(int row);
 
-  /** Takes row {@code from} of a vector of the same type. */
+  /** Copies row {@code from} of a vector of the same type, including its NULL or error mark. */
   public final void copyRow(int row, Vector source, int from) {
     int error = source.errorAt(from);
     if (error != 0) {
@@ -94,7 +97,10 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
 
   public abstract void copyValue(int row, Vector source, int from);
 
-  /** Takes the rows at {@code positions} of a vector of the same type, which lends its bytes. */
+  /**
+   * Replaces the contents with the rows at {@code positions} of a vector of the same type. String
+   * bytes are borrowed, not copied.
+   */
   public final void gather(Vector source, int[] positions, int count) {
     reset(count);
     if (source.hasNulls) {
@@ -115,7 +121,7 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
 
   abstract void gatherValues(Vector source, int[] positions, int count);
 
-  /** Drops all rows but those at the ascending {@code positions}. */
+  /** Keeps only the rows at {@code positions}, which must be ascending. */
   public final void keep(int[] positions, int count) {
     if (hasErrors) {
       throw new IllegalStateException("rows of a vector with errors cannot be dropped in place");
@@ -153,7 +159,7 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
     clearValue(row);
   }
 
-  /** 0 for none, else one more than the ordinal of the code. */
+  /** Returns the ordinal of the row's error plus one, or 0 if the row has no error. */
   public final int errorAt(int row) {
     return hasErrors ? errors[row] : 0;
   }
@@ -162,7 +168,7 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
     return CODES[error - 1];
   }
 
-  /** Raises the first error: every row of this vector is about to be used. */
+  /** Throws the first recorded error, if any. Call this before using all rows of the vector. */
   public final void raiseErrors(int count) {
     if (hasErrors) {
       for (int i = 0; i < count; i++) {
@@ -173,23 +179,29 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
     }
   }
 
-  /** Heap bytes behind one row of capacity, for accounting. */
+  /** Returns the heap bytes per row of capacity, for memory accounting. */
   public abstract int bytesPerRow();
 
-  /** Heap bytes of the arrays that {@link #makeRoom} would put in place of others. */
+  /** Returns the heap bytes of the new arrays that {@link #makeRoom} would allocate. */
   public long bytesToMakeRoom(int count) {
     return count <= nulls.length ? 0 : (long) bytesPerRow() * Math.max(count, 2 * nulls.length);
   }
 
-  /** Makes room for {@code count} rows, as {@link #reserve}, and for values of any length. */
+  /**
+   * Ensures capacity for {@code count} rows, like {@link #reserve}, and also for variable-length
+   * data.
+   */
   public void makeRoom(int count) {
     reserve(count);
   }
 
-  /** Spark's order of a value of this vector and one of the same type; neither is NULL. */
+  /**
+   * Compares a value with one from another vector of the same type, in Spark's order. Neither may
+   * be NULL.
+   */
   public abstract int compareValue(int row, Vector other, int otherRow);
 
-  /** The most steps that {@link #compareValue} takes for a row. */
+  /** Returns the maximum number of work steps that {@link #compareValue} takes for a row. */
   public int stepsToCompare(int row) {
     return 1;
   }

@@ -4,7 +4,7 @@ import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Optional;
 
-/** ABS. The least integer of a type has no opposite. */
+/** The ABS function. It overflows for the minimum value of an integer type. */
 public final class Absolute extends RowFunction {
   public Absolute() {
     super("ABS");

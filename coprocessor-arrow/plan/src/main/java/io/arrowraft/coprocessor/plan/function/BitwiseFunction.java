@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongBinaryOperator;
 
-/** {@code & | ^} of two integers of one type. */
+/** The bitwise operators {@code & | ^} on two integers of the same type. */
 public final class BitwiseFunction extends RowFunction {
   private final LongBinaryOperator operator;
 

@@ -4,7 +4,7 @@ import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code ~} of an integer. */
+/** The bitwise complement {@code ~} of an integer. */
 public final class BitwiseNot extends RowFunction {
   public BitwiseNot() {
     super("~");

@@ -4,7 +4,10 @@ import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Optional;
 
-/** The first argument that is not NULL. What comes after it does not count, errors included. */
+/**
+ * COALESCE: returns the first non-NULL argument. Later arguments are ignored, including any errors
+ * that they raise.
+ */
 public final class Coalesce extends RowFunction {
   public Coalesce() {
     super("COALESCE");

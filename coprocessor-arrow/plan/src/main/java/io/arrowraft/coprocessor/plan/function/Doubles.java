@@ -5,7 +5,7 @@ import io.arrowraft.table.DataType.Kind;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.DoubleUnaryOperator;
 
-/** Functions of DOUBLE whose bits are the same on every Java machine. */
+/** Math functions on DOUBLE that return bit-identical results on every JVM. */
 public final class Doubles {
   private Doubles() {}
 
@@ -27,7 +27,7 @@ public final class Doubles {
         Kind.DOUBLE);
   }
 
-  /** NULL for zero and below. */
+  /** Creates a logarithm function that returns NULL for a zero or negative argument. */
   public static RowFunction logarithm(String name, DoubleUnaryOperator rule) {
     return new Formula(
         name,
@@ -42,7 +42,7 @@ public final class Doubles {
         Kind.DOUBLE);
   }
 
-  /** LOG(base, number); NULL if one of them is zero or below. */
+  /** Creates LOG(base, number), which returns NULL if either argument is zero or negative. */
   public static RowFunction logarithmToBase() {
     return new Formula(
         "LOG",

@@ -4,7 +4,10 @@ import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Optional;
 
-/** GREATEST and LEAST of the arguments that are not NULL; NULL if all are. */
+/**
+ * The GREATEST and LEAST functions. They skip NULL arguments and return NULL if all arguments are
+ * NULL.
+ */
 public final class Extreme extends RowFunction {
   private final int sign;
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** Function with one signature whose rule is a line or two. */
+/** A simple function with a single signature, implemented by a lambda. */
 public final class Formula extends RowFunction {
   private final DataType type;
   private final BiConsumer<Arguments, Result> rule;

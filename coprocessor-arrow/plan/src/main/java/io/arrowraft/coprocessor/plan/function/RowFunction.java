@@ -5,12 +5,15 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 
-/** Function over the values of one row, as its name, its types and its rule. */
+/**
+ * A scalar function that is evaluated one row at a time. Defines the function's name, signature and
+ * implementation.
+ */
 public abstract class RowFunction {
   private final String name;
 
   /**
-   * @param name as Spark's connector expressions have it, and as EXPLAIN shows it
+   * @param name the name used in Spark's connector expressions and shown by EXPLAIN
    */
   protected RowFunction(String name) {
     this.name = name;
@@ -20,14 +23,14 @@ public abstract class RowFunction {
     return name;
   }
 
-  /** The type that it yields; empty if it does not take arguments of these types. */
+  /** Returns the result type, or empty if the function does not accept these argument types. */
   public abstract Optional<DataType> resultOf(List<DataType> arguments);
 
   /**
-   * The function for one call in one execution, with what it can work out beforehand; empty if it
-   * needs a constant that is none, or is unfit.
+   * Specializes the function for one call in one execution, precomputing state from constant
+   * arguments. Returns empty if an argument that must be constant is not constant or is invalid.
    *
-   * @param constants the value of each argument that is a literal other than NULL
+   * @param constants the value of each argument that is a non-NULL literal
    */
   public Optional<RowFunction> prepare(List<Optional<Object>> constants) {
     return Optional.of(this);
@@ -38,27 +41,33 @@ public abstract class RowFunction {
     return 0;
   }
 
-  /** Whether it can overflow. It is then asked for only where Spark raises the same error. */
+  /**
+   * Returns whether the function can overflow. If so, it is pushed down only where Spark would
+   * raise the same error.
+   */
   public boolean canFail(DataType result) {
     return false;
   }
 
   /**
-   * Whether it looks at arguments that are NULL. Any other function is NULL where one of them is,
-   * and is not asked.
+   * Returns whether the function handles NULL arguments itself. If not, a row with a NULL argument
+   * yields NULL and {@link #apply} is not called.
    */
   public boolean takesNull() {
     return false;
   }
 
   /**
-   * Computes one row. A result that is not set is zero, or empty. An implementation allocates
-   * nothing whose size depends on the row, and reports work that is not linear in its arguments
-   * with {@link Arguments#charge}.
+   * Evaluates the function for one row. If no result is set, the result is zero or empty.
+   * Implementations must not allocate memory whose size depends on the row, and must report
+   * superlinear work through {@link Arguments#charge}.
    */
   public abstract void apply(Arguments arguments, Result result);
 
-  /** Values of one row's arguments, by their positions; each is read by the method of its type. */
+  /**
+   * The argument values of one row, accessed by position. Each must be read with the accessor for
+   * its type.
+   */
   public interface Arguments {
     int count();
 
@@ -66,26 +75,28 @@ public abstract class RowFunction {
 
     boolean isNull(int argument);
 
-    /** BOOLEAN (0 and 1), integers, DATE (days) and timestamps (microseconds). */
+    /**
+     * Returns a BOOLEAN (as 0 or 1), an integer, a DATE (in days) or a timestamp (in microseconds).
+     */
     long number(int argument);
 
-    /** FLOAT and DOUBLE. */
+    /** Returns a FLOAT or DOUBLE. */
     double floating(int argument);
 
-    /** DECIMAL, without its scale. */
+    /** Returns the unscaled value of a DECIMAL. */
     BigInteger unscaled(int argument);
 
-    /** STRING and BINARY. The call is charged with one step for each byte of the value. */
+    /** Returns a STRING or BINARY value, and charges one step of work per byte. */
     Text text(int argument);
 
-    /** Orders two arguments of one type, neither of them NULL, as SQL does. */
+    /** Compares two non-NULL arguments of the same type in SQL order. */
     int compare(int left, int right);
 
     /** Reports steps of work, and throws an unchecked exception if the execution was cancelled. */
     void charge(long steps);
   }
 
-  /** Bytes of a text in UTF-8. */
+  /** The bytes of a UTF-8 string. */
   public interface Text {
     int length();
 
@@ -107,7 +118,10 @@ public abstract class RowFunction {
       return index + (Utf8.decode(this, index) & Utf8.LENGTH_MASK);
     }
 
-    /** Where the text goes on after so many characters from byte {@code from} on. */
+    /**
+     * Returns the byte index reached by skipping {@code characters} characters from byte index
+     * {@code from}.
+     */
     default int skip(int from, long characters) {
       int next = from;
       for (long i = 0; i < characters && next < length(); i++) {
@@ -116,7 +130,7 @@ public abstract class RowFunction {
       return Math.min(next, length());
     }
 
-    /** How many characters it has. */
+    /** Returns the number of characters. */
     default int characters() {
       int characters = 0;
       for (int at = 0; at < length(); at += Utf8.bytesOfCharacter(at(at))) {
@@ -126,30 +140,36 @@ public abstract class RowFunction {
     }
   }
 
-  /** Value that one row gets. */
+  /** Receives the result for one row. */
   public interface Result {
     void setNull();
 
-    /** As {@link Arguments#number}. An integer out of its type's range is an overflow. */
+    /**
+     * Sets a value in the representation of {@link Arguments#number}. An integer outside the range
+     * of the result type is an overflow.
+     */
     void set(long value);
 
     void set(double value);
 
     void set(BigInteger unscaled);
 
-    /** A string of bounded length, such as a number or a digest. */
+    /** Sets a string of bounded length, such as a formatted number or a digest. */
     void set(String text);
 
-    /** The value of an argument that has the result's type. */
+    /** Sets the result to an argument of the same type. */
     void copy(int argument);
 
-    /** Adds a part of an argument to the text that the row gets. */
+    /** Appends a byte range of an argument to the string result. */
     void append(int argument, int from, int length);
 
     /** Appends one code point to the string result. */
     void appendCodePoint(int codePoint);
 
-    /** The value is out of the range of the result's type: an error, whatever the mode. */
+    /**
+     * Reports that the value is out of range for the result type. This is an error regardless of
+     * ANSI mode.
+     */
     void overflow();
   }
 }

@@ -5,11 +5,13 @@ import io.arrowraft.table.DataType.Kind;
 import java.util.List;
 import java.util.Optional;
 
-/** What several functions ask of the types of their arguments. */
+/** Argument type checks shared by several functions. */
 public final class Types {
   private Types() {}
 
-  /** The type that all of them have; empty if they differ, or cannot be compared. */
+  /**
+   * Returns the type shared by all arguments, or empty if the types differ or are not comparable.
+   */
   public static Optional<DataType> common(List<DataType> arguments) {
     return arguments.isEmpty()
             || arguments.get(0).kind() == Kind.JSON
@@ -18,7 +20,7 @@ public final class Types {
         : Optional.of(arguments.get(0));
   }
 
-  /** {@code result} if the arguments are of exactly these kinds. */
+  /** Returns {@code result} if the arguments have exactly these kinds, and empty otherwise. */
   public static Optional<DataType> exactly(
       List<DataType> arguments, DataType result, Kind... kinds) {
     return arguments.stream().map(DataType::kind).toList().equals(List.of(kinds))

@@ -1,6 +1,6 @@
 package io.arrowraft.coprocessor.plan.function;
 
-/** Characters of texts in UTF-8. */
+/** UTF-8 decoding helpers. */
 public final class Utf8 {
   static final int LENGTH_BITS = 3;
   static final int LENGTH_MASK = (1 << LENGTH_BITS) - 1;
@@ -10,8 +10,8 @@ public final class Utf8 {
   private Utf8() {}
 
   /**
-   * How many bytes a character has that begins with this one. A byte that begins none counts as a
-   * character.
+   * Returns the length in bytes of a character with this leading byte. An invalid leading byte
+   * counts as a one-byte character.
    */
   public static int bytesOfCharacter(byte first) {
     int unsigned = first & 0xFF;

@@ -7,7 +7,10 @@ import java.math.RoundingMode;
 import java.util.List;
 import java.util.Optional;
 
-/** FLOOR and CEIL. Of a DOUBLE they are BIGINT, and stop at the ends of that type. */
+/**
+ * The FLOOR and CEIL functions. For a DOUBLE argument they return a BIGINT, clamped to the range of
+ * that type.
+ */
 public final class WholeNumber extends RowFunction {
   private final RoundingMode mode;
 

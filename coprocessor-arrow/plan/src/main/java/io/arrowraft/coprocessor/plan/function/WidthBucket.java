@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * WIDTH_BUCKET(value, start, end, buckets): from 1; 0 before the start, one more behind the end.
+ * WIDTH_BUCKET(value, start, end, buckets): returns the 1-based bucket number, 0 for a value before
+ * the start, or {@code buckets + 1} for a value at or past the end.
  */
 public final class WidthBucket extends RowFunction {
   public WidthBucket() {

@@ -1,11 +1,12 @@
 /**
- * Functions that are computed a row at a time: what each takes, what it yields, and how. One class
- * here and one line in {@link io.arrowraft.coprocessor.plan.ScalarFunction} make a function.
+ * Scalar functions that are evaluated one row at a time. To add a function, add a class here and a
+ * constant to {@link io.arrowraft.coprocessor.plan.ScalarFunction}.
  *
- * <p>Each means what Spark's function of that name means, bit for bit. What depends on the client's
- * libraries (case mappings, rules of time zones) comes with the plan, as a constant.
+ * <p>Each function returns exactly the same result as the Spark function of the same name. Data
+ * that depends on the client's libraries, such as case mappings and time zone rules, is sent with
+ * the plan as a constant.
  *
- * <p>Threading: functions are immutable and shared; what they read and write belongs to one
+ * <p>Threading: functions are immutable and shared. Their arguments and results belong to a single
  * execution.
  */
 package io.arrowraft.coprocessor.plan.function;

@@ -5,9 +5,9 @@ import java.util.Optional;
 import org.apache.arrow.memory.ArrowBuf;
 
 /**
- * One message of a coprocessor stream. Whoever receives it owns the buffer.
+ * One message of a coprocessor stream. The receiver owns the buffer.
  *
- * @param data the bytes of {@code Response.data}, if there are any
+ * @param data the bytes of {@code Response.data}, if present
  * @param envelope the message without its data
  */
 public record BatchFrame(Optional<ArrowBuf> data, Response envelope) implements AutoCloseable {

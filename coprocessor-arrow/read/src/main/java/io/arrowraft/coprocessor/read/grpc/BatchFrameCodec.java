@@ -19,9 +19,9 @@ import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
- * Reads {@code coprocessor.Response} with its data in an Arrow buffer instead of a byte string. The
- * bytes on the wire are those of the protobuf message. A message comes in fragments of at most 16
- * KiB; its data is gathered from them by one copy into one buffer, so that vectors can lie over it.
+ * A codec for {@code coprocessor.Response} that decodes the data field into an Arrow buffer instead
+ * of a byte string. The wire format is plain protobuf. A message arrives in fragments of at most 16
+ * KiB, and its data is copied once into a contiguous buffer that can back Arrow vectors.
  */
 public final class BatchFrameCodec implements RpcCodec<BatchFrame> {
   private static final int CHUNK_BYTES = 16 << 10;
@@ -29,7 +29,7 @@ public final class BatchFrameCodec implements RpcCodec<BatchFrame> {
   private final BufferAllocator allocator;
 
   /**
-   * @param allocator owns every buffer handed out; may be used from any thread
+   * @param allocator the allocator for the decoded buffers; may be used from any thread
    */
   public BatchFrameCodec(BufferAllocator allocator) {
     this.allocator = allocator;
@@ -144,7 +144,7 @@ public final class BatchFrameCodec implements RpcCodec<BatchFrame> {
     if (length < 0 || length > bytes.available()) {
       throw new IOException("data of " + length + " bytes with " + bytes.available() + " left");
     }
-    // Buffers are rounded up; what is beyond the data does not count.
+    // The allocator rounds sizes up, so trim the capacity to the data length.
     ArrowBuf target = allocator.buffer(length).capacity(length);
     boolean complete = false;
     try {

@@ -1,12 +1,12 @@
 /**
- * How coprocessor responses leave gRPC's buffers.
+ * Decodes coprocessor responses from gRPC buffers into Arrow buffers.
  *
  * <ol>
- *   <li>The data of a response is copied once, from the fragments it arrived in into one Arrow
- *       buffer. Everything else of a response is small.
- *   <li>A buffer belongs to whoever received the frame; a frame that fails to decode frees its own.
+ *   <li>A response's data is copied once, from its transport fragments into one Arrow buffer. The
+ *       rest of a response is small.
+ *   <li>The receiver of a frame owns its buffer. If decoding fails, the codec frees the buffer.
  * </ol>
  *
- * <p>Threading: decoding runs on gRPC's I/O threads; the codec holds no state but its allocator.
+ * <p>Threading: decoding runs on gRPC's I/O threads. The codec's only state is its allocator.
  */
 package io.arrowraft.coprocessor.read.grpc;

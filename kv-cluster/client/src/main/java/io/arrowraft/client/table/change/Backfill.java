@@ -19,9 +19,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Fills an index from a range of rows, a batch a transaction. All writers keep the index by now, so
- * a row is read, locked and given its entry in one transaction: had anybody changed it since, the
- * lock would fail. The batch grows while it goes well and is halved when writers get in its way.
+ * Backfills an index from a range of rows, one batch per transaction. All writers already maintain
+ * the index at this point. Each row is read, locked and indexed in the same transaction, so a
+ * concurrent change to the row makes the batch fail. The batch size doubles after a success and is
+ * halved after a conflict.
  */
 final class Backfill {
   private static final int BATCH_MAX = 512;
@@ -30,13 +31,15 @@ final class Backfill {
   private int batch;
 
   /**
-   * @param rows of the first batch
+   * Creates a backfill.
+   *
+   * @param rows size of the first batch, in rows
    */
   Backfill(int rows) {
     this.batch = rows;
   }
 
-  /** Rows of the next batch. */
+  /** Returns the number of rows in the next batch. */
   int size() {
     return batch;
   }
@@ -50,16 +53,17 @@ final class Backfill {
   }
 
   /**
-   * What became of a batch.
+   * The result of a batch.
    *
-   * @param violation why the index cannot be: two rows have one key; empty if all is well
+   * @param violation describes a uniqueness violation that prevents building the index; empty if
+   *     there is none
    */
   record Added(FillPart part, Optional<String> violation) {}
 
   /**
-   * Adds the entries of the next rows of a part, and to its record how far it has come.
+   * Writes the index entries for the next rows of a part, and updates the part's progress record.
    *
-   * @param part as {@code transaction} reads it
+   * @param part the part's record as read by {@code transaction}
    */
   CompletableFuture<Added> add(
       Transaction transaction, Job job, FillPart part, TableSchema schema) {
@@ -133,7 +137,7 @@ final class Backfill {
     }
     due.forEach(
         (key, entry) -> {
-          // One that is there was put by a writer, who keeps it.
+          // An existing entry was added by a writer and is maintained by writers, so skip it.
           if (!present.containsKey(key)) {
             transaction.put(key, entry.value());
             transaction.lock(entry.rowKey());

@@ -9,7 +9,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The bytes of a {@link DefinitionEdit} in a job's record. */
+/** Serializes a {@link DefinitionEdit} for storage in a job record. */
 final class DefinitionEditCodec {
   private static final int RENAME = 1;
   private static final int MOVE = 2;
@@ -36,7 +36,7 @@ final class DefinitionEditCodec {
       writeText(out, comment.comment());
     } else if (edit instanceof DefinitionEdit.DefaultValue given) {
       out.writeByte(DEFAULT);
-      // A column knows how to write its default; its id does not count.
+      // Reuse the column encoding to serialize the default value; the column id is ignored.
       JobCodec.writeBytes(
           out,
           TableSchemaCodec.encodeColumn(

@@ -7,11 +7,13 @@ import io.arrowraft.keys.Timestamp;
 import java.util.Optional;
 
 /**
- * Progress of giving back the space of a dropped table or index.
+ * Progress of reclaiming the space of a dropped table or index.
  *
- * @param id of the schema change that dropped it, or a number of its own for a table
- * @param waitsFor what garbage collection must pass first; empty before anybody has looked
- * @param next the first key that is still there; empty while it waits
+ * @param id id of the schema change that dropped it, or a separately allocated id for a dropped
+ *     table
+ * @param waitsFor timestamp that the GC safe point must pass before deletion starts; empty until a
+ *     client first examines the task
+ * @param next the first key that has not been deleted yet; empty until deletion starts
  */
 public record DeleteRangeProgress(
     long id, KeyRange keys, Optional<Timestamp> waitsFor, Optional<Bytes> next) {

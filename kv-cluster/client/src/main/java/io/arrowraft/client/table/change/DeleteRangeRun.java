@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Destroys the keys of one record if it is time, from wherever it stands. To destroy keys twice
- * does no harm, so the owner's lease only spares work; how far it has come is kept every few
- * regions.
+ * Executes one delete-range task if it is due, resuming from its recorded progress. Deleting a
+ * range twice is harmless, so the ownership lease only avoids duplicate work. Progress is saved
+ * every few regions.
  */
 final class DeleteRangeRun {
   private static final Logger LOG = LoggerFactory.getLogger(DeleteRangeRun.class);
@@ -39,7 +39,7 @@ final class DeleteRangeRun {
   private final Transactions transactions;
   private final long id;
 
-  /** The start of the transaction that made the record this run's, so unique. */
+  /** Unique owner id of this run: the start timestamp of the transaction that acquired the task. */
   private long owner;
 
   private boolean deleteRangeDenied;
@@ -49,7 +49,7 @@ final class DeleteRangeRun {
     this.id = id;
   }
 
-  /** Whether nothing is left to do. */
+  /** Runs the task and returns whether it is complete. */
   CompletableFuture<Boolean> run() {
     return transactions
         .safePoint()
@@ -100,7 +100,10 @@ final class DeleteRangeRun {
                                     : CompletableFuture.completedFuture(after.isEmpty())));
   }
 
-  /** Removes the first part of a range and returns where the rest begins; empty if none is left. */
+  /**
+   * Removes the first part of a range. Returns the start of the remainder, or empty if nothing
+   * remains.
+   */
   private CompletableFuture<Optional<Bytes>> removeSome(Bytes from, Bytes end) {
     if (deleteRangeDenied) {
       return deleteKeys(from, end);
@@ -121,7 +124,10 @@ final class DeleteRangeRun {
             });
   }
 
-  /** Deletes keys as any client may. Garbage collection frees their space later. */
+  /**
+   * Deletes keys in an ordinary transaction, which needs no special permission. Garbage collection
+   * frees the space later.
+   */
   private CompletableFuture<Optional<Bytes>> deleteKeys(Bytes from, Bytes end) {
     return transactions.retrying(
         transaction ->
@@ -151,7 +157,7 @@ final class DeleteRangeRun {
         });
   }
 
-  /** Changes the record; the record as it is then, empty if there is none any more. */
+  /** Updates the task's record and returns the result, or empty if the record no longer exists. */
   private CompletableFuture<Optional<DeleteRangeTask>> change(
       BiFunction<Transaction, DeleteRangeTask, DeleteRangeTask> change) {
     return transactions.retrying(
@@ -172,8 +178,8 @@ final class DeleteRangeRun {
   }
 
   /**
-   * A last look before what cannot be undone: ids are not used again, so a table that has the keys
-   * now means that the record is wrong.
+   * Checks that no table uses the range before it is irreversibly deleted. Ids are never reused, so
+   * an overlap with an existing table means that the record is corrupt.
    */
   private CompletableFuture<Void> requireUnused(DeleteRangeTask reclaim) {
     return transactions

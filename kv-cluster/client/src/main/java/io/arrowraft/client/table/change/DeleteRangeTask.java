@@ -10,16 +10,18 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * Keys of a dropped table or index, as their record holds them: a version byte, then the fields.
+ * Persistent task to delete the key range of a dropped table or index. Encoded as a version byte
+ * followed by the fields.
  *
- * @param droppedBy a timestamp at which they were seen to be dropped; 0 before anybody looked
- * @param next the first key that may not have been destroyed yet; empty before it began
- * @param owner a number of whoever destroys them; 0 for nobody
- * @param ownedUntilMillis when others may go on, in the placement driver's time
+ * @param droppedBy a timestamp at which the drop was observed; 0 until a client first examines the
+ *     task
+ * @param next the first key that may not have been deleted yet; empty until deletion starts
+ * @param owner id of the run that is deleting the range; 0 if there is none
+ * @param ownedUntilMillis placement driver time after which another client may take over
  */
 record DeleteRangeTask(
     long id, KeyRange keys, long droppedBy, Bytes next, long owner, long ownedUntilMillis) {
-  /** Only the keys: what was written before ranges were destroyed. */
+  /** Legacy format with only the key range, written before range deletion was implemented. */
   private static final byte KEYS_ONLY = 1;
 
   private static final byte VERSION = 2;
@@ -43,9 +45,9 @@ record DeleteRangeTask(
   }
 
   /**
-   * Whether nobody can want the keys any more once garbage collection has come this far. Who reads
-   * at or above it finds no table or index that has them; who still writes by the definition from
-   * before the drop has started earlier, and takes no lock any more.
+   * Returns whether the range can be deleted at the given GC safe point. If so, a reader at or
+   * above the safe point sees no table or index with these keys, and a writer that still uses the
+   * schema from before the drop started below the safe point and can no longer acquire locks.
    */
   boolean isRipe(Timestamp safePoint) {
     return droppedBy != 0

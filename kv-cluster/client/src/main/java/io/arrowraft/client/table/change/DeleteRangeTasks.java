@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ranges of dropped tables and indexes. A record is written together with the drop. Once garbage
- * collection has passed the drop, so that nobody can read what was there, any client that looks
- * destroys the range and removes the record; a crash leaves work to do and no rubbish without a
- * name.
+ * Manages the deletion of the key ranges of dropped tables and indexes. A task record is written in
+ * the same transaction as the drop. Once the GC safe point has passed the drop, so that the data
+ * can no longer be read, any client may delete the range and remove the record. A crash therefore
+ * leaves a pending task, never orphaned data.
  */
 public final class DeleteRangeTasks {
   private static final Logger LOG = LoggerFactory.getLogger(DeleteRangeTasks.class);
@@ -39,7 +39,7 @@ public final class DeleteRangeTasks {
     this.transactions = transactions;
   }
 
-  /** Notes a range within the transaction that drops it; returns the number of the record. */
+  /** Records a task for a range in the transaction that drops it. Returns the task id. */
   public CompletableFuture<Long> note(Transaction transaction, KeyRange range) {
     return MetaCounter.take(transaction, MetaKeys.jobIds(), 1)
         .thenApply(
@@ -54,7 +54,7 @@ public final class DeleteRangeTasks {
         keys -> transaction.put(MetaKeys.reclaim(id), DeleteRangeTask.of(id, keys).encode()));
   }
 
-  /** Whether a range is noted and nobody has begun to destroy it. */
+  /** Returns whether the task exists and deletion of its range has not started. */
   public static CompletableFuture<Boolean> isWhole(TransactionalReader reader, long id) {
     return reader
         .get(MetaKeys.reclaim(id))
@@ -63,7 +63,10 @@ public final class DeleteRangeTasks {
                 stored.filter(bytes -> DeleteRangeTask.decode(id, bytes).owner() == 0).isPresent());
   }
 
-  /** Keeps a range after all, within the transaction that puts it to use; whether it is whole. */
+  /**
+   * Cancels a task in the transaction that puts its range into use. Returns false if the range is
+   * no longer intact.
+   */
   public static CompletableFuture<Boolean> withdraw(Transaction transaction, long id) {
     return isWhole(transaction, id)
         .thenApply(
@@ -75,14 +78,17 @@ public final class DeleteRangeTasks {
             });
   }
 
-  /** Looks now and then, until the client closes: others may have died over their work. */
+  /**
+   * Starts checking for tasks periodically until the client closes, so that the tasks of failed
+   * clients are completed.
+   */
   public synchronized void watch() {
     if (next == null) {
       next = transactions.later(SELDOM, this::look);
     }
   }
 
-  /** Something was dropped: looks soon. */
+  /** Schedules an early check after a table or index has been dropped. */
   public synchronized void noted() {
     if (next != null) {
       next.cancel();
@@ -110,10 +116,11 @@ public final class DeleteRangeTasks {
   }
 
   /**
-   * Destroys, one after the other, all ranges whose drop garbage collection has passed and that
-   * nobody else is at.
+   * Sequentially deletes all ranges whose drop is below the GC safe point and that no other client
+   * is deleting.
    *
-   * @return how many are left; fails, after all were tried, with the first failure
+   * @return the number of remaining tasks. If any task fails, the others are still attempted and
+   *     the future fails with the first error
    */
   public CompletableFuture<Integer> sweep() {
     return new DroppedNames(transactions)
@@ -145,12 +152,12 @@ public final class DeleteRangeTasks {
             });
   }
 
-  /** The numbers of all records. */
+  /** Returns the ids of all pending tasks. */
   public CompletableFuture<List<Long>> pending() {
     return records().thenApply(records -> records.stream().map(DeleteRangeTask::id).toList());
   }
 
-  /** How far each range is. */
+  /** Returns the progress of each pending task. */
   public CompletableFuture<List<DeleteRangeProgress>> progress() {
     return records().thenApply(records -> records.stream().map(DeleteRangeProgress::of).toList());
   }

@@ -15,9 +15,10 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The names of tables that were dropped not long ago. Clients that have not heard of it write to
- * the old table until their lease ends. That is lost with the table, and no harm, unless there is
- * another one of that name by then: so the next one comes into being after those leases.
+ * Tracks the names of recently dropped tables. Clients that have not yet seen a drop keep writing
+ * to the old table until their schema lease expires. These writes are discarded with the table,
+ * which is harmless unless a new table with the same name already exists. Creating a table with
+ * such a name therefore waits for the leases to expire.
  */
 public final class DroppedNames {
   private static final int PAGE = 1024;
@@ -31,9 +32,9 @@ public final class DroppedNames {
   }
 
   /**
-   * What is noted.
+   * The stored record of a drop.
    *
-   * @param begun when the transaction began that dropped the table
+   * @param begun start timestamp of the transaction that dropped the table
    */
   private record Drop(Timestamp begun, long tableId) {
     Bytes encode() {
@@ -47,9 +48,9 @@ public final class DroppedNames {
     }
 
     /**
-     * A timestamp by which the table was gone.
+     * Returns an upper bound on the commit timestamp of the drop.
      *
-     * @param seen when somebody found it so
+     * @param seen a timestamp at which the drop was observed
      */
     Timestamp latest(Timestamp seen) {
       Timestamp end = SchemaLease.endOf(begun);
@@ -57,9 +58,10 @@ public final class DroppedNames {
     }
   }
 
-  /** Notes a name within the transaction that drops its table. */
+  /** Records a table's name in the transaction that drops the table. */
   public static void note(Transaction transaction, TableSchema schema) {
-    // That the drop commits soon is what bounds the leases that a later reader of the note expects.
+    // Limit the drop's commit timestamp: readers of the record rely on it to compute when the old
+    // leases expire.
     LeaseFence.bind(transaction);
     transaction.put(
         MetaKeys.dropped(schema.tableName()),
@@ -67,8 +69,8 @@ public final class DroppedNames {
   }
 
   /**
-   * Waits, within the transaction that gives a name to a new table, until nobody can go by the one
-   * that had it before.
+   * Waits until no client can still use the previous table with this name. Called in the
+   * transaction that assigns the name to a new table.
    */
   public CompletableFuture<Void> pass(Transaction transaction, TableName name) {
     Bytes key = MetaKeys.dropped(name);
@@ -87,7 +89,7 @@ public final class DroppedNames {
             });
   }
 
-  /** Forgets the names that anybody may give again without waiting. */
+  /** Deletes the records of names that can now be reused without waiting. */
   CompletableFuture<Void> forgetOld() {
     Bytes prefix = MetaKeys.droppedNames();
     return transactions.retrying(

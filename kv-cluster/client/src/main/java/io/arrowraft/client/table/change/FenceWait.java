@@ -7,7 +7,10 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import java.util.concurrent.CompletableFuture;
 
-/** The owner's half of the fence: waits until nobody can commit by an overtaken definition. */
+/**
+ * The job owner's side of the schema fence: waits until no transaction can commit with a superseded
+ * schema.
+ */
 final class FenceWait {
   private final Transactions transactions;
 
@@ -16,13 +19,14 @@ final class FenceWait {
   }
 
   /**
-   * Whoever still goes by the definition from before {@code changed} has read it earlier, so its
-   * commit is timed within the lease that ends here at the latest. Once the placement driver is
-   * past that end, such a commit has its locks in place already or is refused; resolving those
-   * locks ends it. Asking the stores for them also keeps them from timing a late commit below the
-   * end.
+   * Waits for the fence of a schema change. A transaction that still uses the old schema read it
+   * before {@code changed}, so its commit timestamp cannot exceed the end of a lease that starts at
+   * {@code changed}. Once the placement driver's time has passed that point, such a transaction has
+   * either written all its locks or will be rejected, and resolving the locks decides its outcome.
+   * Scanning for the locks also prevents the stores from assigning a late commit a timestamp below
+   * the lease end.
    *
-   * @param changed the commit of the change, or any timestamp after it
+   * @param changed the commit timestamp of the change, or any later timestamp
    */
   CompletableFuture<Void> pass(KeyRange keys, Timestamp changed) {
     Timestamp end = SchemaLease.endOf(changed);

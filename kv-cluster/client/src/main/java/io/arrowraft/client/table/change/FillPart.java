@@ -7,13 +7,13 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * A range of rows from which an index is filled, as its record holds it: a version byte, then the
- * fields. All records of a job go in the step by which the job leaves the filling behind, so a
- * batch that is under way then fails on its part's record.
+ * Progress record for one range of rows in an index backfill. Encoded as a version byte followed by
+ * the fields. The step that ends the backfill deletes all of the job's part records, so an
+ * in-flight batch then fails with a conflict on its record.
  *
  * @param next the first row key that has not been read
- * @param end exclusive
- * @param rowsDone rows that have been read
+ * @param end end key of the range, exclusive
+ * @param rowsDone number of rows read so far
  */
 record FillPart(int number, Bytes next, Bytes end, long rowsDone, boolean complete) {
   private static final byte VERSION = 1;

@@ -21,10 +21,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Fills an index from several ranges of rows at once: the regions of the table, or runs of
- * neighbours where there are many. Each range has a record of how far it is, written by the batches
- * that fill from it, so batches of different ranges do not meet, and whoever takes a job over goes
- * on in each range where it stands.
+ * Backfills an index from several ranges of rows (parts) in parallel. Each part is one region of
+ * the table, or a group of adjacent regions if there are many. Each part has its own progress
+ * record, updated by its batches, so batches of different parts do not conflict and a client that
+ * takes over the job can resume every part.
  */
 final class IndexFill {
   private static final int PARTS_MAX = 64;
@@ -35,14 +35,14 @@ final class IndexFill {
 
   private final Map<Integer, Backfill> batches = new TreeMap<>();
 
-  /** What went well last: where the next part begins. */
+  /** Batch size after the most recent success, used as the initial size for the next part. */
   private int batchSize = Backfill.BATCH_FIRST;
 
   IndexFill(Transactions transactions) {
     this.transactions = transactions;
   }
 
-  /** The parts to fill a job's index from. */
+  /** Divides the table's remaining rows into parts for the backfill. */
   CompletableFuture<List<FillPart>> divide(Job job, TableSchema schema) {
     KeyRange rows = TableKeys.tableRange(schema.tableId());
     Bytes start =
@@ -66,10 +66,10 @@ final class IndexFill {
   }
 
   /**
-   * Fills for a while.
+   * Runs the backfill for a limited time.
    *
-   * @param untilMillis when to come back, in the placement driver's time
-   * @return why the index cannot be, if it cannot
+   * @param untilMillis placement driver time at which to stop
+   * @return a description of the uniqueness violation, if one was found
    */
   CompletableFuture<Optional<String>> run(Job job, List<FillPart> parts, long untilMillis) {
     return new Slice(job, parts, untilMillis).run();
@@ -85,14 +85,14 @@ final class IndexFill {
   }
 
   /**
-   * What became of a batch.
+   * The result of a batch.
    *
    * @param goesOn whether the part has more rows
-   * @param millis when it began, in the placement driver's time
+   * @param millis placement driver time at which the batch started
    */
   private record Outcome(Optional<String> violation, boolean goesOn, long millis) {}
 
-  /** A stretch of time in which some workers each fill from one part after the other. */
+  /** One time slice of the backfill, in which several workers each process one part at a time. */
   private final class Slice {
     private final Job job;
     private final long untilMillis;
@@ -160,7 +160,10 @@ final class IndexFill {
           });
     }
 
-    /** Against a writer: once more with fewer rows, after a moment. */
+    /**
+     * Handles a failed batch. After a conflict with a writer, retries with fewer rows following a
+     * short delay.
+     */
     private void lost(int part, Backfill batch, Throwable cause) {
       if (!JobRunner.passes(cause)) {
         stop(Optional.empty(), cause);
@@ -222,7 +225,8 @@ final class IndexFill {
         Backfill batch) {
       long millis = transaction.timestamp().physicalMillis();
       if (schema.isEmpty() || part.isEmpty() || part.get().complete()) {
-        // Somebody has taken the job further, or dropped the table: the next round will see.
+        // Another client has advanced the job or dropped the table. The runner detects this in its
+        // next round.
         return CompletableFuture.completedFuture(new Outcome(Optional.empty(), false, millis));
       }
       return batch

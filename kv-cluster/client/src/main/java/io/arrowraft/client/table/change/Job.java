@@ -6,17 +6,18 @@ import io.arrowraft.table.TableName;
 import java.util.Objects;
 
 /**
- * A schema change as its record holds it.
+ * The persistent state of a schema change.
  *
- * @param tableId of the table as the change found it; 0 before it began
- * @param objectId of the index or column that changes, or the table's new id; 0 before it began
- * @param state of what changes
- * @param schemaVersion that the last step has made; 0 before it began
- * @param fill how far an index is filled
- * @param cancelled whether somebody wants it back
- * @param failure why it did not come to its end; empty if it did, or may still
- * @param owner a number of whoever carries it out; 0 for nobody
- * @param ownedUntilMillis when others may take it over, in the placement driver's time
+ * @param tableId id of the table when the change started; 0 before that
+ * @param objectId id of the index or column being changed, or the table's new id; 0 before the
+ *     change starts
+ * @param state schema state of the object being changed
+ * @param schemaVersion schema version produced by the last step; 0 before the change starts
+ * @param fill progress of the index backfill
+ * @param cancelled whether cancellation has been requested
+ * @param failure reason why the job failed; empty if it succeeded or may still succeed
+ * @param owner id of the client that is running the job; 0 if there is none
+ * @param ownedUntilMillis placement driver time after which another client may take over
  */
 record Job(
     long id,
@@ -36,9 +37,9 @@ record Job(
   enum Phase {
     QUEUED(1),
     RUNNING(2),
-    /** On its way back: it failed or was cancelled. */
+    /** The job failed or was cancelled and is being rolled back. */
     ROLLING_BACK(3),
-    /** The last step is made; its fence is to be waited for. */
+    /** The last step has committed, and the job is waiting for its fence. */
     ENDING(4),
     DONE(5),
     FAILED(6);
@@ -59,13 +60,13 @@ record Job(
   }
 
   /**
-   * How far an index is filled.
+   * Progress of an index backfill.
    *
-   * @param next the first row key that no part has; empty at the start
-   * @param rowsDone rows that have been read, beside those of the parts
-   * @param rowsExpected about how many there are; 0 if unknown
-   * @param parts into how many ranges the rest is divided, each with a record of its own; 0 if it
-   *     is not
+   * @param next the first row key that has not been assigned to a part; empty at the start
+   * @param rowsDone number of rows read, excluding those counted in the part records
+   * @param rowsExpected estimated total number of rows; 0 if unknown
+   * @param parts number of ranges that the remaining rows are divided into, each with its own
+   *     record; 0 if not divided
    */
   record Fill(Bytes next, long rowsDone, long rowsExpected, boolean complete, int parts) {
     static final Fill NONE = new Fill(Bytes.EMPTY, 0, 0, false, 0);
@@ -78,7 +79,7 @@ record Job(
       return new Fill(next, rowsDone, rowsExpected, complete, count);
     }
 
-    /** All parts are done. */
+    /** Returns the progress after all parts have completed. */
     Fill completed(long rowsOfParts) {
       return new Fill(Bytes.EMPTY, rowsDone + rowsOfParts, rowsExpected, true, 0);
     }
@@ -98,7 +99,7 @@ record Job(
         id, table, change, Phase.QUEUED, 0, 0, SchemaState.ABSENT, 0, Fill.NONE, false, "", 0, 0);
   }
 
-  /** Begun, on a table and an object of it. */
+  /** Returns a copy that is running on the given table and object. */
   Job begun(long onTable, long object, SchemaState newState, long version) {
     Draft draft = new Draft(this).standing(Phase.RUNNING, newState, version);
     draft.tableId = onTable;
@@ -106,7 +107,7 @@ record Job(
     return draft.job();
   }
 
-  /** One step further. */
+  /** Returns a copy with the given phase, schema state and schema version. */
   Job at(Phase newPhase, SchemaState newState, long version) {
     return new Draft(this).standing(newPhase, newState, version).job();
   }
@@ -127,7 +128,7 @@ record Job(
     return draft.job();
   }
 
-  /** To be taken back, or given up, for a reason. */
+  /** Returns a copy that is rolling back or has failed, for the given reason. */
   Job failing(Phase newPhase, String reason) {
     Draft draft = new Draft(this).standing(newPhase, state, schemaVersion);
     draft.failure = reason;
@@ -147,7 +148,7 @@ record Job(
     return draft.job();
   }
 
-  /** A copy under change: what may change of a job. */
+  /** Mutable builder for the fields of a job that can change. */
   private static final class Draft {
     private final Job from;
     private Phase phase;
@@ -200,7 +201,7 @@ record Job(
     }
   }
 
-  /** Whether the same step comes next, whoever owns it. */
+  /** Returns whether both jobs have the same next step, regardless of their owners. */
   boolean standsWhere(Job other) {
     return phase == other.phase
         && state == other.state

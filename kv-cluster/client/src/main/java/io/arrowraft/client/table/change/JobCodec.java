@@ -20,9 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The bytes of a job's record: a version byte, then the fields in order. */
+/** Serializes a job record as a version byte followed by the fields in order. */
 final class JobCodec {
-  /** Without the number of parts of a filling. */
+  /** Legacy format without the number of backfill parts. */
   private static final int BEFORE_PARTS = 1;
 
   private static final int VERSION = 2;
@@ -30,7 +30,7 @@ final class JobCodec {
   private static final int ADD_INDEX = 1;
   private static final int DROP_INDEX = 2;
 
-  /** One column, as older programs asked for; so do the next two. */
+  /** This code and the next two are single-column changes, written by older versions. */
   private static final int ADD_COLUMN = 3;
 
   private static final int DROP_COLUMN = 4;

@@ -8,13 +8,13 @@ import java.util.OptionalLong;
 /**
  * Progress of a schema change.
  *
- * @param change what was asked for, for people
+ * @param change human-readable description of the change
  * @param phase QUEUED, RUNNING, ROLLING_BACK, ENDING, DONE or FAILED
- * @param state of the index, column or table that changes
- * @param schemaVersion of the table, as of the last step; 0 before the first
- * @param rowsDone rows that an index has been filled from
- * @param rowsExpected about how many there are to be, if that is known
- * @param failure why it is on its way back or has failed
+ * @param state schema state of the index, column or table being changed
+ * @param schemaVersion the table's schema version after the last step; 0 before the first step
+ * @param rowsDone number of rows backfilled into the index
+ * @param rowsExpected estimated total number of rows, if known
+ * @param failure reason why the job is rolling back or has failed
  */
 public record JobProgress(
     long id,

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The records of jobs. */
+/** Reads the stored records of schema change jobs. */
 final class JobRecords {
   private static final int ACTIVE_MAX = 10_000;
   private static final int PARTS_MAX = 1_000;
@@ -25,12 +25,12 @@ final class JobRecords {
     this.transactions = transactions;
   }
 
-  /** All jobs that have not ended, in the order in which they were asked for. */
+  /** Returns all active jobs, in submission order. */
   CompletableFuture<List<Job>> active(TransactionalReader reader) {
     return jobs(reader, MetaKeys.jobs());
   }
 
-  /** The completed jobs whose records are still kept, in the order of their submission. */
+  /** Returns the completed jobs whose records are still retained, in submission order. */
   CompletableFuture<List<Job>> completed(TransactionalReader reader) {
     return jobs(reader, MetaKeys.endedJobs());
   }
@@ -48,18 +48,18 @@ final class JobRecords {
             });
   }
 
-  /** A job that has not ended. */
+  /** Returns the active job with the given id, if any. */
   CompletableFuture<Optional<Job>> find(TransactionalReader reader, long id) {
     return read(reader, MetaKeys.job(id));
   }
 
-  /** A job that has ended; fails with {@link ErrorCode#UNKNOWN_SCHEMA_CHANGE}. */
+  /** Returns a completed job, or fails with {@link ErrorCode#UNKNOWN_SCHEMA_CHANGE}. */
   CompletableFuture<Job> ended(TransactionalReader reader, long id) {
     return read(reader, MetaKeys.endedJob(id))
         .thenApply(found -> found.orElseThrow(() -> unknown(id)));
   }
 
-  /** A job in whatever phase; fails with {@link ErrorCode#UNKNOWN_SCHEMA_CHANGE}. */
+  /** Returns a job in any phase, or fails with {@link ErrorCode#UNKNOWN_SCHEMA_CHANGE}. */
   CompletableFuture<Job> get(TransactionalReader reader, long id) {
     return find(reader, id)
         .thenCompose(
@@ -69,7 +69,7 @@ final class JobRecords {
                     : ended(reader, id));
   }
 
-  /** The parts that a job's index is filled from, as they are now. */
+  /** Returns the current backfill parts of a job. */
   CompletableFuture<List<FillPart>> parts(Job job) {
     return transactions
         .timestamp()
@@ -87,7 +87,7 @@ final class JobRecords {
                     .toList());
   }
 
-  /** How far a job is. */
+  /** Returns the progress of a job. */
   CompletableFuture<JobProgress> progress(TransactionalReader reader, Job job) {
     return job.fill().parts() == 0
         ? CompletableFuture.completedFuture(JobProgress.of(job, 0))
@@ -96,7 +96,7 @@ final class JobRecords {
                 parts -> JobProgress.of(job, parts.stream().mapToLong(FillPart::rowsDone).sum()));
   }
 
-  /** The definition of a job's table as it is now. */
+  /** Returns the current schema of a job's table. */
   CompletableFuture<Optional<TableSchema>> table(Job job) {
     return transactions
         .timestamp()

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out one job from wherever it stands, as long as nobody else does. Each round reads the
- * record, does one thing and ends; a round that lost against somebody is followed by one that looks
- * again.
+ * Runs one schema change job from its recorded state, unless another client owns it. Each round
+ * reads the job record and performs one action. If a round loses a conflict, the next round
+ * re-reads the record.
  */
 final class JobRunner {
   private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
@@ -45,10 +45,12 @@ final class JobRunner {
   private final long jobId;
   private final CompletableFuture<Job> ended = new CompletableFuture<>();
 
-  /** What this runner calls itself in records: the start of its first transaction, so unique. */
+  /**
+   * Unique owner id of this runner in job records: the start timestamp of its first transaction.
+   */
   private long owner;
 
-  /** The version that this runner has made last, and when. */
+  /** The schema version that this runner last committed, and its commit timestamp. */
   private long madeVersion;
 
   private Timestamp madeAt;
@@ -64,7 +66,7 @@ final class JobRunner {
     this.jobId = jobId;
   }
 
-  /** The job as it ended, well or not. */
+  /** Runs the job and returns its final record, whether it succeeded or failed. */
   CompletableFuture<Job> run() {
     round();
     return ended;
@@ -99,7 +101,7 @@ final class JobRunner {
     }
   }
 
-  /** Whether another attempt may go better. */
+  /** Returns whether the failure is transient, so that a retry may succeed. */
   static boolean passes(Throwable cause) {
     return Transactions.worthAnotherRun(cause)
         || cause instanceof OutcomeUnknownException
@@ -115,7 +117,7 @@ final class JobRunner {
         .thenApply(later -> null);
   }
 
-  /** One round; whether the job is over. */
+  /** Runs one round and returns whether the job has finished. */
   private CompletableFuture<Boolean> look() {
     return transactions
         .timestamp()
@@ -135,7 +137,7 @@ final class JobRunner {
       return pause().thenApply(paused -> false);
     }
     if (first.id() != jobId) {
-      // Changes of a table come one after the other: an abandoned one must end before this one.
+      // Changes to a table run sequentially, so first finish the abandoned job ahead of this one.
       return new JobRunner(transactions, reclaims, estimate, first.id())
           .run()
           .thenApply(done -> false);
@@ -231,16 +233,16 @@ final class JobRunner {
                     : change(job, (transaction, current) -> current.filled(result.progress())));
   }
 
-  /** Of the last step: nobody goes by what was before it. */
+  /** Waits for the fence of the last step, after which no client uses the previous schema. */
   private CompletableFuture<Void> passFence(Job job, Timestamp now) {
     KeyRange keys = KeyRange.prefix(TableKeys.tablePrefix(job.tableId()));
-    // Who took the job over does not know when the step was made, only that it was before now.
+    // After a takeover, the step's commit timestamp is unknown; the current time is an upper bound.
     return fence.pass(keys, madeVersion == job.schemaVersion() ? madeAt : now);
   }
 
-  // The transactions.
+  // Transactions on the job record.
 
-  /** Changes the record alone, and makes it this runner's. */
+  /** Updates only the job record, and acquires or renews this runner's ownership of it. */
   private CompletableFuture<Void> change(Job job, BiFunction<Transaction, Job, Job> change) {
     return inTransaction(
         job,
@@ -318,7 +320,10 @@ final class JobRunner {
         });
   }
 
-  /** For as long as nobody else may take the job over; the next round goes on. */
+  /**
+   * Runs the backfill for part of the ownership lease. The next round renews the lease and
+   * continues.
+   */
   private CompletableFuture<Void> fill(Job job, Timestamp now) {
     return records
         .table(job)
@@ -372,8 +377,8 @@ final class JobRunner {
   }
 
   /**
-   * What a job becomes, without its parts if it has done with filling: that all their records go
-   * makes every batch fail that is under way.
+   * Deletes the job's part records if it has left the backfill phase, and returns the updated job.
+   * Deleting the records makes every in-flight batch fail.
    */
   private Job withoutUnusedParts(Transaction transaction, int parts, Job after) {
     boolean fills = after.phase() == Phase.RUNNING && !after.fill().complete();
@@ -412,11 +417,17 @@ final class JobRunner {
   }
 
   private interface Body {
-    /** The version of the table's definition that the transaction makes; 0 for none. */
+    /**
+     * Returns the schema version that the transaction writes, or 0 if it does not change the
+     * schema.
+     */
     CompletableFuture<Long> run(Transaction transaction, Job current);
   }
 
-  /** Runs {@code body} if the record still stands where {@code expected} says. */
+  /**
+   * Runs and commits {@code body} if the job record is still at the same step as {@code expected}
+   * and no other client owns it.
+   */
   private CompletableFuture<Void> inTransaction(Job expected, Body body) {
     return transactions
         .begin()
@@ -445,7 +456,7 @@ final class JobRunner {
     }
   }
 
-  /** What a job that has failed says to those who wait for it. */
+  /** Returns the exception reported to callers that wait for a failed job. */
   static InvalidRequestException failure(Job job) {
     return new InvalidRequestException(
         ErrorCode.SCHEMA_CHANGE_FAILED,

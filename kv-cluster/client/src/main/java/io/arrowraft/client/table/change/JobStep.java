@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One step of a job: what its record and the table's definition become. Pure.
+ * The result of one step of a job: the new job record and the new table schema. Computing a step
+ * has no side effects.
  *
- * @param schema the same as before where only the job moves on
- * @param dropped keys that nobody uses any more once this step's fence is passed
+ * @param schema the new schema; unchanged if the step only updates the job
+ * @param dropped key range that is unused once this step's fence has passed
  */
 record JobStep(Job job, TableSchema schema, Optional<KeyRange> dropped) {
   private static final List<SchemaState> INDEX_IN =
@@ -30,9 +31,9 @@ record JobStep(Job job, TableSchema schema, Optional<KeyRange> dropped) {
       List.of(SchemaState.WRITE_ONLY, SchemaState.DELETE_ONLY, SchemaState.ABSENT);
 
   /**
-   * The first step.
+   * Computes the first step.
    *
-   * @throws SchemaException if the definition does not permit the change
+   * @throws SchemaException if the change is not valid for the current schema
    */
   static JobStep first(Job job, TableSchema before) {
     SchemaChange change = job.change();
@@ -83,12 +84,13 @@ record JobStep(Job job, TableSchema schema, Optional<KeyRange> dropped) {
       throw new SchemaException(
           "table " + before.tableName() + " was altered while its new rows were written");
     }
-    // No writer may put a row under the old id once readers look under the new one.
+    // Block writes first: no row may be written under the old table id once readers use the new
+    // one.
     return begun(
         job, SchemaStep.table(before, SchemaState.DELETE_ONLY), 0, SchemaState.DELETE_ONLY);
   }
 
-  /** A change of one step. */
+  /** Returns the step of a change that completes in a single step. */
   private static JobStep atOnce(Job job, TableSchema after) {
     Job begun = job.begun(after.tableId(), 0, SchemaState.PUBLIC, after.schemaVersion());
     return new JobStep(begun.in(Phase.ENDING), after, Optional.empty());
@@ -109,7 +111,7 @@ record JobStep(Job job, TableSchema schema, Optional<KeyRange> dropped) {
                 new SchemaException("table " + schema.tableName() + " has no index named " + name));
   }
 
-  /** A later step forwards, or back if the job is on its way back. */
+  /** Computes the next step: forward, or backward if the job is rolling back. */
   static JobStep next(Job job, TableSchema before) {
     SchemaState target =
         job.phase() == Phase.ROLLING_BACK ? back(job.state()) : forward(job.change(), job.state());
@@ -136,14 +138,16 @@ record JobStep(Job job, TableSchema schema, Optional<KeyRange> dropped) {
         : SchemaStep.index(before, job.objectId(), target);
   }
 
-  /** Whether readers look for the rows under another table id afterwards. */
+  /** Returns whether the change moves the table to a new table id. */
   static boolean isAboutRows(SchemaChange change) {
     return change instanceof SchemaChange.Truncate
         || change instanceof SchemaChange.Replace
         || change instanceof SchemaChange.Swap;
   }
 
-  /** The last step of a swap that cannot be made: writers are let in again. */
+  /**
+   * Returns the final step of a swap that cannot be performed, which reopens the table for writes.
+   */
   static JobStep reopened(Job job, TableSchema before, String reason) {
     TableSchema after = SchemaStep.table(before, SchemaState.PUBLIC);
     return new JobStep(
@@ -154,8 +158,8 @@ record JobStep(Job job, TableSchema schema, Optional<KeyRange> dropped) {
   }
 
   /**
-   * The last step of emptying or replacing a table. No fence follows it, since the definition of a
-   * closed table has no lease.
+   * Returns the final step of truncating or replacing a table. No fence is needed afterwards,
+   * because the schema of a table that is closed to writes has no lease.
    */
   static JobStep swapped(Job job, TableSchema before, TableSchema after) {
     return new JobStep(
@@ -168,7 +172,10 @@ record JobStep(Job job, TableSchema schema, Optional<KeyRange> dropped) {
     return change instanceof SchemaChange.AddIndex || change instanceof SchemaChange.DropIndex;
   }
 
-  /** Whether a job may still be taken back: what it adds is not in use yet. */
+  /**
+   * Returns whether a job can still be cancelled: it has not started, or the index or columns that
+   * it adds are not in use yet.
+   */
   static boolean isCancellable(Job job) {
     boolean adds =
         job.change() instanceof SchemaChange.AddIndex

@@ -10,9 +10,9 @@ import io.arrowraft.keys.Timestamp;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets a transaction that changes no rows of its own commit within the lease of the definition that
- * it has read, like any writer, or not at all. Beyond it the table that a batch of filling belongs
- * to may be dropped, and its space given back.
+ * Requires a transaction that changes no table rows to commit within the lease of the schema that
+ * it read, like any writer. For example, after the lease expires, the table of a backfill batch may
+ * have been dropped and its space reclaimed.
  */
 final class LeaseFence implements CommitFence {
   private final Timestamp end;
@@ -41,7 +41,7 @@ final class LeaseFence implements CommitFence {
 
   @Override
   public void beforeCommit() {
-    // It is ready as soon as its keys are written, which its only caller sees to.
+    // Nothing to check: the caller commits only after it has written all keys.
   }
 
   @Override

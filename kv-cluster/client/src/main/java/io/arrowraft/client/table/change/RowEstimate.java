@@ -3,9 +3,9 @@ package io.arrowraft.client.table.change;
 import io.arrowraft.keys.KeyRange;
 import java.util.concurrent.CompletableFuture;
 
-/** Guesses how many rows lie in a range, for progress alone. */
+/** Estimates the number of rows in a range. Used only for progress reporting. */
 @FunctionalInterface
 public interface RowEstimate {
-  /** About how many rows there are; 0 if nobody knows. Does not fail. */
+  /** Returns the approximate number of rows, or 0 if unknown. Never fails. */
   CompletableFuture<Long> rows(KeyRange range);
 }

@@ -9,7 +9,10 @@ import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
 import java.util.concurrent.CompletableFuture;
 
-/** The step by which a table that is closed to writers gets other rows: none, or a stage's. */
+/**
+ * The job step that replaces the rows of a table that is closed to writes, either with no rows or
+ * with the rows of a staging table.
+ */
 final class RowSwap {
   private RowSwap() {}
 

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Schema change that is asked for. */
+/** A requested schema change. */
 public sealed interface SchemaChange {
-  /** For people. */
+  /** Returns a human-readable description. */
   String describe();
 
-  /** Builds an index from the rows that are there. */
+  /** Adds an index and backfills it from the existing rows. */
   record AddIndex(String name, boolean unique, List<String> columns) implements SchemaChange {
     public AddIndex {
       columns = List.copyOf(columns);
@@ -34,9 +34,9 @@ public sealed interface SchemaChange {
   }
 
   /**
-   * Adds columns, which rows written before read as their defaults.
+   * Adds columns. Existing rows return the default values.
    *
-   * @param columns whose ids do not count
+   * @param columns the new columns; their ids are ignored
    */
   record AddColumns(List<Column> columns) implements SchemaChange {
     public AddColumns {
@@ -66,7 +66,7 @@ public sealed interface SchemaChange {
     }
   }
 
-  /** Edits what no stored row has to follow, all at once. */
+  /** Atomically applies metadata edits that do not require rewriting rows. */
   record Edit(List<DefinitionEdit> edits) implements SchemaChange {
     public Edit {
       edits = List.copyOf(edits);
@@ -78,7 +78,7 @@ public sealed interface SchemaChange {
     }
   }
 
-  /** Gives the table another name. */
+  /** Renames the table. */
   record RenameTable(TableName to) implements SchemaChange {
     @Override
     public String describe() {
@@ -86,7 +86,7 @@ public sealed interface SchemaChange {
     }
   }
 
-  /** Removes all rows at once, by giving the table a new id. */
+  /** Removes all rows atomically by assigning a new table id. */
   record Truncate() implements SchemaChange {
     @Override
     public String describe() {
@@ -95,9 +95,9 @@ public sealed interface SchemaChange {
   }
 
   /**
-   * Gives the table another definition and no rows, at once for everybody.
+   * Atomically replaces the table with an empty table that has a different schema.
    *
-   * @param definition whose id and version do not count
+   * @param definition the new schema; its id and version are ignored
    */
   record Replace(TableSchema definition) implements SchemaChange {
     @Override
@@ -107,12 +107,13 @@ public sealed interface SchemaChange {
   }
 
   /**
-   * Gives the table the rows of a stage, at once for everybody.
+   * Atomically replaces the table's rows with those of a staging table.
    *
-   * @param staged its definition, with the id under which its rows lie
-   * @param reclaim the record by which these go unless the change is made
-   * @param sameDefinition whether the table must be defined as the stage is
-   * @param onlyIfEmpty whether the table must have no rows
+   * @param staged schema of the staging table, with the table id under which its rows are stored
+   * @param reclaim id of the delete-range task that removes the staged rows unless the swap
+   *     succeeds
+   * @param sameDefinition whether the table must have the same schema as the staging table
+   * @param onlyIfEmpty whether the table must be empty
    * @param replacedTableId the id that the table must still have; 0 for any
    * @param unchangedSince the timestamp after which no row of the table may have been written
    */

@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cluster's schema changes. */
+/** Submits, monitors, cancels and resumes the schema changes of a cluster. */
 public final class SchemaChanges {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaChanges.class);
 
@@ -30,7 +30,9 @@ public final class SchemaChanges {
   private final DeleteRangeTasks reclaims;
   private final RowEstimate estimate;
 
-  /** Tables whose changes this client sees to, since writers wait for them. */
+  /**
+   * Tables whose pending changes this client is driving because its writers are blocked by them.
+   */
   private final Set<TableName> seenTo = ConcurrentHashMap.newKeySet();
 
   public SchemaChanges(Transactions transactions, DeleteRangeTasks reclaims, RowEstimate estimate) {
@@ -41,11 +43,11 @@ public final class SchemaChanges {
   }
 
   /**
-   * Asks for a change and begins to carry it out, after those of the same table that were asked for
-   * before.
+   * Submits a schema change and starts running it. Changes to the same table run in submission
+   * order.
    *
-   * @return the change as soon as it is recorded; fails with {@link ErrorCode#INVALID_SCHEMA} if
-   *     the table as it is does not permit it
+   * @return the job, as soon as it is recorded; fails with {@link ErrorCode#INVALID_SCHEMA} if the
+   *     change is not valid for the table's current schema
    */
   public CompletableFuture<SchemaJob> submit(TableName table, SchemaChange change) {
     reclaims.watch();
@@ -84,8 +86,8 @@ public final class SchemaChanges {
   }
 
   /**
-   * Waits for a change, and carries it out if nobody else does. Fails with {@link
-   * ErrorCode#SCHEMA_CHANGE_FAILED} if it was taken back.
+   * Waits for a change to finish, and runs it if no other client owns it. Fails with {@link
+   * ErrorCode#SCHEMA_CHANGE_FAILED} if the change was rolled back.
    */
   public CompletableFuture<Void> carryOut(long id) {
     return new JobRunner(transactions, reclaims, estimate, id)
@@ -99,8 +101,9 @@ public final class SchemaChanges {
   }
 
   /**
-   * Sees to it that the change of a table goes on, also if whoever carried it out has died: writers
-   * wait for it. Returns at once; if it fails, the next writer asks again.
+   * Ensures that a table's pending change, which blocks writers, makes progress even if the client
+   * that ran it has died. Returns immediately. If the attempt fails, the next blocked writer
+   * triggers another one.
    */
   public void seeTo(TableName table) {
     if (!seenTo.add(table)) {
@@ -124,7 +127,7 @@ public final class SchemaChanges {
             });
   }
 
-  /** How far a change has come. */
+  /** Returns the progress of a change. */
   public CompletableFuture<JobProgress> progress(long id) {
     return now()
         .thenCompose(
@@ -132,7 +135,7 @@ public final class SchemaChanges {
                 records.get(snapshot, id).thenCompose(job -> records.progress(snapshot, job)));
   }
 
-  /** All changes that have not ended, oldest first. */
+  /** Returns all unfinished changes, oldest first. */
   public CompletableFuture<List<JobProgress>> active() {
     return now()
         .thenCompose(
@@ -153,8 +156,9 @@ public final class SchemaChanges {
   }
 
   /**
-   * Asks for a change to be taken back. Fails with {@link ErrorCode#INVALID_ARGUMENT} if it has
-   * gone too far: what it adds is in use, or what it drops is no longer complete.
+   * Requests that a change be rolled back. Fails with {@link ErrorCode#INVALID_ARGUMENT} if it is
+   * too late: the object being added is already in use, or the object being dropped is no longer
+   * complete.
    */
   public CompletableFuture<Void> cancel(long id) {
     return transactions.retrying(
@@ -180,8 +184,8 @@ public final class SchemaChanges {
   }
 
   /**
-   * Carries out whatever waits, also what other clients have left behind: changes, and then gives
-   * back the space of dropped tables and indexes as far as garbage collection has passed the drop.
+   * Runs all pending changes, including those abandoned by other clients. Then reclaims the space
+   * of dropped tables and indexes whose drop is below the GC safe point.
    */
   public CompletableFuture<Void> resume() {
     return active()
@@ -203,23 +207,25 @@ public final class SchemaChanges {
   }
 
   /**
-   * Gives back the space of dropped tables and indexes as far as garbage collection has passed the
-   * drop; clients that use tables do so now and then.
+   * Reclaims the space of dropped tables and indexes whose drop is below the GC safe point. Clients
+   * that use tables also do this periodically.
    *
-   * @return of how many the space is not given back yet
+   * @return the number of dropped tables and indexes that have not been reclaimed yet
    */
   public CompletableFuture<Integer> reclaim() {
     return reclaims.sweep();
   }
 
-  /** The dropped tables and indexes whose space is not given back yet, oldest first. */
+  /**
+   * Returns the dropped tables and indexes whose space has not been reclaimed yet, oldest first.
+   */
   public CompletableFuture<List<DeleteRangeProgress>> reclaims() {
     return reclaims.progress();
   }
 
   /**
-   * The id that a table has after all imports that appended to it while it was empty. Such an
-   * import changes the id but, unlike a truncate or a replacement, not the identity of the table.
+   * Returns a table's id after all imports that appended to it while it was empty. Such an import
+   * changes the id but, unlike a truncate or a replacement, not the identity of the table.
    */
   public CompletableFuture<Long> idAfterAppends(TransactionalReader reader, long tableId) {
     return records

@@ -2,7 +2,7 @@ package io.arrowraft.client.table.change;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A schema change that was asked for, and that this client carries out unless another one does. */
+/** A submitted schema change. This client runs it unless another client does. */
 public final class SchemaJob {
   private final SchemaChanges changes;
   private final long id;
@@ -14,27 +14,27 @@ public final class SchemaJob {
     this.done = done;
   }
 
-  /** Its number, by which any client finds it. */
+  /** Returns the job id, which identifies the change to all clients. */
   public long id() {
     return id;
   }
 
   /**
-   * Complete once the change is made and every client goes by it. Fails with {@link
-   * io.arrowraft.client.error.ErrorCode#SCHEMA_CHANGE_FAILED} if it was taken back. A change whose
-   * client dies stays where it is until a client waits for it or calls {@link
-   * SchemaChanges#resume}.
+   * Returns a future that completes when the change has been applied and all clients use the new
+   * schema. It fails with {@link io.arrowraft.client.error.ErrorCode#SCHEMA_CHANGE_FAILED} if the
+   * change was rolled back. If the client running a change dies, the change makes no progress until
+   * another client waits for it or calls {@link SchemaChanges#resume}.
    */
   public CompletableFuture<Void> done() {
     return done;
   }
 
-  /** How far it has come. */
+  /** Returns the current progress of the change. */
   public CompletableFuture<JobProgress> progress() {
     return changes.progress(id);
   }
 
-  /** Asks for it to be taken back; {@link #done} tells when it is. */
+  /** Requests a rollback of the change. {@link #done} reports when the rollback has finished. */
   public CompletableFuture<Void> cancel() {
     return changes.cancel(id);
   }

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Gives a table another name, within the transaction that writes its definition there. The rows
- * keep their keys, so who still goes by the old name writes to the same table. The name counts as
- * dropped: the next table that has it comes into being after the leases of those.
+ * Renames a table in the transaction that writes its schema under the new name. Row keys do not
+ * change, so a client that still uses the old name writes to the same table. The old name is
+ * recorded as dropped, so a new table cannot use it until the leases of such clients have expired.
  */
 final class TableNaming {
   private final DroppedNames dropped;
@@ -20,7 +20,10 @@ final class TableNaming {
     this.dropped = new DroppedNames(transactions);
   }
 
-  /** Frees the old name and takes the new one; why not, if that cannot be. */
+  /**
+   * Releases the old name and acquires the new one. Returns the reason if the rename is not
+   * possible.
+   */
   CompletableFuture<Optional<String>> rename(
       Transaction transaction, TableSchema before, TableSchema after) {
     Bytes namespace = MetaKeys.namespace(after.namespace());
@@ -31,7 +34,7 @@ final class TableNaming {
               if (present.isEmpty()) {
                 return refused("there is no namespace " + after.namespace());
               }
-              // So that the namespace is not dropped meanwhile.
+              // Rewrite the key so that a concurrent drop of the namespace conflicts.
               transaction.put(namespace, present.get());
               return take(transaction, before, after);
             });

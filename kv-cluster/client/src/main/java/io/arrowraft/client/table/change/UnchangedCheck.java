@@ -24,9 +24,9 @@ final class UnchangedCheck {
   private UnchangedCheck() {}
 
   /**
-   * Result of one round.
+   * The result of one round.
    *
-   * @param violation why the swap must not be made; empty if no write was found so far
+   * @param violation reason why the swap is not allowed; empty if no write has been found so far
    */
   record Result(Job.Fill progress, Optional<String> violation) {
     static Result violated(String reason) {
@@ -34,7 +34,10 @@ final class UnchangedCheck {
     }
   }
 
-  /** The timestamp to check from; empty if the job needs no check or has passed it. */
+  /**
+   * Returns the timestamp to check from, or empty if the job needs no check or has already passed
+   * it.
+   */
   static Optional<Timestamp> pending(Job job) {
     return job.change() instanceof SchemaChange.Swap swap && !job.fill().complete()
         ? swap.unchangedSince()

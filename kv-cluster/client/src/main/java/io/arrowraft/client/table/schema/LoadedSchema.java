@@ -6,10 +6,10 @@ import io.arrowraft.table.TableSchema;
 import java.util.Objects;
 
 /**
- * A table's definition and when it was found to hold.
+ * A table schema and the timestamp interval in which it is known to have been current.
  *
- * @param first the earliest timestamp at which this version was seen
- * @param last the latest one; in between it held as well
+ * @param first the earliest timestamp at which this version was observed
+ * @param last the latest such timestamp; the version was also current in between
  */
 public record LoadedSchema(TableSchema schema, Timestamp first, Timestamp last) {
   public LoadedSchema {
@@ -17,16 +17,16 @@ public record LoadedSchema(TableSchema schema, Timestamp first, Timestamp last) 
   }
 
   /**
-   * Whether a read at {@code timestamp} may go by it. The definition of a table that is being
-   * emptied has no lease: from one moment to the next the rows lie under another id, and writers
-   * are let in at once.
+   * Returns whether a read at {@code timestamp} may use this schema. The schema of a table that is
+   * being truncated has no lease, because the table switches to a new id in one step and accepts
+   * writes immediately afterwards.
    */
   boolean holdsAt(Timestamp timestamp) {
     Timestamp end = schema.state() == SchemaState.PUBLIC ? leaseEnd() : last;
     return timestamp.compareTo(first) >= 0 && timestamp.compareTo(end) <= 0;
   }
 
-  /** The newest timestamp at which a commit may go by it. */
+  /** Returns the latest commit timestamp for which this schema may be used. */
   Timestamp leaseEnd() {
     return SchemaLease.endOf(last);
   }
@@ -36,7 +36,7 @@ public record LoadedSchema(TableSchema schema, Timestamp first, Timestamp last) 
         && schema.schemaVersion() == other.schema.schemaVersion();
   }
 
-  /** What both say together of one version. */
+  /** Merges two observations of the same schema version. */
   LoadedSchema and(LoadedSchema other) {
     return new LoadedSchema(
         schema,

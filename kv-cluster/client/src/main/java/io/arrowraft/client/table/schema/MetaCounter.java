@@ -8,7 +8,7 @@ import io.arrowraft.keys.Bytes;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
-/** A persisted counter: a version byte and the last number given out. */
+/** A persistent counter, encoded as a version byte followed by the last allocated value. */
 public final class MetaCounter {
   private static final byte VERSION = 1;
   private static final int LENGTH = 1 + Long.BYTES;
@@ -16,25 +16,25 @@ public final class MetaCounter {
   private MetaCounter() {}
 
   /**
-   * TiDB numbers its schemas and tables from 1, and its system tables up to 2^48 - 1. Tables of
-   * ours begin above, so that both find their own keys on one cluster.
+   * The highest id that TiDB uses: its schemas and tables start at 1, and its system tables go up
+   * to 2^48 - 1. Arrowraft's table ids start above this value, so that both can share a cluster.
    */
   public static final long TIDB_IDS_MAX = (1L << 48) - 1;
 
-  /** Takes the id of a new table within {@code transaction}. */
+  /** Allocates a table id in {@code transaction}. */
   public static CompletableFuture<Long> takeTableId(Transaction transaction) {
     return take(transaction, MetaKeys.tableIds(), 1, TIDB_IDS_MAX);
   }
 
-  /** Takes {@code count} numbers within {@code transaction} and returns the first. */
+  /** Allocates {@code count} consecutive values in {@code transaction} and returns the first. */
   public static CompletableFuture<Long> take(Transaction transaction, Bytes key, long count) {
     return take(transaction, key, count, 0);
   }
 
   /**
-   * As {@link #take(Transaction, Bytes, long)}, numbers beyond {@code used}.
+   * Same as {@link #take(Transaction, Bytes, long)}, but allocates only values above {@code used}.
    *
-   * @param used it and all below it are not to be given out
+   * @param used the highest value that must not be allocated
    */
   public static CompletableFuture<Long> take(
       Transaction transaction, Bytes key, long count, long used) {
@@ -49,10 +49,9 @@ public final class MetaCounter {
   }
 
   /**
-   * Makes sure within {@code transaction} that the counter gives out none of the numbers up to
-   * {@code used}.
+   * Advances the counter in {@code transaction} so that it allocates no value up to {@code used}.
    *
-   * @return the last number that it counts as given out
+   * @return the last value that the counter considers allocated
    */
   public static CompletableFuture<Long> skip(Transaction transaction, Bytes key, long used) {
     return transaction
@@ -67,7 +66,7 @@ public final class MetaCounter {
             });
   }
 
-  /** The last number that was given out; 0 if none was. */
+  /** Returns the last allocated value, or 0 if none has been allocated. */
   public static CompletableFuture<Long> last(TransactionalReader reader, Bytes key) {
     return reader.get(key).thenApply(stored -> stored.map(value -> decode(key, value)).orElse(0L));
   }

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * Keys of definitions and counters. Names hold no slash, so keys of one namespace share a prefix
- * that no other key has.
+ * Key layout of table metadata and counters. Names cannot contain a slash, so the keys of one
+ * namespace have a unique common prefix.
  */
 public final class MetaKeys {
   private static final String ROOT = "m/arrowraft/";
@@ -21,12 +21,12 @@ public final class MetaKeys {
 
   private MetaKeys() {}
 
-  /** What all of these keys begin with. */
+  /** Returns the common prefix of all metadata keys. */
   public static Bytes all() {
     return Bytes.ofUtf8(ROOT);
   }
 
-  /** How far the restore of a backup is that has not ended. */
+  /** Returns the key of the progress record of an unfinished backup restore. */
   public static Bytes restore() {
     return Bytes.ofUtf8(ROOT + "restore");
   }
@@ -68,12 +68,15 @@ public final class MetaKeys {
     return Bytes.ofUtf8(ROOT + "counter/row-id/" + tableId);
   }
 
-  /** What planners have found out about a table's rows; removed when these are destroyed. */
+  /** Returns the key of a table's planner statistics, which are deleted together with its rows. */
   public static Bytes statistics(long tableId) {
     return Bytes.ofUtf8(ROOT + "statistics/" + tableId);
   }
 
-  /** The marker of the last batch that a stream has written to a table: {@link StreamMarkers}. */
+  /**
+   * Returns the key that records the last batch that a stream wrote to a table. See {@link
+   * StreamMarkers}.
+   */
   public static Bytes streamMarker(long tableId, String stream) {
     return Bytes.ofUtf8(ROOT + "stream-marker/" + tableId + "/" + stream);
   }
@@ -86,17 +89,20 @@ public final class MetaKeys {
     return text(markerKey).substring(ROOT.length()).split("/", 3)[2];
   }
 
-  /** Where earlier releases stored a stream's marker, without reference to a table. */
+  /**
+   * Returns the key under which earlier releases stored a stream's marker, independent of any
+   * table.
+   */
   public static Bytes legacyStreamMarker(String stream) {
     return Bytes.ofUtf8(ROOT + "stream/" + stream);
   }
 
-  /** The numbers of schema changes. */
+  /** Returns the key of the counter for schema change ids. */
   public static Bytes jobIds() {
     return Bytes.ofUtf8(ROOT + "counter/job-id");
   }
 
-  /** A schema change that has not ended; keys order as the numbers do. */
+  /** Returns the key of an unfinished schema change. These keys sort by job id. */
   public static Bytes job(long id) {
     return Bytes.ofUtf8(JOBS + HexFormat.of().toHexDigits(id));
   }
@@ -105,7 +111,7 @@ public final class MetaKeys {
     return Bytes.ofUtf8(JOBS);
   }
 
-  /** How far a part of the rows is that an index is filled from. */
+  /** Returns the key of the progress record of one part of an index backfill. */
   public static Bytes fillPart(long jobId, int part) {
     return Bytes.ofUtf8(
         FILLS + HexFormat.of().toHexDigits(jobId) + "/" + HexFormat.of().toHexDigits(part));
@@ -115,17 +121,17 @@ public final class MetaKeys {
     return Bytes.ofUtf8(FILLS + HexFormat.of().toHexDigits(jobId) + "/");
   }
 
-  /** Of all schema changes. */
+  /** Returns the prefix of the backfill progress records of all schema changes. */
   public static Bytes fillParts() {
     return Bytes.ofUtf8(FILLS);
   }
 
-  /** How a schema change ended. */
+  /** Returns the key of the final record of a finished schema change. */
   public static Bytes endedJob(long id) {
     return Bytes.ofUtf8(ENDED + HexFormat.of().toHexDigits(id));
   }
 
-  /** Keys of a dropped table or index that are to be deleted. */
+  /** Returns the key of the delete-range task of a dropped table or index. */
   public static Bytes reclaim(long id) {
     return Bytes.ofUtf8(RECLAIMS + HexFormat.of().toHexDigits(id));
   }
@@ -134,7 +140,7 @@ public final class MetaKeys {
     return Bytes.ofUtf8(RECLAIMS);
   }
 
-  /** That a table of this name was dropped not long ago. */
+  /** Returns the key that records the recent drop of a table with this name. */
   public static Bytes dropped(TableName name) {
     return Bytes.ofUtf8(DROPPED + name.namespace() + "/" + name.name());
   }
@@ -143,13 +149,16 @@ public final class MetaKeys {
     return Bytes.ofUtf8(DROPPED);
   }
 
-  /** The number in the key of a job, of a part of a filling, or of a range to reclaim. */
+  /** Extracts the id from the key of a job, a backfill part or a delete-range task. */
   public static long numberOf(Bytes key) {
     String text = text(key);
     return HexFormat.fromHexDigitsToLong(text.substring(text.lastIndexOf('/') + 1));
   }
 
-  /** The first key after all that begin with {@code prefix}, whose last byte is not 0xFF. */
+  /**
+   * Returns the exclusive upper bound of all keys that start with {@code prefix}. The last byte of
+   * the prefix must not be 0xFF.
+   */
   public static Bytes endOf(Bytes prefix) {
     byte[] end = Arrays.copyOf(prefix.unsafeArray(), prefix.length());
     end[end.length - 1]++;
@@ -160,7 +169,7 @@ public final class MetaKeys {
     return new String(key.unsafeArray(), java.nio.charset.StandardCharsets.UTF_8);
   }
 
-  /** The prefix of the records of completed jobs. */
+  /** Returns the prefix of the records of completed jobs. */
   public static Bytes endedJobs() {
     return Bytes.ofUtf8(ENDED);
   }

@@ -11,9 +11,9 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The bytes of a namespace's record: a version byte, then what is noted of it, by name. */
+/** Serializes a namespace record as a version byte followed by the properties, sorted by name. */
 public final class NamespaceRecord {
-  /** Says only that there is the namespace. */
+  /** Format for a namespace without properties. */
   private static final int VERSION_1 = 1;
 
   private static final int VERSION = 2;

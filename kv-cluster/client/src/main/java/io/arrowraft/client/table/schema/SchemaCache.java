@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Cache of what a client knows of one table's definition. */
+/** Client-side cache of one table's schema. */
 public final class SchemaCache {
   private final Transactions transactions;
   private final TableName name;
@@ -21,7 +21,9 @@ public final class SchemaCache {
   private volatile LoadedSchema latest;
 
   /**
-   * @param closed told when a writer finds that the table takes no writes
+   * Creates a cache.
+   *
+   * @param closed called when a writer finds the table closed to writes
    */
   public SchemaCache(Transactions transactions, TableName name, Runnable closed) {
     this.transactions = transactions;
@@ -33,15 +35,16 @@ public final class SchemaCache {
     return name;
   }
 
-  /** The newest definition that was read, whether or not it still holds. */
+  /** Returns the newest schema that has been read, even if its lease has expired. */
   public Optional<TableSchema> latest() {
     LoadedSchema known = latest;
     return known == null ? Optional.empty() : Optional.of(known.schema());
   }
 
   /**
-   * The definition by which {@code reader} reads and writes; fails with {@link
-   * io.arrowraft.client.error.ErrorCode#UNKNOWN_TABLE} if there was no such table.
+   * Returns the schema that {@code reader} must use for reads and writes. Fails with {@link
+   * io.arrowraft.client.error.ErrorCode#UNKNOWN_TABLE} if the table did not exist at the reader's
+   * timestamp.
    */
   public CompletableFuture<TableSchema> at(TransactionalReader reader) {
     return reader instanceof WritableTransaction transaction
@@ -49,7 +52,7 @@ public final class SchemaCache {
         : loadedAt(reader).thenApply(LoadedSchema::schema);
   }
 
-  /** What binds a transaction to one definition. */
+  /** Returns the fence that binds a transaction to one schema version of this table. */
   public SchemaFence fence(WritableTransaction transaction) {
     return transaction.fence(this, SchemaFence.class, () -> new SchemaFence(this));
   }
@@ -70,7 +73,7 @@ public final class SchemaCache {
     if (known != null && timestamp.compareTo(known.first()) < 0) {
       return load(reader).thenApply(this::takenAsOf);
     }
-    // Many snapshots are of now: one read of the definition then serves those that follow.
+    // Most snapshots are recent, so load the current schema: its lease also covers later snapshots.
     return reload()
         .handle(
             (now, failure) -> {
@@ -78,7 +81,7 @@ public final class SchemaCache {
                 return CompletableFuture.completedFuture(now);
               }
               return failure == null || isNoTable(failure)
-                  // There may have been one then.
+                  // The table may have existed at the reader's timestamp.
                   ? load(reader).thenApply(this::takenAsOf)
                   : CompletableFuture.<LoadedSchema>failedFuture(failure);
             })
@@ -90,7 +93,7 @@ public final class SchemaCache {
         && refused.code() == ErrorCode.UNKNOWN_TABLE;
   }
 
-  /** The definition as it is now. */
+  /** Reads and caches the current schema. */
   public CompletableFuture<LoadedSchema> reload() {
     return transactions
         .timestamp()
@@ -103,7 +106,7 @@ public final class SchemaCache {
         .thenApply(schema -> new LoadedSchema(schema, reader.timestamp(), reader.timestamp()));
   }
 
-  /** Of a timestamp that the placement driver gave. */
+  /** Caches a schema that was read at a timestamp allocated by the placement driver. */
   private synchronized LoadedSchema taken(LoadedSchema found) {
     if (latest != null && latest.isSameVersion(found)) {
       latest = latest.and(found);
@@ -115,7 +118,10 @@ public final class SchemaCache {
     return found;
   }
 
-  /** Of a timestamp that the user gave, which may be one of the future: no lease begins there. */
+  /**
+   * Records a schema that was read at a user-supplied timestamp. That timestamp may be in the
+   * future, so it cannot start a lease.
+   */
   private synchronized LoadedSchema takenAsOf(LoadedSchema found) {
     if (latest != null
         && latest.isSameVersion(found)

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Binds a transaction to the definition of one table by which it has begun to work. */
+/** Binds a transaction to the schema version of a table that it first used. */
 public final class SchemaFence implements CommitFence {
   private final SchemaCache cache;
   private CompletableFuture<LoadedSchema> pinned;
@@ -26,7 +26,7 @@ public final class SchemaFence implements CommitFence {
     this.cache = cache;
   }
 
-  /** The definition of this transaction's work. */
+  /** Returns the schema that this transaction uses, pinning it on the first call. */
   synchronized CompletableFuture<TableSchema> schema(WritableTransaction transaction) {
     if (pinned == null || pinned.isCompletedExceptionally()) {
       pinned = cache.loadedAt(transaction);
@@ -35,10 +35,10 @@ public final class SchemaFence implements CommitFence {
   }
 
   /**
-   * Runs a piece of work that may write. From now on the transaction commits only while the
-   * definition holds, and not before the work has ended.
+   * Runs an operation that may write. From then on, the transaction can commit only while the
+   * schema is valid, and only after the operation has completed.
    *
-   * @throws TransactionAbortedException if the table takes no writes at the moment
+   * @throws TransactionAbortedException if the table is currently closed to writes
    */
   public <T> CompletableFuture<T> writing(TableSchema schema, Supplier<CompletableFuture<T>> work) {
     if (schema.state() != SchemaState.PUBLIC) {

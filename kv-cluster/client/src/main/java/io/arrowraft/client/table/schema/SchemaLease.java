@@ -4,8 +4,8 @@ import io.arrowraft.keys.Timestamp;
 import java.time.Duration;
 
 /**
- * For how long a definition may be relied on after it was read. The same for every client of every
- * cluster, and no option: one that believed in a longer lease than the owner of a change waits for
+ * The period for which a schema remains valid after it has been read. It is deliberately not
+ * configurable: a client that assumed a longer lease than the owner of a schema change waits for
  * would break the fence.
  */
 public final class SchemaLease {
@@ -13,7 +13,7 @@ public final class SchemaLease {
 
   private SchemaLease() {}
 
-  /** The last timestamp within a lease that began with {@code start}. */
+  /** Returns the last timestamp covered by a lease that starts at {@code start}. */
   public static Timestamp endOf(Timestamp start) {
     return Timestamp.of(start.physicalMillis() + LENGTH.toMillis(), 0);
   }

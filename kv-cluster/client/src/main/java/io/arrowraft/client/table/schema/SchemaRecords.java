@@ -11,11 +11,11 @@ import io.arrowraft.table.TableSchemaCodec;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Definitions as the store keeps them. */
+/** Reads, encodes and decodes stored table schemas. */
 public final class SchemaRecords {
   private SchemaRecords() {}
 
-  /** A table's definition, if there is such a table. */
+  /** Returns a table's schema, or empty if the table does not exist. */
   public static CompletableFuture<Optional<TableSchema>> find(
       TransactionalReader reader, TableName name) {
     return reader
@@ -23,7 +23,7 @@ public final class SchemaRecords {
         .thenApply(stored -> stored.map(bytes -> decode(name, bytes)));
   }
 
-  /** A table's definition; fails with {@link ErrorCode#UNKNOWN_TABLE}. */
+  /** Returns a table's schema, or fails with {@link ErrorCode#UNKNOWN_TABLE}. */
   public static CompletableFuture<TableSchema> get(TransactionalReader reader, TableName name) {
     return find(reader, name).thenApply(found -> found.orElseThrow(() -> unknown(name)));
   }

@@ -75,7 +75,7 @@ public final class TableIdFence implements CommitFence {
 
   @Override
   public void beforeCommit() {
-    // Has no work in progress.
+    // Nothing to check: this fence tracks no operations.
   }
 
   @Override

@@ -1,22 +1,21 @@
 /**
- * What a client knows of tables' definitions, and how long it may rely on it.
+ * The client's cache of table schemas, and the leases that limit how long a cached schema is valid.
  *
  * <ol>
- *   <li>A definition that was read at timestamp T holds for commits up to T plus {@link
- *       io.arrowraft.client.table.schema.SchemaLease#LENGTH}: whoever changes it waits that long
- *       before the next step.
- *   <li>All work of one transaction on a table is done by one version of its definition, which held
- *       at the transaction's start.
- *   <li>A commit beyond the lease reads the definition anew: unchanged, it extends the lease;
- *       changed, it aborts the transaction.
- *   <li>A read at timestamp R uses the definition as of R, or one that an earlier read has found
- *       and whose lease R is within. That of a table that is being emptied has no lease.
+ *   <li>A schema read at timestamp T is valid for commits up to T plus {@link
+ *       io.arrowraft.client.table.schema.SchemaLease#LENGTH}. A schema change waits that long
+ *       before its next step.
+ *   <li>A transaction uses a single schema version per table: the one that was valid at its start.
+ *   <li>A commit after the end of the lease re-reads the schema. If it is unchanged, the lease is
+ *       extended; otherwise the transaction is aborted.
+ *   <li>A read at timestamp R uses the schema as of R, or a cached schema whose lease covers R. The
+ *       schema of a table that is being truncated has no lease.
  * </ol>
  *
- * <p>Why that is enough, and what the owner of a change does: decision record 3 in {@code
- * docs/decisions}.
+ * <p>Decision record 3 in {@code docs/decisions} explains why this is sufficient and what the owner
+ * of a schema change does.
  *
- * <p>Threading: {@code SchemaCache} is safe for use by any thread, a {@code SchemaFence} belongs to
- * its transaction.
+ * <p>Threading: {@code SchemaCache} is thread-safe. A {@code SchemaFence} belongs to its
+ * transaction.
  */
 package io.arrowraft.client.table.schema;

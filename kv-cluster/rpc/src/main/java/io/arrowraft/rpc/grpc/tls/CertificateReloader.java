@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holder of what was made of PEM files, and is made anew when they change. Files that make no sense
- * together, as while some of them are replaced, change nothing. Safe for use by any thread.
+ * Holds a value built from PEM files and rebuilds it when they change. If the files are
+ * inconsistent, for example while they are being replaced, the previous value is kept. Thread-safe.
  */
 final class CertificateReloader<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
@@ -21,19 +21,21 @@ final class CertificateReloader<T> implements AutoCloseable {
   private final Future<?> looking;
   private volatile T value;
 
-  // What follows belongs to the thread that looks.
+  // The following fields are confined to the polling thread.
   private PemFiles seen;
   private String told = "";
 
   /**
-   * @throws IllegalArgumentException naming the file that is missing or makes no sense
+   * Loads the files and starts polling them.
+   *
+   * @throws IllegalArgumentException if a file is missing or invalid; the message names the file
    */
   CertificateReloader(SecurityOptions options, Function<PemFiles, T> make) {
     this.options = options;
     this.make = make;
     this.seen = PemFiles.read(options);
     this.value = make.apply(seen);
-    // Files are not read on an I/O thread, where all connections would wait for the disk.
+    // Do not poll on an I/O thread, where disk access would block all connections.
     this.looking =
         GlobalEventExecutor.INSTANCE.scheduleWithFixedDelay(
             this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);

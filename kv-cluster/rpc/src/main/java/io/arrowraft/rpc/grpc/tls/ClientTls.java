@@ -9,14 +9,16 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * TLS for connections that this process opens. A channel keeps its context as long as it lives, so
- * this one passes each new connection on to what the files hold now.
+ * The TLS context for outgoing connections. A channel keeps the same context for its lifetime, so
+ * this class delegates each new connection to the most recently loaded certificates.
  */
 public final class ClientTls extends SslContext implements AutoCloseable {
   private final CertificateReloader<SslContext> current;
 
   /**
-   * @throws IllegalArgumentException naming the file that is missing or makes no sense
+   * Loads the certificates.
+   *
+   * @throws IllegalArgumentException if a file is missing or invalid; the message names the file
    */
   public ClientTls(SecurityOptions options) {
     this.current = new CertificateReloader<>(options, TlsContexts::client);
@@ -43,7 +45,7 @@ public final class ClientTls extends SslContext implements AutoCloseable {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // A context has to have one.
+  @SuppressWarnings("deprecation") // SslContext requires this method.
   public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
     return current.get().applicationProtocolNegotiator();
   }
@@ -53,7 +55,7 @@ public final class ClientTls extends SslContext implements AutoCloseable {
     return current.get().sessionContext();
   }
 
-  /** Connections that are open go on. */
+  /** Stops reloading certificates. Open connections are unaffected. */
   @Override
   public void close() {
     current.close();

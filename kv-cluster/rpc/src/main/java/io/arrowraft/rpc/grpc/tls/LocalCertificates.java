@@ -17,14 +17,14 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Certificates for a cluster on this machine, signed by an authority of its own: one for each role,
- * whose name it bears. Made by the JDK's {@code keytool}.
+ * Generates a CA and certificates for a cluster on the local machine, using the JDK's {@code
+ * keytool}. There is one certificate per role, with the role as its common name.
  */
 public final class LocalCertificates {
   private static final List<Role> ROLES = List.of(Role.CLIENT, Role.ADMINISTRATOR, Role.MEMBER);
   private static final String AUTHORITY = "ca";
 
-  /** Of a store that lives for a moment in a directory that is nobody else's. */
+  /** The password of a temporary key store, which exists only briefly in a private directory. */
   private static final char[] PASSWORD = "arrowraft".toCharArray();
 
   private final Path directory;
@@ -34,9 +34,9 @@ public final class LocalCertificates {
   }
 
   /**
-   * Those in a directory; made if there are none.
+   * Returns the certificates in a directory, generating them if they do not exist.
    *
-   * @param directory exists, and is closed to other users
+   * @param directory must exist and be inaccessible to other users
    */
   public static LocalCertificates in(Path directory) throws IOException {
     LocalCertificates certificates = new LocalCertificates(directory);
@@ -46,7 +46,7 @@ public final class LocalCertificates {
     return certificates;
   }
 
-  /** Certificate of the authority. */
+  /** Returns the path of the CA certificate. */
   public Path authority() {
     return directory.resolve("ca.pem");
   }
@@ -59,7 +59,7 @@ public final class LocalCertificates {
     return directory.resolve(role + ".key");
   }
 
-  /** How a process with a role connects, and whom it lets in. */
+  /** Returns the security options for a process with the given role. */
   public SecurityOptions options(Role role) {
     return SecurityOptions.of(
             authority().toString(), certificate(role).toString(), key(role).toString())
@@ -115,7 +115,10 @@ public final class LocalCertificates {
     }
   }
 
-  /** The authority's certificate last: without it there are none. */
+  /**
+   * Exports the PEM files. The CA certificate is written last, because its presence marks the set
+   * as complete.
+   */
   private void write(Path store) throws IOException {
     try {
       KeyStore keys = KeyStore.getInstance(store.toFile(), PASSWORD);
@@ -134,7 +137,7 @@ public final class LocalCertificates {
     String lines =
         Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(der);
     if (!Files.exists(file)) {
-      // Keys keep it also where they are copied to.
+      // Restrict the file itself, so that keys stay private when they are copied elsewhere.
       Files.createFile(
           file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }

@@ -18,16 +18,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Contents of the files of {@link SecurityOptions} at one moment.
+ * A snapshot of the contents of the files named in {@link SecurityOptions}.
  *
- * @param cert empty: a client that shows none
+ * @param cert empty for a client without a certificate
  */
 record PemFiles(SecurityOptions options, String ca, String cert, String key) {
 
   /**
-   * Reads all of them.
+   * Reads all configured files.
    *
-   * @throws IllegalArgumentException naming the file that cannot be read
+   * @throws IllegalArgumentException if a file cannot be read; the message names the file
    */
   static PemFiles read(SecurityOptions options) {
     return new PemFiles(
@@ -61,7 +61,7 @@ record PemFiles(SecurityOptions options, String ca, String cert, String key) {
     return !cert.isEmpty();
   }
 
-  /** The own certificate, then those that lead to the authority. */
+  /** Returns the certificate chain, starting with this process's certificate. */
   List<X509Certificate> chain() {
     List<X509Certificate> chain = certificates("cert-path", options.certPath(), cert);
     chain.forEach(each -> requireValid("cert-path", options.certPath(), each));
@@ -69,8 +69,8 @@ record PemFiles(SecurityOptions options, String ca, String cert, String key) {
   }
 
   /**
-   * Rejects a certificate of an unknown issuer as the replacement of one that {@code ca-path}
-   * trusts. A changed {@code ca-path} is always accepted, so that an authority can be removed.
+   * Rejects replacing a certificate that {@code ca-path} trusts with one from an unknown issuer. A
+   * change to {@code ca-path} is always accepted, so that an authority can be removed.
    */
   void requireIssuerTrustedLike(PemFiles previous) {
     if (hasIdentity() && ca.equals(previous.ca) && previous.isTrusted() && !isTrusted()) {
@@ -116,9 +116,10 @@ record PemFiles(SecurityOptions options, String ca, String cert, String key) {
   }
 
   /**
-   * The key of the own certificate.
+   * Returns the private key of this process's certificate.
    *
-   * @throws IllegalArgumentException if it is another's, as while only one of the files is replaced
+   * @throws IllegalArgumentException if the key does not match the certificate, for example when
+   *     only one of the files has been replaced
    */
   PrivateKey privateKey() {
     PrivateKey read;
@@ -174,7 +175,7 @@ record PemFiles(SecurityOptions options, String ca, String cert, String key) {
     return new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Without what the files hold: one of them is a secret. */
+  /** Omits the file contents, which include the private key. */
   @Override
   public String toString() {
     return "PemFiles" + options;

@@ -18,7 +18,7 @@ import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** TLS for connections that others open, and who they are. Safe for use by any thread. */
+/** Provides TLS for incoming connections and identifies their callers. Thread-safe. */
 public final class ServerTls implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
 
@@ -26,7 +26,7 @@ public final class ServerTls implements AutoCloseable {
   private final CertificateReloader<Identity> current;
   private volatile String told = "";
 
-  /** The node as it shows itself. */
+  /** The server's TLS context and the common name of its certificate. */
   private record Identity(SslContext context, String name) {
     static Identity of(PemFiles files) {
       return new Identity(TlsContexts.server(files), commonName(files.chain().get(0)));
@@ -34,26 +34,28 @@ public final class ServerTls implements AutoCloseable {
   }
 
   /**
-   * @throws IllegalArgumentException naming the file that is missing or makes no sense
+   * Loads the certificates.
+   *
+   * @throws IllegalArgumentException if a file is missing or invalid; the message names the file
    */
   public ServerTls(SecurityOptions options) {
     this.options = options;
     this.current = new CertificateReloader<>(options, Identity::of);
   }
 
-  /** What a new connection begins with. */
+  /** Creates the TLS handler for a new connection. */
   public SslHandler newHandler(ByteBufAllocator allocator) {
     return current.get().context().newHandler(allocator);
   }
 
-  /** Who is at the other end of a connection whose handshake is over. */
+  /** Returns the caller of a connection whose handshake has completed. */
   public Caller caller(SSLSession session) {
     return options.names().caller(shown(session), current.get().name());
   }
 
   /**
-   * Ends a connection whose handshake failed. The log says why, since the other side is told
-   * little: once, however often the same caller tries again.
+   * Closes a connection whose handshake failed. Logs the reason, because the client receives little
+   * detail. Consecutive identical failures from one host are logged once.
    */
   public void refuse(Channel connection, Throwable cause) {
     String why = cause.toString();
@@ -80,7 +82,7 @@ public final class ServerTls implements AutoCloseable {
     }
   }
 
-  /** The common name of whom a certificate is for; empty if it has none. */
+  /** Returns the common name of the certificate's subject, or an empty string if it has none. */
   static String commonName(X509Certificate certificate) {
     try {
       for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
@@ -95,7 +97,7 @@ public final class ServerTls implements AutoCloseable {
     }
   }
 
-  /** Connections that are open go on. */
+  /** Stops reloading certificates. Open connections are unaffected. */
   @Override
   public void close() {
     current.close();

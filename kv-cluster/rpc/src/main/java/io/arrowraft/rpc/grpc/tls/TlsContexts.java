@@ -12,11 +12,11 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
-/** Factory of TLS contexts: what PEM files come to for those who open connections. */
+/** Builds TLS contexts from PEM files. */
 public final class TlsContexts {
   /**
-   * Who speaks both gets HTTP/1.1, since it is no client of gRPC: those speak HTTP/2 alone. Which
-   * of the two it is, {@code SharedPort} then finds out.
+   * ALPN prefers HTTP/1.1, because gRPC clients offer only HTTP/2 and a client that offers both is
+   * a plain HTTP client. {@code SharedPort} then detects which protocol is in use.
    */
   private static final ApplicationProtocolConfig PROTOCOLS =
       new ApplicationProtocolConfig(
@@ -29,9 +29,9 @@ public final class TlsContexts {
   private TlsContexts() {}
 
   /**
-   * For the JDK's own HTTP client.
+   * Builds a context for the JDK's HTTP client.
    *
-   * @throws IllegalArgumentException naming the file that is missing or makes no sense
+   * @throws IllegalArgumentException if a file is missing or invalid; the message names the file
    */
   public static SSLContext ofJdk(SecurityOptions options) {
     SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);

@@ -1,14 +1,14 @@
 /**
- * TLS of every connection: certificates from PEM files, and the callers that they stand for.
+ * TLS support for all connections: loads certificates from PEM files and maps them to callers.
  *
  * <ol>
- *   <li>Files are read again when they change, each second. New connections use what they hold
- *       then; open ones go on as they are.
- *   <li>Files that make no sense together change nothing, and the log says so.
+ *   <li>The files are checked for changes every second. New connections use the reloaded
+ *       certificates; existing connections are unaffected.
+ *   <li>Invalid or mutually inconsistent files are ignored, and a warning is logged.
  *   <li>A certificate that has expired, or is not valid yet, is never loaded.
- *   <li>Clients demand that a server's certificate names the host that they call.
- *   <li>Who a caller is, its certificate's common name says, as {@code
- *       io.arrowraft.runtime.security.CertificateNames} reads it.
+ *   <li>Clients verify that the server's certificate matches the host name.
+ *   <li>A caller is identified by the common name in its certificate, as mapped by {@code
+ *       io.arrowraft.runtime.security.CertificateNames}.
  * </ol>
  */
 package io.arrowraft.rpc.grpc.tls;

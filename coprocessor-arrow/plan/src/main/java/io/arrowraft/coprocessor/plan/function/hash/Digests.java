@@ -9,11 +9,14 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.zip.CRC32;
 
-/** Digests of BINARY in lower-case hexadecimal digits, and its checksum. */
+/**
+ * Digest and checksum functions on BINARY values. Digests are returned as lowercase hexadecimal
+ * strings.
+ */
 public final class Digests {
   private Digests() {}
 
-  /** The function that has the name of its algorithm. */
+  /** Creates a digest function that is named after its algorithm. */
   public static RowFunction of(String algorithm) {
     return new Formula(
         algorithm,
@@ -22,7 +25,10 @@ public final class Digests {
         Kind.BINARY);
   }
 
-  /** SHA2(bytes, bits), where 0 stands for 256; NULL for a length that SHA-2 does not have. */
+  /**
+   * Creates SHA2(bytes, bits). A bit length of 0 means 256, and an unsupported bit length yields
+   * NULL.
+   */
   public static RowFunction sha2() {
     return new Formula(
         "SHA2",

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * HLL_REGISTER(value, bits): what a value does to a HyperLogLog sketch of 2<sup>bits</sup>
- * registers, as the register's index and the value's rank in one INTEGER. Values are hashed as
- * Spark's {@code approx_count_distinct} hashes them, so the estimate is the very same.
+ * HLL_REGISTER(value, bits): computes a value's register index and rank in a HyperLogLog sketch of
+ * 2<sup>bits</sup> registers, packed into one INTEGER. Values are hashed as in Spark's {@code
+ * approx_count_distinct}, so the estimate is identical to Spark's.
  */
 public final class HllRegister extends RowFunction {
-  /** Enough for a relative error of 1 %, at 16 KiB a group. */
+  /** Maximum precision: enough for a relative error of 1%, using 16 KiB per group. */
   public static final int BITS_MAX = 14;
 
   public HllRegister() {
@@ -54,7 +54,7 @@ public final class HllRegister extends RowFunction {
     result.set((index << Byte.SIZE) | rank);
   }
 
-  /** Adding zero makes 0.0 of -0.0. */
+  /** Hashes the first argument. Adding zero normalizes -0.0 to 0.0. */
   private static long hash(Arguments arguments) {
     return switch (arguments.type(0).kind()) {
       case BOOLEAN, TINYINT, SMALLINT, INTEGER, DATE -> XxHash64.ofInt((int) arguments.number(0));

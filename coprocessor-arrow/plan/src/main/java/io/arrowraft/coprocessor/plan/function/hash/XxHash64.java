@@ -3,7 +3,7 @@ package io.arrowraft.coprocessor.plan.function.hash;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** XXH64, by Yann Collet's specification, with the seed that Spark uses. */
+/** The XXH64 hash function, as specified by Yann Collet, with the seed that Spark uses. */
 final class XxHash64 {
   private static final long SEED = 42;
   private static final long PRIME_1 = 0x9E3779B185EBCA87L;
@@ -42,7 +42,7 @@ final class XxHash64 {
     return avalanche(hash);
   }
 
-  @SuppressWarnings("ConstantOverflow") // all of its arithmetic is modulo 2^64
+  @SuppressWarnings("ConstantOverflow") // XXH64 arithmetic is modulo 2^64
   private static long stripes(ByteBuffer in) {
     long[] lanes = {SEED + PRIME_1 + PRIME_2, SEED + PRIME_2, SEED, SEED - PRIME_1};
     while (in.remaining() >= STRIPE_BYTES) {

@@ -1,2 +1,2 @@
-/** Digests, checksums and the hash behind approximate distinct counts. */
+/** Digest and checksum functions, and the hash function for approximate distinct counts. */
 package io.arrowraft.coprocessor.plan.function.hash;

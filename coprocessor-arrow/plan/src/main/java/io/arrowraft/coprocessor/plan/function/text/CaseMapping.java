@@ -8,7 +8,9 @@ import io.arrowraft.table.DataType.Kind;
 import java.util.List;
 import java.util.Optional;
 
-/** UPPER and LOWER(text, table), where the table is a constant {@link CaseTable}. */
+/**
+ * UPPER(string, table) and LOWER(string, table), where the table is a constant {@link CaseTable}.
+ */
 public final class CaseMapping extends RowFunction {
   private final CaseTable table;
 

@@ -13,13 +13,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Mapping of characters to one case, which a plan carries along: it grows with each version of
- * Unicode, and the client's version counts.
+ * A Unicode case mapping that is sent with the plan. Mappings grow with each Unicode version, and
+ * results must match the client's version.
  *
- * <p>As bytes it is UTF-8 with U+0000 between its parts: the characters at which runs of cased
- * letters begin and end, the same for those that case ignores, then for each character that changes
- * itself and what it becomes ({@code ßSS}). The runs serve Unicode's one rule of context: a sigma
- * at the end of a word is {@code ς}.
+ * <p>The encoded form is a UTF-8 string of parts separated by U+0000. The first part lists the
+ * boundaries of the ranges of cased letters, and the second the boundaries of the ranges of
+ * case-ignorable characters. Each remaining part is a character followed by its mapping, such as
+ * {@code ßSS}. The ranges implement Unicode's only context-sensitive rule: a sigma at the end of a
+ * word becomes {@code ς}.
  */
 public final class CaseTable {
   static final CaseTable EMPTY = new CaseTable(new String[] {"", ""});
@@ -27,10 +28,10 @@ public final class CaseTable {
   private static final String SEPARATOR = "\0";
   private static final int ENTRY_LENGTH_MAX = 8;
 
-  /** The tables of current Unicode versions have less than 20 KiB. */
+  /** Maximum encoded size. Tables for current Unicode versions are smaller than 20 KiB. */
   private static final int BYTES_MAX = 64 << 10;
 
-  /** A map node, its boxed key and its string. */
+  /** Estimated heap size of a map node with its boxed key and its string. */
   private static final long ENTRY_HEAP_BYTES = 128;
 
   private final int[] cased;
@@ -45,7 +46,7 @@ public final class CaseTable {
     }
   }
 
-  /** The table of a mapping, found by asking it about every character that may have a case. */
+  /** Builds the encoded table by applying {@code mapping} to every character that may be cased. */
   public static Bytes encode(UnaryOperator<String> mapping) {
     StringBuilder cased = new StringBuilder();
     StringBuilder ignorable = new StringBuilder();
@@ -70,14 +71,17 @@ public final class CaseTable {
     return Bytes.wrap((cased + SEPARATOR + ignorable + changes).getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The first two planes and the tags; the others hold ideographs, or are private or empty. */
+  /**
+   * Returns the code points of the first two Unicode planes and the tags. The other planes contain
+   * ideographs or are private-use or unassigned.
+   */
   private static int[] candidates() {
     return IntStream.concat(IntStream.range(1, 0x20000), IntStream.range(0xE0000, 0xE1000))
         .filter(point -> point < Character.MIN_SURROGATE || point > Character.MAX_SURROGATE)
         .toArray();
   }
 
-  /** Empty if the bytes are no table. */
+  /** Decodes a table, or returns empty if the bytes are malformed. */
   static Optional<CaseTable> decode(Bytes bytes) {
     if (bytes.length() > BYTES_MAX) {
       return Optional.empty();

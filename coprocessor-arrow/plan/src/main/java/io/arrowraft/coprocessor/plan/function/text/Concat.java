@@ -6,7 +6,7 @@ import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Optional;
 
-/** CONCAT of texts. */
+/** The CONCAT function on strings. */
 public final class Concat extends RowFunction {
   public Concat() {
     super("CONCAT");
@@ -17,7 +17,10 @@ public final class Concat extends RowFunction {
     return Types.common(arguments).filter(DataType.STRING::equals);
   }
 
-  /** Spark computes all arguments first, so an error behind a NULL counts. */
+  /**
+   * Spark evaluates all arguments first, so an error in an argument that follows a NULL must still
+   * be raised.
+   */
   @Override
   public boolean takesNull() {
     return true;

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * LIKE(text, pattern, escape) with a constant pattern and an escape character of ASCII. A mismatch
- * goes back to the last {@code %} only, so no pattern takes exponential time. The worst case is the
- * product of both lengths, which is charged as it accrues.
+ * LIKE(string, pattern, escape), with a constant pattern and an ASCII escape character. A mismatch
+ * backtracks only to the last {@code %}, so no pattern takes exponential time. The worst case is
+ * proportional to the product of the two lengths, and this work is charged incrementally.
  */
 public final class Like extends RowFunction {
   private static final short ANY_TEXT = 256;
@@ -20,7 +20,7 @@ public final class Like extends RowFunction {
   private static final short END = 258;
   private static final int STEPS_PER_CHARGE = 4096;
 
-  /** Bytes and wildcards, then {@link #END}. */
+  /** The literal bytes and wildcards of the pattern, terminated by {@link #END}. */
   private final short[] pattern;
 
   public Like() {
@@ -122,7 +122,10 @@ public final class Like extends RowFunction {
     return pattern[pattern[next] == ANY_TEXT ? next + 1 : next] == END;
   }
 
-  /** The first character from an index on at which a pattern element can match. */
+  /**
+   * Returns the index of the first character at or after {@code from} that can match a pattern
+   * element.
+   */
   private static int candidate(byte[] text, int from, int length, short element) {
     int at = from;
     while (element != ANY_CHARACTER && at < length && text[at] != element) {

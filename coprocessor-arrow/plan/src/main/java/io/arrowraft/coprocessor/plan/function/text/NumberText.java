@@ -6,7 +6,10 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
 
-/** Text of an integer or a decimal, with all digits of its scale and no exponent. */
+/**
+ * Formats an integer or decimal as a string, with all fractional digits of its scale and no
+ * exponent.
+ */
 public final class NumberText extends RowFunction {
   public NumberText() {
     super("TEXT_OF");

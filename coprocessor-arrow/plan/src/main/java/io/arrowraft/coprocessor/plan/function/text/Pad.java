@@ -7,9 +7,12 @@ import io.arrowraft.table.DataType.Kind;
 import java.util.List;
 import java.util.Optional;
 
-/** LPAD and RPAD(text, length, padding). A longer text is cut. */
+/** LPAD and RPAD(string, length, padding). A string longer than {@code length} is truncated. */
 public final class Pad extends RowFunction {
-  /** The length is a constant of at most this, so that no row can ask for gigabytes. */
+  /**
+   * Maximum for the length argument, which must be a constant. Prevents a single row from
+   * allocating gigabytes.
+   */
   public static final int LENGTH_MAX = 1024;
 
   private final boolean left;

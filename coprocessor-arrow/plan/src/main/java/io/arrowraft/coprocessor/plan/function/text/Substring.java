@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * SUBSTRING(text, position[, length]), in characters. The first one is number 1, and number 0 too;
- * -1 is the last. {@code SUBSTRING('abc', -5, 4)} begins two places before the text: {@code 'ab'}.
+ * SUBSTRING(string, position[, length]), measured in characters. Positions 1 and 0 both denote the
+ * first character, and -1 denotes the last. {@code SUBSTRING('abc', -5, 4)} starts two positions
+ * before the string and returns {@code 'ab'}.
  */
 public final class Substring extends RowFunction {
   public Substring() {

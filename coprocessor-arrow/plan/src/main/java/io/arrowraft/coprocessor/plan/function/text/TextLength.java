@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
-/** Length of a text, in one unit or another. */
+/** Returns the length of a string, in characters or in bits. */
 public final class TextLength extends RowFunction {
   private final ToIntFunction<Text> length;
 

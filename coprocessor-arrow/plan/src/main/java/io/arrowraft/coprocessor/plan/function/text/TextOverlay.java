@@ -7,7 +7,10 @@ import io.arrowraft.table.DataType.Kind;
 import java.util.List;
 import java.util.Optional;
 
-/** OVERLAY(text, replacement, position[, length]). Positions wrap around in 32 bits, as Spark's. */
+/**
+ * OVERLAY(string, replacement, position[, length]). Position arithmetic wraps around at 32 bits, as
+ * in Spark.
+ */
 public final class TextOverlay extends RowFunction {
   public TextOverlay() {
     super("OVERLAY");

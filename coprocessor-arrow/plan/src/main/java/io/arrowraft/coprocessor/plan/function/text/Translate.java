@@ -7,7 +7,10 @@ import io.arrowraft.table.DataType.Kind;
 import java.util.List;
 import java.util.Optional;
 
-/** TRANSLATE(text, from, to). A character that has no counterpart, or U+0000 as one, is dropped. */
+/**
+ * TRANSLATE(string, from, to). A character of {@code from} is removed if it has no counterpart in
+ * {@code to} or if its counterpart is U+0000.
+ */
 public final class Translate extends RowFunction {
   public Translate() {
     super("TRANSLATE");
@@ -34,7 +37,10 @@ public final class Translate extends RowFunction {
     }
   }
 
-  /** The number of code points before the first occurrence of one; -1 if it does not occur. */
+  /**
+   * Returns the position, in code points, of the first occurrence of {@code point}, or -1 if it
+   * does not occur.
+   */
   private static int placeOf(int point, Text text) {
     for (int at = 0, place = 0; at < text.length(); at = text.afterCodePoint(at), place++) {
       if (text.codePointAt(at) == point) {
@@ -44,7 +50,7 @@ public final class Translate extends RowFunction {
     return -1;
   }
 
-  /** The code point with this number, counted from 0; U+0000 if the string is shorter. */
+  /** Returns the code point at a zero-based position, or U+0000 if the string is too short. */
   private static int codePointNumber(int place, Text text) {
     int at = 0;
     for (int i = 0; i < place && at < text.length(); i++) {

@@ -6,7 +6,7 @@ import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Optional;
 
-/** TRIM, LTRIM and RTRIM(text[, characters]). Without characters they take spaces, and no tabs. */
+/** TRIM, LTRIM and RTRIM(string[, characters]). By default they remove only spaces, not tabs. */
 public final class Trim extends RowFunction {
   private final boolean leading;
   private final boolean trailing;
@@ -42,7 +42,10 @@ public final class Trim extends RowFunction {
     result.append(0, from, to - from);
   }
 
-  /** The index of the last code point of a range. A stray continuation byte counts as one. */
+  /**
+   * Returns the byte index of the last code point in a range. A stray continuation byte counts as a
+   * code point.
+   */
   private static int lastCodePoint(Text text, int from, int to) {
     int start = to - 1;
     while (start > Math.max(from, to - 4) && (text.at(start) & 0xC0) == 0x80) {
@@ -55,7 +58,7 @@ public final class Trim extends RowFunction {
     if (arguments.count() == 1) {
       return point == ' ';
     }
-    Text unwanted = arguments.text(1); // charges this search
+    Text unwanted = arguments.text(1); // text() charges the cost of this search
     for (int at = 0; at < unwanted.length(); at = unwanted.afterCodePoint(at)) {
       if (unwanted.codePointAt(at) == point) {
         return true;

@@ -1,2 +1,2 @@
-/** Functions of texts in UTF-8, which count in code points. */
+/** Functions on UTF-8 strings. Lengths and positions are measured in code points. */
 package io.arrowraft.coprocessor.plan.function.text;

@@ -5,7 +5,7 @@ import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Optional;
 
-/** DATE_ADD(date, days). Days are counted in 32 bits, and begin anew at their end. */
+/** DATE_ADD(date, days). The day count is a 32-bit integer that wraps around on overflow. */
 public final class DateAdd extends RowFunction {
   public DateAdd() {
     super("DATE_ADD");

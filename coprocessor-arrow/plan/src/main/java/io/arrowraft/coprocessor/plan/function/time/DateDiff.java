@@ -6,7 +6,7 @@ import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Optional;
 
-/** DATE_DIFF(end, start) in days, in 32 bits as {@link DateAdd}. */
+/** DATE_DIFF(end, start): the difference in days. Wraps around at 32 bits, like {@link DateAdd}. */
 public final class DateDiff extends RowFunction {
   public DateDiff() {
     super("DATE_DIFF");

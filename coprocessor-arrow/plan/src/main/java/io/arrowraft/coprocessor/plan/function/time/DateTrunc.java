@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** TRUNC(date, unit): the first day of its week, month, quarter or year; NULL for other units. */
+/**
+ * TRUNC(date, unit): returns the first day of the date's week, month, quarter or year, or NULL for
+ * any other unit.
+ */
 public final class DateTrunc extends RowFunction {
   public DateTrunc() {
     super("TRUNC");

@@ -5,14 +5,20 @@ import io.arrowraft.coprocessor.plan.function.RowFunction;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.DataType.Kind;
 
-/** Functions of TIMESTAMP_NTZ. A TIMESTAMP comes to them through {@link ZoneConversion}. */
+/**
+ * Functions on TIMESTAMP_NTZ values. A TIMESTAMP must first be converted with {@link
+ * ZoneConversion}.
+ */
 public final class LocalTimes {
   static final long SECOND_MICROS = 1_000_000;
   static final long DAY_MICROS = 86_400 * SECOND_MICROS;
 
   private LocalTimes() {}
 
-  /** A field of the clock that steps every so many seconds, and has so many values. */
+  /**
+   * Creates a function that extracts a time-of-day field. The field advances every {@code seconds}
+   * seconds and has {@code values} distinct values.
+   */
   public static RowFunction field(String name, int seconds, int values) {
     return new Formula(
         name,
@@ -31,7 +37,10 @@ public final class LocalTimes {
         Kind.TIMESTAMP_NTZ);
   }
 
-  /** The start of a day. It wraps around beyond the 292,000 years that timestamps have. */
+  /**
+   * Creates the function that converts a date to its midnight timestamp. The result wraps around
+   * beyond the timestamp range of 292,000 years.
+   */
   public static RowFunction midnight() {
     return new Formula(
         "MIDNIGHT",

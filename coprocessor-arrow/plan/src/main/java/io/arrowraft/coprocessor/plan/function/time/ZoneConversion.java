@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * AT_ZONE(value, rules): the local time of a TIMESTAMP, or the TIMESTAMP of a local time or of the
- * start of a day. The rules are a constant, see {@link ZoneRulesCodec}. A local time that comes
- * twice is the earlier one; one that is skipped moves on by the length of the gap.
+ * AT_ZONE(value, rules): converts a TIMESTAMP to local time, or converts a local time or the start
+ * of a date to a TIMESTAMP. The rules are a constant encoded by {@link ZoneRulesCodec}. An
+ * ambiguous local time resolves to the earlier instant. A local time in a gap is shifted forward by
+ * the length of the gap.
  */
 public final class ZoneConversion extends RowFunction {
   private final ZoneRules rules;

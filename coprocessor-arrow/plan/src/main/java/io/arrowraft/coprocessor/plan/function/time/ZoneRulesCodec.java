@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Codec of a time zone's rules. A plan carries them and not the zone's name, since governments
- * change them and a store's Java may be older or newer than its client's.
+ * Encodes and decodes the rules of a time zone. A plan carries the rules instead of the zone name
+ * because rules change, and the store's JVM may have a different version of them than the client's.
  *
- * <p>The first offset; the number of transitions, and second and new offset of each; then the
- * yearly rules for the time after them.
+ * <p>The encoding consists of the initial offset, the number of transitions, the epoch second and
+ * new offset of each transition, and the yearly rules that apply after the last transition.
  */
 public final class ZoneRulesCodec {
   private static final int TRANSITION_BYTES = Long.BYTES + Integer.BYTES;
@@ -31,7 +31,7 @@ public final class ZoneRulesCodec {
   private static final List<TimeDefinition> CLOCKS =
       List.of(TimeDefinition.UTC, TimeDefinition.WALL, TimeDefinition.STANDARD);
 
-  /** The rules of real zones have less than 4 KiB. */
+  /** Maximum encoded size. The rules of real zones are smaller than 4 KiB. */
   private static final int BYTES_MAX = 16 << 10;
 
   // ZoneRules caches the transitions of every year from the last fixed transition until 2100, so
@@ -67,13 +67,13 @@ public final class ZoneRulesCodec {
     return Bytes.wrap(out.array());
   }
 
-  /** An upper limit of the heap bytes of decoded rules, their cache included. */
+  /** Returns an upper bound on the heap size of decoded rules, including their cache. */
   static long heapBytes(ZoneRules rules) {
     return TRANSITION_HEAP_BYTES
         * (rules.getTransitions().size() + CACHED_YEARS * rules.getTransitionRules().size());
   }
 
-  /** Empty if the bytes are no rules. */
+  /** Decodes zone rules, or returns empty if the bytes are malformed. */
   static Optional<ZoneRules> decode(Bytes bytes) {
     if (bytes.length() > BYTES_MAX) {
       return Optional.empty();

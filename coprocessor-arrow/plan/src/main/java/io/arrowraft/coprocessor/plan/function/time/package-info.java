@@ -1,2 +1,2 @@
-/** Functions of dates and timestamps, in the proleptic Gregorian calendar. */
+/** Date and timestamp functions. All use the proleptic Gregorian calendar. */
 package io.arrowraft.coprocessor.plan.function.time;
