@@ -41,7 +41,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Client and driver over real gRPC and real threads, with state in memory. */
+/**
+ * Tests the placement driver and its client over real gRPC and real threads, with in-memory state.
+ */
 class ClientAndDriverTest {
   private final AtomicReference<Throwable> fault = new AtomicReference<>();
   private final ThreadLoopFactory loops =

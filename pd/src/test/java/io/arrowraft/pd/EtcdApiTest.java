@@ -26,7 +26,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What client-go asks of a placement driver beyond {@code pdpb.PD}'s older calls. */
+/**
+ * Tests the placement driver APIs that client-go uses in addition to the older {@code pdpb.PD}
+ * calls.
+ */
 class EtcdApiTest {
   private final PdCluster cluster = new PdCluster(11, 3);
 

@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** etcd's API on three members, any of which may be asked. */
+/** Tests the etcd API on a three-member cluster, where any member can serve a request. */
 class EtcdClusterTest {
   private final PdCluster cluster = new PdCluster(13, 3);
 

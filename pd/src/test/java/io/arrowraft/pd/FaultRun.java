@@ -16,15 +16,17 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * Members that are killed, stopped, cut off, added, removed and given leadership at random, under
- * clients that ask for timestamps and ids and register stores; then everything heals, and the group
- * must be whole again.
+ * One randomized fault injection run against a placement driver cluster.
+ *
+ * <p>Members are killed, paused, partitioned, added, removed and made leader while clients request
+ * timestamps and ids and register stores. All faults are then cleared, and the cluster must recover
+ * fully.
  */
 final class FaultRun {
   private static final int STEPS = 60;
   private static final int STORES_AT_ONCE = 2;
 
-  /** So many that the log is compacted, and members that were away need snapshots. */
+  /** Large enough to trigger log compaction, so that members that were down need snapshots. */
   private static final int SAFE_POINTS_AT_ONCE = 40;
 
   private final SplittableRandom random;

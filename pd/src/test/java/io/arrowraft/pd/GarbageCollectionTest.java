@@ -21,7 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who decides how far garbage collection goes, seen as stores and services see it. */
+/**
+ * Tests how the placement driver advances the GC safe point, as observed by stores and services.
+ */
 class GarbageCollectionTest {
   private static final Duration LIFE = Duration.ofMinutes(10);
   private static final ByteString MIDDLE = ByteString.copyFromUtf8("m");
@@ -105,8 +107,9 @@ class GarbageCollectionTest {
   }
 
   /**
-   * A store still told of a region that had been merged. That hid the one which had taken it in, so
-   * the safe point stood still until the store was restarted (seeds 2700220 and 2700309).
+   * Regression test for seeds 2700220 and 2700309. A store kept reporting a merged region, which
+   * masked the report of the merge target. The safe point then stalled until the store was
+   * restarted.
    */
   @Test
   void aRegionThatIsGoneDoesNotHideTheOneThatHasItsKeys() {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Calls that the role client may use, and that must not harm the cluster. */
+/** Tests that calls permitted to the client role cannot harm the cluster. */
 class HostileClientTest {
   private final PdHarness pd = new PdHarness().lead();
 

@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** A member that leads three stores and region 100, which has a peer on each, asked over HTTP. */
+/**
+ * Fixture for HTTP API tests: a placement driver leader with three stores and region 100, which has
+ * a peer on each store.
+ */
 final class HttpDesk {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -50,7 +53,7 @@ final class HttpDesk {
     report(region.build());
   }
 
-  /** Its first peer says what a region is like. */
+  /** Reports the region with its first peer as the leader. */
   void report(Region region) {
     harness
         .leader
@@ -83,7 +86,7 @@ final class HttpDesk {
     try {
       answer = send(method, path, body);
     } catch (IllegalArgumentException refused) {
-      // The shell makes status 400 of it.
+      // The HTTP server maps this exception to status 400.
       assertThat(refused).hasMessageContaining(words);
       return;
     } catch (CompletionException refused) {
@@ -122,7 +125,7 @@ final class HttpDesk {
     return harness.loop.await(begin(method, path, body));
   }
 
-  /** Asks without waiting for the answer. */
+  /** Sends a request without waiting for the response. */
   CompletableFuture<HttpAnswer> begin(String method, String path, String body) {
     return http.handle(HttpRequest.of(method, "/pd/api/v1" + path, body)).toCompletableFuture();
   }

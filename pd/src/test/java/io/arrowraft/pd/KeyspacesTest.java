@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class KeyspacesTest {
   private final PdHarness pd = new PdHarness();
 
-  /** Starts a cluster whose stores speak {@code apiVersion}. */
+  /** Starts a cluster whose stores use {@code apiVersion}. */
   private Keyspaces start(int apiVersion) {
     pd.lead();
     pd.await(
@@ -98,7 +98,7 @@ class KeyspacesTest {
         .containsExactly("r\0\0\0", "r\0\0\1", "r\0\0\2", "x\0\0\0", "x\0\0\1", "x\0\0\2");
   }
 
-  /** Where regions have to end. */
+  /** Returns the keys at which the placement rules require a region boundary. */
   private List<String> borders() {
     return pd
         .leader

@@ -26,7 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Members of one group on machines of their own, and clients on another. */
+/**
+ * A simulated placement driver cluster. Each member runs on its own machine, and clients share
+ * another.
+ */
 final class PdCluster {
   static final int PORT = 2379;
 
@@ -34,7 +37,7 @@ final class PdCluster {
   final List<Node> nodes = new ArrayList<>();
   final Machine clients;
 
-  /** The members are not started. */
+  /** Creates the members without starting them. */
   PdCluster(long seed, int members) {
     machines = new Machines(seed);
     clients = machines.machine("clients");
@@ -48,14 +51,14 @@ final class PdCluster {
     }
   }
 
-  /** Starts all members and waits until all of them serve or follow. */
+  /** Starts all members and waits until each is serving as a leader or follower. */
   PdCluster start() {
     List<CompletableFuture<Long>> started = nodes.stream().map(Node::start).toList();
     started.forEach(machines.clock::await);
     return this;
   }
 
-  /** A newcomer that asks the first member. */
+  /** Creates a member that joins the cluster through the first two members. */
   Node newcomer(String name) {
     Node node = new Node(GroupConfig.alone(name).withJoin(List.of("pd-1:" + PORT, "pd-2:" + PORT)));
     nodes.add(node);
@@ -70,7 +73,7 @@ final class PdCluster {
     return machines.clock.await(future);
   }
 
-  /** A client that knows all members that there are now. */
+  /** Creates a client configured with the addresses of all current members. */
   PdClient client() {
     List<String> addresses = nodes.stream().map(Node::address).toList();
     return client(PdClientConfig.defaults(addresses));
@@ -81,7 +84,7 @@ final class PdCluster {
         config, clients.client(), clients.environment(), clients.loop("pd-client"));
   }
 
-  /** The one member that says that it leads, once there is one. */
+  /** Waits until a member reports itself as the leader, and returns it. */
   Node leader() {
     for (int i = 0; i < 10_000; i++) {
       Optional<Node> leader = nodes.stream().filter(Node::leads).findFirst();
@@ -116,13 +119,13 @@ final class PdCluster {
       this.log = new MemoryLog(machine.loop("disk"));
     }
 
-    /** The same node, started with other words from now on: to join who is there. */
+    /** Changes the startup options so that the node joins the cluster through {@code member}. */
     Node joining(String member) {
       group = GroupConfig.alone(name).withJoin(List.of(member));
       return this;
     }
 
-    /** The same node, started with other words from now on: to begin with these. */
+    /** Changes the startup options so that the node uses {@code members} as its initial cluster. */
     Node beginningWith(String... members) {
       group =
           group.withInitialCluster(
@@ -149,13 +152,13 @@ final class PdCluster {
       return started;
     }
 
-    /** Loses what was not synced. */
+    /** Crashes the node, which may lose its unsynced writes. */
     void kill() {
       machine.crash();
       engine = engine.crash(machines.random);
     }
 
-    /** Comes back with empty disks, and with the words that it was started with before. */
+    /** Restarts the node with empty disks and the same startup options. */
     CompletableFuture<Long> restartWiped() {
       machine.boot();
       engine = new MemoryEngine();
@@ -169,14 +172,14 @@ final class PdCluster {
       return start();
     }
 
-    /** Whether this member says that it leads. */
+    /** Returns whether this member considers itself the leader. */
     boolean leads() {
       return machine.isUp()
           && driver != null
           && driver.leader().map(leader -> leader.name().equals(name)).orElse(false);
     }
 
-    /** Asks for a change and does not wait for it. */
+    /** Sends a POST request without waiting for the response. */
     void post(String uri) {
       http.handle(HttpRequest.of("POST", uri, ""));
     }
@@ -185,7 +188,7 @@ final class PdCluster {
       http.handle(HttpRequest.of("DELETE", uri, ""));
     }
 
-    /** Whom this member knows. */
+    /** Returns the names of the members in this member's view of the cluster. */
     Set<String> memberNames() {
       Set<String> names = new TreeSet<>();
       driver.members().forEach(member -> names.add(member.name()));

@@ -31,7 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Three members on a manual clock, as their clients see them. */
+/** Tests a three-member cluster from the client's point of view, using a manual clock. */
 class PdClusterTest {
   private final PdCluster cluster = new PdCluster(7, 3);
 
@@ -115,7 +115,7 @@ class PdClusterTest {
       cluster.machines.cut(cluster.clients, other.machine, true);
     }
     cluster.advance(Duration.ofMillis(750));
-    // It does not know yet that it has been deposed, but the lease is over.
+    // The leader has not yet detected that it was deposed, but its lease has expired.
     CompletableFuture<Timestamp> late = loyal.timestamp();
     cluster.advance(Duration.ofSeconds(5));
     assertThatThrownBy(late::join).hasCauseInstanceOf(PdException.class);
@@ -136,7 +136,7 @@ class PdClusterTest {
     cluster.await(id);
     assertThat(Duration.ofNanos(cluster.machines.clock.nanos() - from))
         .isLessThan(Duration.ofSeconds(4));
-    // Back again it finds out that its time is over before it answers anybody.
+    // When resumed, the old leader must detect its expired lease before it serves any request.
     long newest = cluster.await(client.timestamp()).value();
     PdClient loyal = cluster.client(PdClientConfig.defaults(stopped.address()));
     stopped.machine.pause(false);
@@ -148,7 +148,7 @@ class PdClusterTest {
     cluster.start();
     List<PdClient> clients = List.of(cluster.client(), cluster.client(), cluster.client());
     Set<Long> all = new LinkedHashSet<>();
-    // What had been delivered when a caller asked, and so has to be smaller than its answer.
+    // The largest timestamp delivered so far. Any later request must receive a larger one.
     long[] delivered = new long[1];
     int[] answers = new int[1];
     for (int step = 0; step < 600; step++) {
@@ -195,13 +195,13 @@ class PdClusterTest {
             new RegionHeartbeats.Listener() {
               @Override
               public void onConnected() {
-                // As a store does: everything anew.
+                // Report all regions again after connecting, as a store does.
                 cluster.clients.loop("store").execute(() -> line[0].report(report(region)));
               }
 
               @Override
               public void onOrder(RegionHeartbeatResponse order) {
-                // This test moves nothing.
+                // This test ignores scheduling commands.
               }
             });
     cluster.advance(Duration.ofSeconds(1));

@@ -11,7 +11,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Groups that begin, and members whose directories are empty although their group has begun. */
+/**
+ * Tests initial cluster formation, and members that start with an empty data directory in an
+ * existing cluster.
+ */
 class PdFoundingTest {
   private final PdCluster cluster = new PdCluster(7, 3);
 
@@ -28,7 +31,7 @@ class PdFoundingTest {
     List<PdCluster.Node> others = cluster.nodes.stream().filter(node -> node != away).toList();
     others.forEach(PdCluster.Node::kill);
 
-    // Those two are a majority, and only what the lost directory held knows of the ids.
+    // These two members form a majority, but only the wiped one had a record of the allocated ids.
     away.restart();
     CompletableFuture<Long> wiped = others.get(0).restartWiped();
     cluster.advance(Duration.ofSeconds(30));

@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
-/** The service of one leading member on a manual loop, called without a network. */
+/** Runs the service of a single leader on a manual event loop and calls it without a network. */
 final class PdHarness {
   final ManualLoop loop = new ManualLoop();
   final PdState state = new PdState();
@@ -68,7 +68,7 @@ final class PdHarness {
     return this;
   }
 
-  /** Store 1 with one region over everything, and stores 2 and 3. */
+  /** Bootstraps store 1 with one region that covers all keys, then registers stores 2 and 3. */
   PdHarness bootstrap() {
     await(
         "Bootstrap",

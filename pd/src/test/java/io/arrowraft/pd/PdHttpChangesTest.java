@@ -8,7 +8,7 @@ import io.arrowraft.proto.metapb.StoreState;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What people change over HTTP, and what they are told when they cannot. */
+/** Tests administrative changes through the HTTP API, and the errors returned for invalid ones. */
 class PdHttpChangesTest {
   private final HttpDesk desk = new HttpDesk();
   private final PdHarness harness = desk.harness;

@@ -15,12 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Every operator that can be asked for over HTTP, and what becomes of it. */
+/** Tests the steps and outcome of every operator that can be requested over HTTP. */
 class PdHttpOperatorsTest {
   private final HttpDesk desk = new HttpDesk();
   private final PdHarness harness = desk.harness;
 
-  /** So that nothing but what is asked for happens. */
+  /** Halts automatic scheduling so that only the requested operators run. */
   @BeforeEach
   void haltScheduling() {
     desk.assertDone("POST", "/config", "{\"halt-scheduling\":true}");
@@ -234,7 +234,7 @@ class PdHttpOperatorsTest {
     assertThat(harness.loop.await(later).body()).contains("percentage\":100");
   }
 
-  /** What an operator would do, with # for the ids of peers; it is cancelled at once. */
+  /** Creates an operator, cancels it and returns its steps, with peer ids replaced by {@code #}. */
   private List<String> steps(String wish) {
     begin(wish);
     List<String> steps = new ArrayList<>();
@@ -261,7 +261,7 @@ class PdHttpOperatorsTest {
     return ("{'name':" + wish + "}").replace('\'', '"');
   }
 
-  /** The peer that the operator of region 100 adds. */
+  /** Returns the peer that the operator of region 100 adds. */
   private Peer.Builder added() {
     String step = desk.json("/operators/100").at("/steps/0").asText();
     return Peer.newBuilder()

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Members that come, go, lag, and hand over, on a manual clock. */
+/** Tests joining, removed and lagging members and leader transfer, using a manual clock. */
 class PdMembershipTest {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -36,7 +36,7 @@ class PdMembershipTest {
         .isTrue();
   }
 
-  /** More entries than the log keeps for those who lag. */
+  /** Writes more entries than the log retains for lagging members. */
   private void writeBeyondTheLog(PdClient client) {
     for (int i = 0; i < 2500; i++) {
       Store store = PdHarness.store(7).toBuilder().setVersion("v" + i).build();
@@ -44,7 +44,7 @@ class PdMembershipTest {
     }
   }
 
-  /** Waits until something holds. */
+  /** Waits up to one simulated minute for the condition to hold. */
   private void until(String what, java.util.function.BooleanSupplier condition) {
     for (int i = 0; i < 600; i++) {
       if (condition.getAsBoolean()) {
@@ -113,7 +113,7 @@ class PdMembershipTest {
     PdCluster.Node fifth = cluster.newcomer("pd-5");
     cluster.await(fifth.start());
     until("another vote", () -> isVoter("pd-5"));
-    // Of five members two may die, whichever they are.
+    // A five-member cluster tolerates the loss of any two members.
     cluster.nodes.get(0).kill();
     cluster.nodes.get(1).kill();
     assertThat(cluster.await(client.store(7)).orElseThrow().meta().getVersion()).isEqualTo("v2499");
@@ -142,7 +142,8 @@ class PdMembershipTest {
   void aNewcomerWhoseSnapshotIsOlderThanItsAdmissionTakesPart() {
     cluster.start();
     PdCluster.Node admitting = cluster.leader();
-    // Whoever leads next has not written the admission yet when the newcomer needs the state.
+    // Slow the disks so that the next leader has not persisted the membership change when the new
+    // member needs a snapshot.
     cluster.followers().forEach(node -> node.machine.delayDisk(Duration.ofSeconds(3)));
     PdCluster.Node newcomer = cluster.newcomer("pd-4");
     newcomer.start();

@@ -9,7 +9,10 @@ import io.arrowraft.pd.state.PdCommandCodec;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Members start on a log into which an earlier release wrote a command that cannot be stored. */
+/**
+ * Tests that members can start from a log in which an earlier release wrote a command that cannot
+ * be stored.
+ */
 class PdPoisonedLogTest {
   @Test
   void membersStartAndServeWhenLogHoldsOversizedServiceId() {

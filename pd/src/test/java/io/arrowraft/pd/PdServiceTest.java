@@ -419,8 +419,8 @@ class PdServiceTest {
   }
 
   /**
-   * Scattering took one of the two voters of such a region away for a new one, and the learner had
-   * to wait; then the other one was found damaged: seed 971889 of the simulation.
+   * Regression test for simulation seed 971889. Scattering replaced one of the region's two voters
+   * and delayed the learner's promotion. The other voter was then found to be corrupt.
    */
   @Test
   void regionWithTooFewVotersIsNotScattered() {
@@ -505,7 +505,9 @@ class PdServiceTest {
     assertThat(pd.state.store(2).orElseThrow().getAddress()).isEqualTo("store_2:20160");
   }
 
-  /** 5,000 splits of 214,748 peers are more ids than an int can count. */
+  /**
+   * The number of ids for 10,000 splits of a region with 214,748 peers overflows an {@code int}.
+   */
   @Test
   void splitIdsForMorePeersThanARegionHasAreRefused() {
     pd.lead().bootstrap();

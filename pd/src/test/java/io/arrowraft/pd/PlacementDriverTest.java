@@ -61,7 +61,7 @@ class PlacementDriverTest {
   private PlacementDriver driver;
   private long clusterId;
 
-  /** Loops and pools that are all the one manual loop. */
+  /** A factory that backs every event loop and worker pool with the same manual loop. */
   private record OneLoop(ManualLoop loop) implements LoopFactory {
     @Override
     public EventLoop newLoop(String name) {
@@ -109,7 +109,7 @@ class PlacementDriverTest {
     loop.advance(Duration.ofSeconds(1));
   }
 
-  /** Loses what was not synced, and the tasks of the old process with it. */
+  /** Crashes and restarts the member, losing unsynced writes and all pending tasks. */
   private void crashAndRestart() {
     long wall = loop.wallMillis();
     engine = engine.crash(random);
@@ -219,7 +219,7 @@ class PlacementDriverTest {
   void theLogIsCompactedAndARestartNeedsNothingOfWhatIsGone() {
     startAndServe();
     long before = timestamp();
-    // A window is saved every two seconds.
+    // The timestamp window is persisted every two seconds, which grows the log.
     loop.advance(Duration.ofHours(3));
     assertThat(log.size()).isLessThan(3000);
     crashAndRestart();
@@ -272,7 +272,7 @@ class PlacementDriverTest {
             .build());
   }
 
-  /** Whoever adds a service that others may call without naming the cluster has to say so here. */
+  /** Methods that may be called without the cluster id. Any new such method must be listed here. */
   private static final Set<String> OPEN =
       Set.of(
           "arrowraft.pd.Members/Found",

@@ -26,12 +26,15 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which bounds clients are told of regions that were split at raw keys. */
+/** Tests the region boundaries that clients receive for regions that were split at raw keys. */
 class RegionBoundsTest {
   private static final ByteString FIRST = PdHarness.key("customer/0100");
   private static final ByteString SECOND = PdHarness.key("customer/0200");
 
-  /** No encoded key is between the two, so that they are one bound to transactional clients. */
+  /**
+   * No encoded key sorts between {@code FIRST} and {@code SECOND}, so transactional clients see
+   * both as this one boundary.
+   */
   private static final ByteString ENCODED = encodedBound(FIRST);
 
   private final PdHarness pd = new PdHarness();
@@ -132,7 +135,7 @@ class RegionBoundsTest {
   void rawClientsAreToldWhereTheirDataIsDivided() {
     assertThat(find("GetRegion", PdHarness.key("customer/0150"), pd.header()))
         .isEqualTo(region(200, FIRST, SECOND));
-    // A scan goes on where a region begins, and that may be an encoding.
+    // A raw scan resumes at a region's start key, which may itself be a valid encoded key.
     assertThat(find("GetRegion", encoded("customer/0300"), pd.header()).getStartKey())
         .isEqualTo(SECOND);
   }

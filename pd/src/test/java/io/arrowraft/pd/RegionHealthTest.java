@@ -6,7 +6,7 @@ import io.arrowraft.proto.pdpb.StoreStats;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The HTTP API and the metrics do not report a leader that cannot exist any more. */
+/** Tests that the HTTP API and metrics stop reporting a leader that can no longer exist. */
 class RegionHealthTest {
   private final HttpDesk desk = new HttpDesk();
 

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Clients that request as many timestamps as they can, while another one behaves normally. */
+/**
+ * Tests clients that request as many timestamps as possible while another client behaves normally.
+ */
 class TimestampFloodTest {
   private static final Duration STEP = Duration.ofMillis(10);
 
@@ -74,7 +76,10 @@ class TimestampFloodTest {
         .allMatch(each -> each.responses.sent.size() >= 20);
   }
 
-  /** The ordinary client gets each timestamp without waiting for a tick. */
+  /**
+   * Runs the flood and checks that the ordinary client gets each timestamp without waiting for a
+   * tick.
+   */
   private void flood(Duration duration) {
     for (long step = 0; step < duration.dividedBy(STEP); step++) {
       flooders.forEach(Client::flood);

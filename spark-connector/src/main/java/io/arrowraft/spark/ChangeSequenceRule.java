@@ -71,7 +71,10 @@ final class ChangeSequenceRule extends Rule<LogicalPlan> {
     return plan;
   }
 
-  /** The plan with the sequence as its last column; empty if its rows have no commit order. */
+  /**
+   * Returns the plan with the sequence as its last column, or empty if its rows have no commit
+   * order.
+   */
   private static Optional<LogicalPlan> withSequence(LogicalPlan plan) {
     if (plan instanceof StreamingDataSourceV2ScanRelation scan) {
       return ChangeFeed.of(scan.relation().table()).map(feed -> append(plan, sequenceOf(plan)));
@@ -95,7 +98,10 @@ final class ChangeSequenceRule extends Rule<LogicalPlan> {
     return withSequence(streams.get(0)).flatMap(child -> passThrough(plan, child));
   }
 
-  /** The optimizer's own rule, with all flags off. Their number differs between Spark versions. */
+  /**
+   * Creates Spark's CTE inlining rule with all flags off. The number of flags differs between Spark
+   * versions.
+   */
   private static InlineCTE inliner() {
     Object[] flags = new Object[InlineCTE.class.getConstructors()[0].getParameterCount()];
     Arrays.fill(flags, false);
@@ -122,7 +128,10 @@ final class ChangeSequenceRule extends Rule<LogicalPlan> {
     return hasSequence ? Optional.of(union.withNewChildren(Trees.seq(extended))) : Optional.empty();
   }
 
-  /** Twice the commit version, plus one for the rows that exist after that commit. */
+  /**
+   * Returns the sequence expression: twice the commit version, plus one for inserts and update
+   * post-images.
+   */
   private static Expression sequenceOf(LogicalPlan scan) {
     Expression isAfterImage =
         new In(

@@ -4,13 +4,16 @@ import io.arrowraft.spark.cluster.TikvCluster;
 import org.apache.spark.sql.connector.catalog.SupportsRead;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
-/** What Spark reads of a cluster: a table, or a view of keys and values. */
+/** A Spark table backed by a cluster: either a SQL table or a key-value view. */
 interface ClusterTable extends SupportsRead {
   TikvCluster cluster();
 
-  /** The same for queries, however it was found: Spark compares it with what is cached. */
+  /**
+   * Returns this table without statement-specific state, so that it matches cached plans regardless
+   * of how it was loaded.
+   */
   ClusterTable read();
 
-  /** The same with options that hold for all of its reads which do not say otherwise. */
+  /** Returns a copy with default options, which individual reads can override. */
   ClusterTable with(CaseInsensitiveStringMap options);
 }

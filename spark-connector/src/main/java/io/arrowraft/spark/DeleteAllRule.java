@@ -11,8 +11,9 @@ import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 
 /**
- * Rule that makes a DELETE of all rows the TRUNCATE that Spark runs it as. Left as it is, its table
- * is replaced by the cached rows, if there are any, and the statement ends in an internal error.
+ * Rewrites an unconditional DELETE into the TRUNCATE that Spark would execute for it. Without this
+ * rule, Spark replaces a cached target table with its cached rows and the statement fails with an
+ * internal error.
  */
 final class DeleteAllRule extends Rule<LogicalPlan> {
   @Override

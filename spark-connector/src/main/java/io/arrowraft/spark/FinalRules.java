@@ -20,14 +20,17 @@ import org.apache.spark.sql.execution.SparkStrategy;
 import scala.collection.immutable.Seq;
 
 /**
- * The connector's rules for the end of a session's optimizer, and the start of its planner.
- * Extensions have no place at the first, and some sessions have none, so a catalog adds them when
- * it is first used.
+ * Registers the rules that run last in a session's optimizer and the strategies that run first in
+ * its planner. A catalog registers them on first use, because Spark has no extension point at the
+ * end of the optimizer and some sessions have no extensions.
  */
 final class FinalRules {
   private FinalRules() {}
 
-  /** Sees to it that a session has each of them once; one timestamp comes before all that read. */
+  /**
+   * Adds each rule and strategy to the session if it is missing. The rule that assigns the shared
+   * timestamp precedes all rules that read from the cluster.
+   */
   static void addTo(SparkSession session) {
     if (!(session instanceof org.apache.spark.sql.classic.SparkSession classic)) {
       return;

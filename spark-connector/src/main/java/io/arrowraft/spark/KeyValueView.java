@@ -18,9 +18,9 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
- * A view of all keys and values of one kind, for data that has no table.
+ * A view of all raw or all transactional key-value pairs, for data that is not stored in tables.
  *
- * @param timeTravel the timestamp that the query names in its text; empty for none
+ * @param timeTravel the timestamp of the query's time travel clause, or empty if there is none
  */
 record KeyValueView(
     TikvCluster cluster,
@@ -45,7 +45,7 @@ record KeyValueView(
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Spark derives the columns from it
+  @SuppressWarnings("deprecation") // Spark derives the columns from schema()
   public StructType schema() {
     return KeyValueScan.COLUMNS;
   }

@@ -15,15 +15,16 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.runtime.AbstractPartialFunction;
 
 /**
- * Rule that gives all scans of a query one timestamp in a session that began without {@link
- * ReadTimestampRule}: the jar came later, by {@code ADD JAR} or as an artifact of Spark Connect, or
- * extensions are not loaded from the class path. Such a session takes rules for the end of its
- * optimizer alone. There each scan has a timestamp of its own that nobody has read at, and all
- * become one.
+ * Assigns one read timestamp to all scans of a query in a session that started without {@link
+ * ReadTimestampRule}. This happens if the jar was added later ({@code ADD JAR} or a Spark Connect
+ * artifact), or if extensions are not loaded from the class path.
+ *
+ * <p>Such a session only accepts rules at the end of its optimizer. At that point each scan has a
+ * separate timestamp that has not been used for reading, so the timestamps can still be unified.
  */
 final class LateSessionRule extends Rule<LogicalPlan> {
 
-  /** Whether a session began without the connector's extensions. */
+  /** Returns whether the session started without the connector's extensions. */
   static boolean isLate(SparkSession session) {
     return !session
         .sessionState()

@@ -47,7 +47,10 @@ final class MergeValuesRule extends Rule<LogicalPlan> {
             Trees.seq(List.<LogicalPlan>of(new Project(Trees.seq(columns), merge.child()))));
   }
 
-  /** Replaces the unsupported parts of a value by columns, which it adds to {@code columns}. */
+  /**
+   * Replaces the unsupported subexpressions of {@code value} with references to new columns, which
+   * are appended to {@code columns}.
+   */
   private static Expression project(Expression value, List<NamedExpression> columns) {
     if (!(isRandom(value) || value instanceof InSubquery || value instanceof SubqueryExpression)) {
       return value.mapChildren(part -> project(part, columns));

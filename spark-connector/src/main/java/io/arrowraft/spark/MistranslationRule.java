@@ -20,15 +20,17 @@ import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DecimalType;
 
 /**
- * Rule that keeps from Spark's push-down what its translation into connector expressions gets
- * wrong. Such a part gets a tag that changes no value. Spark then offers nothing, and the
- * connector's own rule, which sees through tags, pushes what it can.
+ * Workaround for bugs in Spark's translation of Catalyst expressions to connector expressions. The
+ * rule wraps each affected expression in a tag that does not change its value. Spark then skips
+ * pushdown, and the connector's pushdown rule, which ignores tags, pushes down what it supports.
+ * The bugs are:
  *
  * <ul>
- *   <li>It asserts that the operands of AND, OR and NOT are predicates, and NULL and casts are
- *       none: {@code count(flag OR NULL)} ends in an internal error.
- *   <li>It offers the count of any constant as COUNT(*), also {@code count(DISTINCT 1)}.
- *   <li>It does not tell by which rules for decimals a view or a Dataset was made.
+ *   <li>Spark asserts that the operands of AND, OR and NOT are predicates, which NULL and casts are
+ *       not: {@code count(flag OR NULL)} fails with an internal error.
+ *   <li>Spark translates the count of any constant to COUNT(*), even {@code count(DISTINCT 1)}.
+ *   <li>Spark does not pass on the decimal precision settings with which a view or Dataset was
+ *       created.
  * </ul>
  */
 final class MistranslationRule extends Rule<LogicalPlan> {

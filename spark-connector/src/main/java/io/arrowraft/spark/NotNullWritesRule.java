@@ -19,11 +19,11 @@ import org.apache.spark.sql.catalyst.rules.Rule;
 import scala.Option;
 
 /**
- * Rule that lets aggregates be written to keys and other NOT NULL columns. Spark's push-down makes
- * all results of an aggregation nullable, and then finds that they no longer fit the table. So what
- * is known not to be NULL is said once more, above it.
+ * Allows aggregates to be written to key columns and other NOT NULL columns. Spark's aggregate
+ * pushdown marks all results as nullable, after which they no longer match the table schema. This
+ * rule adds a projection above the query that restores the non-nullability.
  *
- * <p>Spark has the same bug where it turns a correlated subquery into an outer join, and by then it
+ * <p>Spark has the same bug when it rewrites a correlated subquery as an outer join, and by then it
  * has removed its own NOT NULL check. The rule therefore adds a check, not just an annotation.
  */
 final class NotNullWritesRule extends Rule<LogicalPlan> {

@@ -11,10 +11,10 @@ import scala.Option;
 import scala.runtime.AbstractPartialFunction;
 
 /**
- * Rule that keeps a statement's sources in the past. In a transaction Spark 4.2 loads the tables of
- * a Dataset again by their names alone, which would turn {@code VERSION AS OF} and {@code CHANGES}
- * into the rows of now. It would also pass option {@code timestamp} on to other references to the
- * table. It leaves alone a relation that has no name.
+ * Preserves time travel on the source relations of a statement. In a transaction, Spark 4.2 reloads
+ * the tables of a Dataset by name only, which would make {@code VERSION AS OF} and {@code CHANGES}
+ * read the current rows. It would also apply the {@code timestamp} option to other references to
+ * the table. Spark does not reload a relation without a name, so this rule removes the name.
  */
 final class PastRelationsRule extends Rule<LogicalPlan> {
   @Override

@@ -30,14 +30,16 @@ import org.apache.spark.sql.types.DataTypes;
 import scala.Option;
 
 /**
- * Rule that makes the parts of {@code randomSplit} fit together. Spark draws for each part anew, by
- * a row's place in its task, and tasks follow regions: after a split or a merge the parts would
- * overlap. Rows that still have their primary key are drawn by its hash instead, which outlasts
- * writes too; others are first shuffled into tasks that follow from their values. It comes before
- * Spark looks for cached data, so that a draw is the same with and without.
+ * Makes the splits of {@code randomSplit} disjoint and complete. Spark samples each split
+ * separately, by a row's position in its partition. Partitions follow regions, so the splits would
+ * overlap after a region split or merge.
+ *
+ * <p>Rows that still include their primary key are sampled by its hash instead, which is also
+ * stable under writes. Other rows are first hash-partitioned by their values. The rule runs before
+ * Spark's cache lookup, so caching does not change the sample.
  */
 final class RandomSplitRule extends Rule<LogicalPlan> {
-  /** As many as a bound has. */
+  /** Precision of a sample bound, which is a {@code double}. */
   private static final int DRAW_BITS = 53;
 
   @Override
@@ -52,7 +54,10 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
                     : node));
   }
 
-  /** Of a split: a sample of rows that each task has sorted by all their columns. */
+  /**
+   * Returns whether the sample comes from {@code randomSplit}, which sorts each partition by all
+   * columns before sampling.
+   */
   private static boolean isPart(Sample sample, Sort sort) {
     List<? extends Attribute> orderable =
         Trees.list(sort.output()).stream()
@@ -74,7 +79,7 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
     List<Expression> key = source.map(RandomSplitRule::primaryKey).orElse(List.of());
     if (key.isEmpty()
         || !key.stream().allMatch(column -> column.references().subsetOf(rows.outputSet()))) {
-      // A number of its own keeps adaptive execution from joining tasks.
+      // An explicit partition count keeps adaptive execution from coalescing partitions.
       LogicalPlan shuffled =
           new RepartitionByExpression(
               Trees.seq(sortKeys(sort)),
@@ -84,7 +89,7 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
       return part.withNewChildren(
           Trees.seq(List.of(sort.withNewChildren(Trees.seq(List.of(shuffled))))));
     }
-    // A part that is split again by the same seed needs other draws.
+    // Vary the seed, so that splitting a split again with the same seed is an independent sample.
     long seed = TikvSample.seedIn(schemaOf(source.orElseThrow()), seedOf(part) + filtersIn(rows));
     Expression draw =
         new ShiftRightUnsigned(
@@ -97,7 +102,10 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
         rows);
   }
 
-  /** The table whose rows these are, one for one; empty if they are others. */
+  /**
+   * Returns the table relation whose rows map one-to-one to {@code rows}, or empty if there is
+   * none.
+   */
   private static Optional<DataSourceV2Relation> sourceOf(LogicalPlan rows) {
     if (rows instanceof Project
         || rows instanceof Filter
@@ -128,7 +136,10 @@ final class RandomSplitRule extends Rule<LogicalPlan> {
         : filtersIn(chain.children().head()) + (chain instanceof Filter ? 1 : 0);
   }
 
-  /** The fourth field, which is optional from Spark 4.2 on; the parts of a split all have it. */
+  /**
+   * Returns the seed, which is the fourth field. It is optional since Spark 4.2, but {@code
+   * randomSplit} always sets it.
+   */
   private static long seedOf(Sample part) {
     Object seed = part.productElement(3);
     return (Long) (seed instanceof Option<?> given ? given.getOrElse(() -> 0L) : seed);

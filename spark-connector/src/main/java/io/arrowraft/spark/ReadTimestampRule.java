@@ -20,9 +20,9 @@ import scala.runtime.AbstractPartialFunction;
 import scala.runtime.BoxedUnit;
 
 /**
- * Gives all relations of a plan that lie in one cluster one read timestamp, those in subqueries
- * too, and the table that a statement writes to. A plan that was stamped for an earlier query, as
- * that of cached data which Spark renews, gets a new stamp.
+ * Assigns one read timestamp per cluster to all relations of a plan, including those in subqueries
+ * and the target of a write. A plan that was stamped for an earlier query, such as a cached plan
+ * that Spark refreshes, gets a new timestamp.
  */
 final class ReadTimestampRule extends Rule<LogicalPlan> {
   @Override
@@ -33,7 +33,8 @@ final class ReadTimestampRule extends Rule<LogicalPlan> {
           begunAt(node).ifPresent(stamp.timestamps::add);
           return BoxedUnit.UNIT;
         });
-    // In two steps: Spark keeps a node in the place of an equal one, and all stamps are equal.
+    // Remove old stamps first: Spark does not replace a node with an equal one, and all stamps
+    // compare equal.
     return plan.transformDownWithSubqueries(Trees.everywhere(ReadTimestampRule::unstamped))
         .transformDownWithSubqueries(stamp);
   }
@@ -51,7 +52,7 @@ final class ReadTimestampRule extends Rule<LogicalPlan> {
         : node;
   }
 
-  /** The timestamp of a write that has had one since it was analysed. */
+  /** Returns the timestamp of a write that was assigned one during analysis. */
   private static Optional<QueryTimestamp> begunAt(LogicalPlan plan) {
     if (plan instanceof V2WriteCommand write
         && write.table() instanceof DataSourceV2Relation relation) {
@@ -67,7 +68,7 @@ final class ReadTimestampRule extends Rule<LogicalPlan> {
   }
 
   private static final class Stamp extends AbstractPartialFunction<LogicalPlan, LogicalPlan> {
-    /** One for each cluster; there are seldom two. */
+    /** One timestamp per cluster; usually there is only one. */
     private final List<QueryTimestamp> timestamps = new ArrayList<>();
 
     @Override
@@ -109,7 +110,10 @@ final class ReadTimestampRule extends Rule<LogicalPlan> {
           relation.timeTravelSpec());
     }
 
-    /** The options of what is written reach the table as a copy, without the timestamp. */
+    /**
+     * Stores the timestamp in the target table. The options cannot carry it, because Spark copies
+     * them for a write.
+     */
     private DataSourceV2Relation written(DataSourceV2Relation relation) {
       TikvTable table = (TikvTable) relation.table();
       return relation.copy(

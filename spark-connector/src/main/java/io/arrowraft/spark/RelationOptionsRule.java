@@ -46,7 +46,10 @@ final class RelationOptionsRule extends Rule<LogicalPlan> {
     return resolved(node).map(LogicalPlan.class::cast).orElse(node);
   }
 
-  /** Empty unless the node is a reference with options to one of the connector's tables. */
+  /**
+   * Resolves a reference with options to one of the connector's tables. Returns empty for any other
+   * node.
+   */
   private Optional<SubqueryAlias> resolved(Object node) {
     return node instanceof UnresolvedRelation reference
             && !reference.isStreaming()

@@ -31,9 +31,9 @@ import org.apache.spark.sql.connector.write.WriteBuilder;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
- * A table that one statement defines and may fill: {@code REPLACE TABLE}, {@code CREATE TABLE ...
- * AS SELECT} and {@code saveAsTable}. Nobody sees it before Spark commits it, and the table whose
- * place it takes stays until then. Belongs to the statement's thread.
+ * A table that a single statement creates and optionally populates: {@code REPLACE TABLE}, {@code
+ * CREATE TABLE ... AS SELECT} or {@code saveAsTable}. It is invisible until Spark commits it, and
+ * the table that it replaces remains in place until then. Confined to the statement's thread.
  */
 final class StagedTikvTable implements StagedTable, SupportsWrite {
   enum Mode {
@@ -51,7 +51,7 @@ final class StagedTikvTable implements StagedTable, SupportsWrite {
   private final Column[] columns;
   private TableDefinition definition;
 
-  /** Null unless tasks have been made. */
+  /** Null until write tasks have been created. */
   private StagedRows rows;
 
   StagedTikvTable(
@@ -66,7 +66,7 @@ final class StagedTikvTable implements StagedTable, SupportsWrite {
     this.info = info;
     this.mode = mode;
     this.properties = new TreeMap<>(info.properties());
-    // save("shop.orders") hands the name over as a path as well.
+    // save("shop.orders") also passes the table name as the location.
     if (properties.getOrDefault(TableCatalog.PROP_LOCATION, "").endsWith("/" + name)) {
       properties.remove(TableCatalog.PROP_LOCATION);
     }
@@ -98,13 +98,13 @@ final class StagedTikvTable implements StagedTable, SupportsWrite {
   public WriteBuilder newWriteBuilder(LogicalWriteInfo write) {
     TikvWriteOptions options =
         TikvWriteOptions.of(TikvTable.options(catalogOptions, write.options()));
-    // DataFrameWriter has no other way to name a key.
+    // Write options are the only way to specify a key with DataFrameWriter.
     TableProperties.ofOptions(write.options()).forEach(properties::putIfAbsent);
     boolean keepsKeys = write.options().containsKey(SupportsV1OverwriteWithSaveAsTable.OPTION_NAME);
     TableSchema schema = define(keepsKeys ? cluster.table(name) : Optional.empty());
     TableProperties.requireKey(schema, write.options());
     return new SupportsTruncate() {
-      /** There are no rows yet. */
+      /** Does nothing, because the new table is empty. */
       @Override
       public WriteBuilder truncate() {
         return this;

@@ -4,9 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The versions of Spark that this connector works with. Asked by each class that Spark makes by its
- * name, before it touches anything that older versions lack; so this class uses nothing of Spark
- * but its version, which all of them have.
+ * Checks that the Spark version is supported. Every class that Spark instantiates by name calls
+ * this check before using APIs that older versions lack. This class must therefore depend only on
+ * Spark's version string, which all versions provide.
  */
 final class SupportedSpark {
   private static final int MAJOR = 4;
@@ -22,9 +22,10 @@ final class SupportedSpark {
   private SupportedSpark() {}
 
   /**
-   * Goes on with a Spark that is new enough.
+   * Checks that the running Spark is recent enough.
    *
-   * @throws UnsupportedOperationException naming both versions
+   * @throws UnsupportedOperationException if it is too old; the message includes the required and
+   *     actual versions
    */
   static void require() {
     require(org.apache.spark.package$.MODULE$.SPARK_VERSION());
@@ -33,7 +34,7 @@ final class SupportedSpark {
   static void require(String version) {
     Matcher parts = VERSION.matcher(version);
     if (!parts.matches()) {
-      return; // somebody's own build, who knows what it is
+      return; // custom build with an unrecognized version format
     }
     int major = Integer.parseInt(parts.group(1));
     int minor = Integer.parseInt(parts.group(2));

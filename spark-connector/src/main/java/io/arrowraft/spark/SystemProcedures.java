@@ -10,21 +10,23 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.connector.catalog.Identifier;
 import org.apache.spark.sql.connector.catalog.procedures.UnboundProcedure;
 
-/** The procedures of a catalog, which lie in its namespace {@code system}. */
+/** The stored procedures in a catalog's {@code system} namespace. */
 final class SystemProcedures {
   private static final String NAMESPACE = "system";
 
   private final List<UnboundProcedure> all = new ArrayList<>();
 
   /**
-   * @param tables finds a table by its name
+   * Creates the procedures.
+   *
+   * @param tables looks up a table by name
    */
   SystemProcedures(Function<String, TikvTable> tables) {
     all.addAll(IndexProcedure.all(tables::apply));
     all.addAll(StatisticsProcedure.all(tables::apply));
   }
 
-  /** Those of a namespace; without one, all. */
+  /** Lists the procedures of a namespace, or all procedures if the namespace is empty. */
   Identifier[] list(String[] namespace) {
     return in(namespace)
         .map(each -> Identifier.of(new String[] {NAMESPACE}, each.name()))

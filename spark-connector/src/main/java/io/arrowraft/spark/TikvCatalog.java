@@ -42,8 +42,8 @@ import org.apache.spark.sql.connector.catalog.procedures.UnboundProcedure;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
- * The tables of a cluster as a Spark catalog: {@code spark.sql.catalog.<name>} is this class, and
- * {@code spark.sql.catalog.<name>.pd.addresses} says where the cluster is.
+ * Spark catalog for the tables of a cluster. Set {@code spark.sql.catalog.<name>} to this class and
+ * {@code spark.sql.catalog.<name>.pd.addresses} to the placement driver addresses.
  */
 public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, ProcedureCatalog {
   /** Name of the subclass that Spark 4.1 cannot load. */
@@ -63,7 +63,7 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
     FinalRules.addTo(SparkSession.active());
   }
 
-  /** The cluster at this place; tests have another. */
+  /** Connects to the cluster. Overridden in tests. */
   TikvCluster connect(ClusterLocation location) {
     return ConnectedCluster.at(location);
   }
@@ -94,7 +94,7 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
     return tableOrView(identifier, OptionalLong.empty());
   }
 
-  /** {@code VERSION AS OF n}: a raw timestamp. */
+  /** Implements {@code VERSION AS OF n}, where {@code n} is a raw cluster timestamp. */
   @Override
   public Table loadTable(Identifier identifier, String version) throws NoSuchTableException {
     return tableOrView(identifier, OptionalLong.of(version(version)));
@@ -119,7 +119,10 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
         cause);
   }
 
-  /** {@code TIMESTAMP AS OF t}: everything committed in the millisecond of {@code t} or before. */
+  /**
+   * Implements {@code TIMESTAMP AS OF t}, which sees all commits up to and including the
+   * millisecond of {@code t}.
+   */
   @Override
   public Table loadTable(Identifier identifier, long micros) throws NoSuchTableException {
     long millis = Math.floorDiv(micros, 1_000L);
@@ -130,7 +133,7 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
     return tableOrView(identifier, OptionalLong.of(Timestamps.lastOf(millis)));
   }
 
-  /** {@code CHANGES FROM VERSION a TO VERSION b}, from Spark 4.2 on. */
+  /** Implements {@code CHANGES FROM VERSION a TO VERSION b} (Spark 4.2 and later). */
   @Override
   public Changelog loadChangelog(
       Identifier identifier, ChangelogContext context, CaseInsensitiveStringMap changeOptions)
@@ -162,7 +165,10 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
     return TikvTable.of(cluster, schema.get(), options, OptionalLong.empty());
   }
 
-  /** As of now, or as of the timestamp at which the whole catalog is read. */
+  /**
+   * Returns the latest schema, or the schema at the catalog's {@code timestamp} option if that is
+   * set.
+   */
   private Optional<TableSchema> current(TableName table) {
     OptionalLong fixed = TikvReadOptions.of(options).timestamp();
     return fixed.isPresent()
@@ -177,12 +183,15 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
     try {
       return Optional.of(new TableName(identifier.namespace()[0], identifier.name()));
     } catch (SchemaException notAName) {
-      // No table can have it, so there is none.
+      // No table can have an invalid name.
       return Optional.empty();
     }
   }
 
-  /** The tables of a namespace; without one, as after {@code USE tikv}, those of all. */
+  /**
+   * Lists the tables of a namespace, or all tables if the namespace is empty, as it is after {@code
+   * USE tikv}.
+   */
   @Override
   public Identifier[] listTables(String[] namespace) throws NoSuchNamespaceException {
     if (namespace.length > 0 && !namespaceExists(namespace)) {
@@ -278,7 +287,10 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
     return create(identifier, info, info.properties());
   }
 
-  /** {@code CREATE TABLE ... LIKE}, from Spark 4.2 on: of one of ours with its indexes and all. */
+  /**
+   * Implements {@code CREATE TABLE ... LIKE} (Spark 4.2 and later). If the source is a connector
+   * table, its indexes and other properties are copied too.
+   */
   @Override
   public Table createTableLike(Identifier identifier, TableInfo info, Table source)
       throws TableAlreadyExistsException {
@@ -303,7 +315,7 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
     }
   }
 
-  // A table that a statement defines and fills comes into being as a whole, or not at all.
+  // Staging makes creating and populating a table atomic.
 
   @Override
   public StagedTable stageCreate(Identifier identifier, TableInfo info) {
@@ -351,7 +363,7 @@ public class TikvCatalog implements StagingTableCatalog, SupportsNamespaces, Pro
   public void renameTable(Identifier from, Identifier to)
       throws NoSuchTableException, TableAlreadyExistsException {
     TableName renamed = table(from, OptionalLong.empty()).tableSchema().tableName();
-    // Spark hands the new name over as it was written, which may begin with that of the catalog.
+    // Spark passes the new name as written, so it may start with the catalog name.
     String[] parts = to.namespace();
     Identifier target =
         parts.length == 2 && parts[0].equals(name)

@@ -27,10 +27,10 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Changes of a table as Spark sees them, by the definition that the table has at their end. Spark
- * 4.1 knows no such thing: this class is loaded when somebody asks for changes.
+ * The changelog of a table, using the table's schema at the end of the range. Spark 4.1 has no
+ * changelog API, so this class is loaded only when a query requests changes.
  *
- * @param range as it was asked for
+ * @param range the requested range
  */
 record TikvChangelog(
     TikvCluster cluster,
@@ -40,10 +40,10 @@ record TikvChangelog(
     implements Changelog, ChangeFeed {
 
   /**
-   * The changes of a table; empty if there is no such table.
+   * Returns the changelog of a table, or empty if the table does not exist.
    *
-   * @throws RuntimeException a {@link TikvException}, never of the kind that Spark takes for "this
-   *     catalog knows no changes"
+   * @throws RuntimeException a {@link TikvException}, but never of the exception type that Spark
+   *     interprets as "this catalog does not support changelogs"
    */
   static Optional<Changelog> of(
       TikvCluster cluster,
@@ -60,7 +60,10 @@ record TikvChangelog(
         found -> new TikvChangelog(cluster, requireNoClash(found), range, catalogOptions));
   }
 
-  /** The table that had the name at a timestamp, or else the one that has been renamed to it. */
+  /**
+   * Returns the table that had this name at the timestamp or, failing that, the table that was
+   * later renamed to it.
+   */
   private static Optional<TableSchema> tableAt(TikvCluster cluster, TableName name, long upTo) {
     return cluster
         .tableAt(name, upTo)
@@ -122,7 +125,10 @@ record TikvChangelog(
         .toArray(Column[]::new);
   }
 
-  /** A row that was written with the values it had is an update, with both images. */
+  /**
+   * Returns false: rewriting a row with unchanged values is reported as an update with a pre-image
+   * and a post-image.
+   */
   @Override
   public boolean containsCarryoverRows() {
     return false;

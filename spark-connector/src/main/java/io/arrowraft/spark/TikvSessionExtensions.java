@@ -14,12 +14,12 @@ public final class TikvSessionExtensions
   @Override
   public BoxedUnit apply(SparkSessionExtensions extensions) {
     SupportedSpark.require();
-    // Plans are normalised once, whole and with their subqueries, before anything is optimised.
+    // Normalization rules run once on the whole plan, including subqueries, before optimization.
     extensions.injectPlanNormalizationRule(session -> new DeleteAllRule());
     extensions.injectPlanNormalizationRule(session -> new RandomSplitRule());
     extensions.injectPlanNormalizationRule(session -> new ReadTimestampRule());
     extensions.injectPlanNormalizationRule(session -> new ChangeSequenceRule());
-    // Hints are resolved before a transaction loads its tables again.
+    // Hint resolution rules run before a transaction reloads its tables.
     extensions.injectHintResolutionRule(RelationOptionsRule::new);
     extensions.injectHintResolutionRule(session -> new PastRelationsRule());
     extensions.injectHintResolutionRule(session -> new StreamStartRule());
@@ -27,7 +27,7 @@ public final class TikvSessionExtensions
     // After Spark has rewritten UPDATE, DELETE and MERGE, and before it validates the result.
     extensions.injectPostHocResolutionRule(session -> new GroupFilterRule());
     extensions.injectPostHocResolutionRule(session -> new MergeValuesRule());
-    // The last place before Spark pushes anything down.
+    // The last extension point before Spark's pushdown.
     extensions.injectPreCBORule(session -> new MistranslationRule());
     extensions.injectPreCBORule(session -> new NotNullWritesRule());
     extensions.injectPlannerStrategy(session -> new AnalyzeStrategy());

@@ -25,9 +25,10 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * {@code spark.read.format("tikv").load("tpch.lineitem")}. The catalog that Spark wants is found
- * among the session's, the current one first, or made for the option {@code pd.addresses}, which a
- * session with a single catalog of ours can do without.
+ * The data source behind {@code spark.read.format("tikv").load("tpch.lineitem")}. Spark requires a
+ * catalog, so the source looks for a matching one in the session, starting with the current
+ * catalog, or registers one for the {@code pd.addresses} option. The option can be omitted if the
+ * session has exactly one connector catalog.
  */
 public final class TikvSource
     implements SupportsCatalogOptions, SessionConfigSupport, DataSourceRegister {
@@ -73,7 +74,7 @@ public final class TikvSource
       return known.firstKey();
     }
     ClusterLocation location = ClusterLocation.of(options);
-    // Spark renews cached data by names, so a table should have the one that it has in SQL.
+    // Spark refreshes cached data by table name, so prefer the catalog that SQL statements use.
     Optional<String> serving =
         Stream.concat(Stream.of(session.catalog().currentCatalog()), known.keySet().stream())
             .filter(name -> known.containsKey(name) && location.isServedBy(known.get(name)))
@@ -90,7 +91,7 @@ public final class TikvSource
     return name;
   }
 
-  /** The session's catalogs of ours, and where each leads. */
+  /** Returns the session's connector catalogs and their cluster locations, by catalog name. */
   private static SortedMap<String, ClusterLocation> knownCatalogs(SparkSession session) {
     Map<String, String> settings = CollectionConverters.asJava(session.conf().getAll());
     SortedMap<String, ClusterLocation> known = new TreeMap<>();
@@ -129,23 +130,27 @@ public final class TikvSource
     return Optional.ofNullable(options.get(TikvReadOptions.TIMESTAMP_AS_OF));
   }
 
-  // CREATE TABLE x USING tikv OPTIONS (...) gives a table a name in Spark's own catalog.
+  // The methods below support CREATE TABLE x USING tikv OPTIONS (...), which registers an alias in
+  // Spark's session catalog.
 
-  /** Has Spark look at the table when it is given the name: a wrong option is found then. */
+  /**
+   * Returns true so that Spark loads the table when the alias is created, which detects invalid
+   * options early.
+   */
   @Override
   public boolean supportsExternalMetadata() {
     return true;
   }
 
   @Override
-  @SuppressWarnings("deprecation") // What TableProvider wants is a StructType.
+  @SuppressWarnings("deprecation") // TableProvider requires a StructType.
   public StructType inferSchema(CaseInsensitiveStringMap properties) {
     return named(properties).schema();
   }
 
   /**
-   * The table as it is now, whatever schema Spark has kept. One that cannot be loaded says so when
-   * it is read, since Spark loads a table also to drop its name.
+   * Returns the current table, ignoring the schema that Spark has stored. A load failure is
+   * deferred until the table is used, because Spark also loads a table in order to drop its alias.
    */
   @Override
   public Table getTable(
@@ -188,7 +193,8 @@ public final class TikvSource
   }
 
   /**
-   * Spark's catalog keeps options among other properties, with a prefix; streams hand them over.
+   * Extracts the options from table properties. Spark's session catalog stores options as prefixed
+   * properties, and streaming queries pass them in that form.
    */
   private static CaseInsensitiveStringMap optionsOf(CaseInsensitiveStringMap properties) {
     if (!properties.containsKey(TableCatalog.PROP_PROVIDER)) {

@@ -53,8 +53,8 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * A table of a cluster as Spark sees it, at one schema version. It tells Spark no {@link #id}: that
- * changes with an overwrite, after which Spark would refuse every Dataset of before.
+ * A Spark table backed by one schema version of a cluster table. It reports no {@link #id}, because
+ * an overwrite changes the id and Spark would then reject all previously created Datasets.
  */
 class TikvTable
     implements ClusterTable,
@@ -64,7 +64,7 @@ class TikvTable
         TruncatableTable,
         AnalyzableTable,
         IndexedTable {
-  /** What Spark may do with a table; it refuses the rest before it touches one. */
+  /** Supported operations. Spark rejects all others before accessing the table. */
   private static final Set<TableCapability> CAPABILITIES =
       Set.of(
           TableCapability.BATCH_READ,
@@ -79,11 +79,13 @@ class TikvTable
   private final CaseInsensitiveStringMap catalogOptions;
   private final OptionalLong timeTravel;
 
-  /** The statement which writes to this table; null if no statement is known to. */
+  /** The statement that writes to this table, or null if none is known. */
   private final WriteStatement writing;
 
   /**
-   * @param timeTravel the timestamp that the query names in its text; empty for none
+   * Creates a table.
+   *
+   * @param timeTravel the timestamp of the query's time travel clause, or empty if there is none
    */
   static TikvTable of(
       TikvCluster cluster,
@@ -123,14 +125,14 @@ class TikvTable
   }
 
   /**
-   * The same table for a statement that writes to it and reads at a timestamp. Unlike any other, so
-   * that Spark takes it in the place of what it had.
+   * Returns a copy bound to a write statement and its read timestamp. The copy differs from other
+   * instances under {@code equals}, so that Spark replaces the original in the plan.
    */
   TikvTable within(WriteStatement statement) {
     return of(cluster, schema, catalogOptions, timeTravel, statement);
   }
 
-  /** The statement for which Spark has loaded this table in a transaction, while that lasts. */
+  /** Returns the statement for which Spark loaded this table, if its transaction is still open. */
   Optional<WriteStatement> transaction() {
     return Optional.ofNullable(writing).filter(WriteStatement::isOpen);
   }
@@ -174,14 +176,17 @@ class TikvTable
     return schema.tableName().toString();
   }
 
-  /** Of the schema, never a timestamp: Spark loads a table anew whose version it knows. */
+  /**
+   * Returns the schema version. It must not be a timestamp, because Spark reloads tables that
+   * report a version.
+   */
   @Override
   public String version() {
     return Long.toString(schema.schemaVersion());
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Spark derives the columns from it, types and nullability alike
+  @SuppressWarnings("deprecation") // Spark derives column types and nullability from schema()
   public StructType schema() {
     return SparkTypes.schema(schema);
   }
@@ -224,7 +229,7 @@ class TikvTable
     QueryTimestamp timestamp = timestamp(cluster, timeTravel, options, relationOptions);
     TikvScanBuilder builder =
         new TikvScanBuilder(cluster, schemaAt(timestamp.value()), options, timestamp);
-    // Such a session lacks the rules that make Spark's own push-down of aggregations safe.
+    // A session without extensions lacks the rules that make Spark's aggregate pushdown safe.
     return LateSessionRule.isLate(SparkSession.active())
         ? builder.decliningAggregations()
         : builder;
@@ -234,7 +239,9 @@ class TikvTable
     return options(catalogOptions, relationOptions);
   }
 
-  /** Those of a read or write over the session's, and these over the catalog's. */
+  /**
+   * Merges options. Read or write options override session options, which override catalog options.
+   */
   static CaseInsensitiveStringMap options(
       CaseInsensitiveStringMap catalogOptions, CaseInsensitiveStringMap relationOptions) {
     return TikvReadOptions.merged(
@@ -301,8 +308,8 @@ class TikvTable
   }
 
   /**
-   * The definition by which a scan reads, that of its timestamp: a table that was emptied or made
-   * again has its rows elsewhere since, and Spark has loaded this one at another moment.
+   * Returns the schema at a scan's read timestamp. Spark loaded this table at a different time, and
+   * truncating or re-creating a table moves its rows to another key range.
    */
   private TableSchema schemaAt(long timestamp) {
     TableSchema then = cluster.schemaAt(schema.tableName(), timestamp);
@@ -325,7 +332,10 @@ class TikvTable
     return then;
   }
 
-  /** The one that the text names, or an option; or else that of the query. */
+  /**
+   * Returns the read timestamp: that of the time travel clause, else that of the option, else that
+   * of the query.
+   */
   static QueryTimestamp timestamp(
       TikvCluster cluster,
       OptionalLong timeTravel,

@@ -16,16 +16,16 @@ import org.apache.spark.sql.connector.catalog.transactions.TransactionInfo;
 import org.apache.spark.sql.connector.read.Scan;
 
 /**
- * A {@link TikvCatalog} in which Spark opens a transaction for each statement that writes, from
- * Spark 4.2 on. Such a statement reads no cached rows of this catalog, only those of its own
- * timestamp. A class of its own, since Spark 4.1 could not load it.
+ * A {@link TikvCatalog} in which Spark 4.2 and later open a transaction for each write statement.
+ * The statement reads this catalog's tables at its own timestamp and never from Spark's cache. This
+ * is a separate class because Spark 4.1 cannot load it.
  */
 public final class TransactionalTikvCatalog extends TikvCatalog
     implements TransactionalCatalogPlugin {
   @Override
   public Transaction beginTransaction(TransactionInfo info) {
     if (LateSessionRule.isLate(SparkSession.active())) {
-      // Without PastRelationsRule a source in the past would be read as of now.
+      // Without PastRelationsRule, a time travel source would read the current rows.
       throw TikvException.of(
           TikvException.Code.UNSUPPORTED,
           "catalog "
@@ -40,8 +40,8 @@ public final class TransactionalTikvCatalog extends TikvCatalog
   }
 
   /**
-   * The catalog as one transaction sees it. Tables that it stages commit by themselves, and Spark
-   * then never ends the transaction, which holds nothing.
+   * The catalog as seen by one transaction. Staged tables commit independently; Spark then never
+   * ends the transaction, which holds no resources.
    */
   private static final class Within extends TikvCatalog {
     private final TikvCluster connected;
@@ -76,7 +76,7 @@ public final class TransactionalTikvCatalog extends TikvCatalog
       statement.abort();
     }
 
-    /** What is cached was read before this transaction began. */
+    /** Rejects cached scans, because they were read before this transaction began. */
     @Override
     public boolean registerScans(Scan[] scans) {
       return false;

@@ -8,8 +8,9 @@ import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.WriteBuilder;
 
 /**
- * Stand-in for a table in Spark's own catalog that cannot be loaded: the table is gone, or the
- * cluster does not answer. The name can be dropped; whoever asks for more hears why.
+ * Placeholder for a table in Spark's session catalog that cannot be loaded because it was dropped
+ * or the cluster is unreachable. The alias can still be dropped; any other operation throws the
+ * original failure.
  */
 final class UnloadableTable implements SupportsWrite {
   private final RuntimeException failure;

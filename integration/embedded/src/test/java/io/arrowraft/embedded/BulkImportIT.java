@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Imports into three replicas over gRPC and RocksDB. */
+/** Tests bulk import into three replicas over gRPC and RocksDB. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BulkImportIT {
   private static final int ROWS = 20_000;
@@ -291,7 +291,6 @@ class BulkImportIT {
     }
   }
 
-  /** Who holds garbage collection back, as operators see it. */
   @Test
   void anErrorInTheSourceOrTheProgressCallbackFailsTheImport() {
     TableHandle table = table("errors", true);
@@ -395,7 +394,7 @@ class BulkImportIT {
   }
 
   private static String name(int number) {
-    // Now and then longer than what is stored inline.
+    // Every hundredth value is too long to be stored inline.
     return "row " + number + (number % 100 == 0 ? "x".repeat(300) : "");
   }
 

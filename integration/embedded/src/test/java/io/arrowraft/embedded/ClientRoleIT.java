@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Verifies over TLS what the role client can and cannot destroy. */
+/** Verifies over TLS which destructive operations the {@code client} role may perform. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClientRoleIT {
   private static final Duration TTL = Duration.ofHours(1);

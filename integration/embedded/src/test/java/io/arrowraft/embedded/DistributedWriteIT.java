@@ -26,7 +26,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rows of one table that several clients write in one transaction, over stores that are real. */
+/** Tests distributed transactions in which several clients write one table on real stores. */
 class DistributedWriteIT {
   private static final String PEOPLE = "shop.people";
 

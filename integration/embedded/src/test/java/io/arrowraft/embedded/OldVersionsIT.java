@@ -26,7 +26,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a client sees of garbage collection. */
+/** Tests the effects of garbage collection that are visible to clients. */
 class OldVersionsIT {
   private static final Bytes KEY = Bytes.ofUtf8("k");
 
@@ -130,7 +130,8 @@ class OldVersionsIT {
                           .scan(start, Bytes.wrap(TableKeys.tablePrefix(id + 1)), 10))
                   .pairs())
           .isEmpty();
-      // No store has had time to hear of the safe point but by what destroyed the range.
+      // The stores have not yet refreshed the safe point; they received it only with the request
+      // that destroyed the range.
       assertThatThrownBy(() -> client.await(gone.scan(before, 200)))
           .isInstanceOfSatisfying(
               ArrowraftException.class,

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pessimistic transactions over the wire, with two regions in the way. */
+/** Tests pessimistic transactions over gRPC on a cluster with two regions. */
 class PessimisticTransactionTest {
   @TempDir private static Path directory;
   private static EmbeddedCluster cluster;
@@ -86,7 +86,7 @@ class PessimisticTransactionTest {
     for (CommitModes modes : List.of(CommitModes.twoPhase(), CommitModes.early())) {
       try (ArrowraftClient other =
           ArrowraftClient.connect(ClientOptions.of(cluster.pdAddress()).withCommits(modes))) {
-        // The first key that is locked is the primary, and not the first in order here.
+        // The first key locked becomes the primary. Here it is not the first in key order.
         PessimisticTransaction transaction = other.await(other.beginPessimistic());
         other.await(transaction.put(key("z"), Bytes.ofUtf8("1")));
         other.await(transaction.put(key("a"), Bytes.ofUtf8("2")));
@@ -132,7 +132,7 @@ class PessimisticTransactionTest {
   void runsThatEndInDeadlocksAreRepeatedUntilAllHaveCommitted() {
     List<CompletableFuture<Void>> transfers = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
-      // Half of them lock the two keys in the other order.
+      // Half of the transactions lock the two keys in the opposite order.
       transfers.add(i % 2 == 0 ? both(key("e1"), key("q2")) : both(key("q2"), key("e1")));
     }
     transfers.forEach(client::await);
@@ -243,7 +243,7 @@ class PessimisticTransactionTest {
         ArrowraftClient.connect(ClientOptions.of(cluster.pdAddress()).withLocks(brief))) {
       PessimisticTransaction transaction = slow.await(slow.beginPessimistic());
       assertThat(slow.await(transaction.getForUpdate(key("l")))).contains(Bytes.ofUtf8("old"));
-      write("l", "new"); // waits until the lock has expired
+      write("l", "new"); // The write above blocked until the lock expired.
       slow.await(transaction.put(key("l"), Bytes.ofUtf8("old, changed")));
       assertThatThrownBy(() -> slow.await(transaction.commit()))
           .isInstanceOf(TransactionAbortedException.class);

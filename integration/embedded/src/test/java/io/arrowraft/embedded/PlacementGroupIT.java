@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members of the placement driver over RocksDB and real gRPC. */
+/** Tests a three-member placement driver over RocksDB and real gRPC. */
 class PlacementGroupIT {
   private static final Bytes KEY = Bytes.ofUtf8("key");
 

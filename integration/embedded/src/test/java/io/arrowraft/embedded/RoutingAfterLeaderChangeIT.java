@@ -26,8 +26,9 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three members of the placement driver, three stores and thousands of regions, which report once a
- * minute: a new leader knows all of them and who leads them within seconds (rule 53).
+ * Checks that a new placement driver leader has all regions and their leaders within seconds,
+ * although regions report only once a minute (correctness rule 53). Uses three placement driver
+ * members, three stores and thousands of regions.
  */
 class RoutingAfterLeaderChangeIT {
   private static final int REGIONS = 2000;
@@ -79,7 +80,7 @@ class RoutingAfterLeaderChangeIT {
     }
   }
 
-  /** Waits until every region is known together with its leader; when that was. */
+  /** Waits until all regions and their leaders are known, and returns the time in nanoseconds. */
   private long awaitComplete(String[] members) throws Exception {
     long since = System.nanoTime();
     while (count(members, "/regions/count") < REGIONS
@@ -89,7 +90,10 @@ class RoutingAfterLeaderChangeIT {
     return System.nanoTime();
   }
 
-  /** The number in an answer; -1 for the regions, which is never enough, while nobody leads. */
+  /**
+   * Returns the count from a response. While there is no leader, returns a value that keeps the
+   * caller waiting (-1 for the region count).
+   */
   private int count(String[] members, String path) throws Exception {
     for (String member : members) {
       HttpResponse<String> answer = ask("GET", member, path);
@@ -101,7 +105,7 @@ class RoutingAfterLeaderChangeIT {
     return path.endsWith("count") ? -1 : Integer.MAX_VALUE;
   }
 
-  /** The member that leads, as the last one says that knows; empty while none does. */
+  /** Returns the leader's name from the last member that reports one, or an empty string. */
   private String leader(String[] members) throws Exception {
     String leader = "";
     for (String member : members) {
@@ -139,7 +143,7 @@ class RoutingAfterLeaderChangeIT {
     }
   }
 
-  /** A machine that is busy with other things may need more than one attempt. */
+  /** Splits regions, with retries because an attempt can fail on a busy machine. */
   private static void splitAt(ArrowraftClient client, List<Bytes> borders) {
     for (int attempt = 1; ; attempt++) {
       try {

@@ -53,10 +53,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tables that several writers fill, some of whom are given up, before anybody sees them. */
+/**
+ * Tests staged tables, which several writers fill before the table becomes visible. Some of the
+ * writers are abandoned.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TableStageIT {
-  /** With so much in each row, a hundred of them are worth a file. */
+  /** Row size in bytes at which a hundred rows are ingested as a file. */
   private static final int FILES = 4_000;
 
   private static final int TRANSACTIONS = 1;
@@ -66,7 +69,7 @@ class TableStageIT {
   private EmbeddedCluster cluster;
   private ArrowraftClient client;
 
-  /** That of a writer whose requests can be held up. */
+  /** Client for a writer whose requests can be delayed. */
   private ArrowraftClient other;
 
   @BeforeAll
@@ -97,7 +100,7 @@ class TableStageIT {
     cluster.close();
   }
 
-  /** Holds up what would bring rows in, and keeps files from one store. */
+  /** RPC client that can delay ingest and prewrite requests and block file uploads to one store. */
   private static final class Connections implements RpcClient {
     private final GrpcRpcClient real = new GrpcRpcClient("other", GrpcTransportOptions.defaults());
     private volatile CompletableFuture<Void> reached = new CompletableFuture<>();
@@ -137,7 +140,10 @@ class TableStageIT {
                     .build()));
   }
 
-  /** A hundred rows from an id on, whose mail is the mark and their number among these. */
+  /**
+   * Writes 100 rows with ids starting at {@code from}. Each row's mail is {@code mark} followed by
+   * its offset.
+   */
   private static CompletableFuture<List<Long>> write(
       ArrowraftClient by, TableStage stage, long from, String mark, int size) {
     StageWriter writer = by.tables().stageWriter(stage.state(), 1 << 20);

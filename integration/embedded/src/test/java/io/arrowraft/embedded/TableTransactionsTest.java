@@ -34,7 +34,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tables with indexes over stores that lock, resolve and time commits in earnest. */
+/**
+ * Tests indexed tables on real stores, with real locking, lock resolution and commit timestamps.
+ */
 class TableTransactionsTest {
   private static final String PEOPLE = "shop.people";
 

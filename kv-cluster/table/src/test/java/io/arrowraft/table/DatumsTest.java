@@ -107,7 +107,7 @@ class DatumsTest {
     }
   }
 
-  /** The example of MySQL's own documentation of its binary decimals. */
+  /** Uses the example from MySQL's documentation of its binary decimal format. */
   @Test
   void decimalsHaveThePublishedBytes() {
     DecimalLayout layout = DecimalLayout.of(14, 4);

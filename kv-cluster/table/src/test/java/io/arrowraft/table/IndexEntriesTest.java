@@ -88,7 +88,7 @@ class IndexEntriesTest {
   @Test
   void tidbsEntriesWithRestoredDataAreLedBackToTheirRows() {
     IndexEntry entry = entry(NUMBERED, "by_mail", ROW, 5L, "a@b", null, null);
-    // Tail length, a row of one column as restored data, the handle.
+    // Layout: tail length, restored data (a one-column row), handle.
     byte[] value = HexFormat.of().parseHex("08" + "800001000000020300614062" + "0000000000000005");
     IndexSchema index = NUMBERED.index("by_mail").orElseThrow();
     assertThat(IndexEntries.rowKeyOf(NUMBERED, index, entry.key().toByteArray(), value))

@@ -49,7 +49,7 @@ class RowTest {
           .build();
 
   static Object randomValue(DataType type, Random random) {
-    // Any microsecond of the years 1 to 9999, and their ends more often than chance would have it.
+    // Any microsecond in the years 1 to 9999, biased toward both ends of the range.
     long micros =
         switch (random.nextInt(8)) {
           case 0 -> FIRST_MICRO;
@@ -217,8 +217,8 @@ class RowTest {
     RowReader reader = new RowReader(ALL_TYPES);
     try {
       reader.read(key, cut);
-      // A cut within the trailing values may leave a readable, shorter row only if nothing of the
-      // columns' bytes is missing; that cannot be, since offsets are checked against the end.
+      // Offsets are checked against the end of the row, so a truncated row must never be read
+      // successfully.
       assertThat(cut.length).isEqualTo(value.length);
     } catch (CorruptRowException expected) {
       assertThat(expected).hasMessageNotContaining("null");

@@ -32,11 +32,14 @@ class EtcdStateTest {
   private final TreeMap<ByteString, EtcdRecord> stored =
       new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
-  /** After any changes and compactions, reads at all revisions and changes are the oracle's. */
+  /**
+   * After any sequence of changes and compactions, reads and change lists at every revision match
+   * the reference model.
+   */
   @Property(tries = 200)
   void readsAndChangesAreThoseOfANaiveStore(
       @ForAll @Size(max = 40) List<@IntRange(max = 999) Integer> steps) {
-    // All tries share an instance.
+    // jqwik reuses one instance for all tries, so create a fresh one.
     new EtcdStateTest().compareWithANaiveStore(steps);
   }
 
@@ -51,7 +54,7 @@ class EtcdStateTest {
       checkAgainst(naive, state);
     }
     EtcdState loaded = new EtcdState(() -> 7);
-    // In reverse, since the order must not matter.
+    // Load in reverse order, because the order must not matter.
     stored.descendingMap().values().forEach(loaded::load);
     checkAgainst(naive, loaded);
     assertThat(loaded.records()).isEqualTo(state.records());

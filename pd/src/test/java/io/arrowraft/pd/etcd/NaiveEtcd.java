@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The oracle: a whole copy of all keys for each revision, and no history but those. */
+/** Reference model of etcd that stores a full copy of all keys for each revision. */
 final class NaiveEtcd {
-  /** Keys of one character, so that the order of text is that of bytes. */
+  /** Keys are single characters, so string order equals byte order. */
   final TreeMap<Long, TreeMap<String, KeyValue>> revisions = new TreeMap<>();
 
   NaiveEtcd() {
@@ -23,7 +23,7 @@ final class NaiveEtcd {
     return revisions.lastEntry().getValue();
   }
 
-  /** Puts and deletes at one revision, if anything changes at all. */
+  /** Applies the puts and deletions as one new revision, unless they change nothing. */
   void change(TreeMap<String, String> puts, List<String> deletions) {
     long next = revision() + 1;
     TreeMap<String, KeyValue> keys = new TreeMap<>(now());
@@ -48,12 +48,12 @@ final class NaiveEtcd {
     }
   }
 
-  /** The pairs from {@code start} to before {@code end} as of a revision. */
+  /** Returns the pairs in {@code [start, end)} as of a revision. */
   List<KeyValue> range(String start, String end, long revision) {
     return new ArrayList<>(revisions.get(revision).subMap(start, end).values());
   }
 
-  /** Keys that differ between a revision and the one before. */
+  /** Returns the puts and deletes between the previous revision and this one. */
   List<String> changesAt(long revision) {
     List<String> changed = new ArrayList<>();
     var before = revisions.get(revision - 1);

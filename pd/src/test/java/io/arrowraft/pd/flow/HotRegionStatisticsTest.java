@@ -194,7 +194,7 @@ class HotRegionStatisticsTest {
     assertThat(book.isHot(1)).isTrue();
   }
 
-  /** Region 1, led by the first of these stores. */
+  /** Reports region 1 with a peer on each of the given stores. The first is the leader. */
   private void reportPeers(long... stores) {
     Region.Builder region = Region.newBuilder().setId(1);
     for (long store : stores) {

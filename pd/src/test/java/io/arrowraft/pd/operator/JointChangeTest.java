@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Votes that were to change hands in one step, while an order of the operator that ran before was
- * still on its way.
+ * Tests a joint consensus step that runs while a command from the previous operator is still in
+ * flight.
  */
 class JointChangeTest {
   private static final Peer ONE = peer(11, PeerRole.Voter);

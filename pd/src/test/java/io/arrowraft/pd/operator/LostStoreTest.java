@@ -11,8 +11,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * A step that needs a store ends with it. Else the region could not be repaired until the step's
- * time is over, which is ten minutes where a replica has to get well.
+ * Tests that a step is aborted when a store that it needs is lost. Otherwise the region could not
+ * be repaired until the step timed out, which takes ten minutes for steps that wait for a replica
+ * to catch up.
  */
 class LostStoreTest {
   private static final Peer LEADER = peer(1, PeerRole.Voter);

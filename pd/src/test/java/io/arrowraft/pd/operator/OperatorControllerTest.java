@@ -26,8 +26,8 @@ class OperatorControllerTest {
       new OperatorController(loop, regions, limiter, store -> true);
 
   /**
-   * A check of the replicas took it out again. Its store has ended it for good, so nothing would
-   * ever come of another one with its id (seed 891349).
+   * Regression test for seed 891349. A replica check removed the newly added peer. Its store has
+   * destroyed it permanently, so adding a peer with the same id can never succeed.
    */
   @Test
   void aPeerThatWasTakenOutIsNotAddedAgain() {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A peer that is to go has been elected since its region's operator was planned. */
+/** Tests steps whose peer to demote or remove became the leader after the operator was planned. */
 class StepDownTest {
   private static final Peer ONE = peer(11, 1, PeerRole.Voter);
   private static final Peer TWO = peer(12, 2, PeerRole.Voter);
@@ -38,7 +38,10 @@ class StepDownTest {
     assertThat(new Step.RemovePeer(ONE).order(region(ONE, List.of(TWO)))).isEmpty();
   }
 
-  /** The third voter, which was to stay, was damaged and has been removed (seed 40053). */
+  /**
+   * Regression test for seed 40053. The third voter, which was meant to remain, was corrupt and has
+   * been removed.
+   */
   @Test
   void whereNoVoterWouldStayTheStepIsGivenUp() {
     Step.EnterJoint both = new Step.EnterJoint(List.of(NEW), List.of(ONE, TWO));

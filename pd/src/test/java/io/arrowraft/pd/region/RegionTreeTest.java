@@ -47,7 +47,7 @@ class RegionTreeTest {
         .as(RegionTreeTest::region);
   }
 
-  /** The same rules over a plain list. */
+  /** Reference model that applies the same rules to a plain list. */
   private static final class NaiveRegions {
     final List<RegionInfo> regions = new ArrayList<>();
 

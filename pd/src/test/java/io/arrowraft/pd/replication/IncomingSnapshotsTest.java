@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A state that arrives in pieces takes over as a whole, or not at all. */
+/** Tests that a snapshot received in chunks replaces the state atomically or not at all. */
 class IncomingSnapshotsTest {
   private static final Membership MEMBERS = Membership.ofVoters(1);
   private static final Duration MOMENT = Duration.ofMillis(1);
@@ -76,7 +76,7 @@ class IncomingSnapshotsTest {
 
       assertThat(installed.records()).isEqualTo(next.records());
       assertHolds(engine, next, 10 * round);
-      // What changes later goes to the same place.
+      // Later changes must be written to the newly installed state.
       StateWrite more = state(900 + round, 900 + round).records().get(1);
       records.save(List.of(more), mark(10 * round + 1));
       assertThat(new StateRecordStore(engine).records()).contains(more);
@@ -121,7 +121,7 @@ class IncomingSnapshotsTest {
     assertThat(incoming.accept(snapshot(12))).isEmpty();
     assertThat(incoming.has(snapshot(9))).isTrue();
 
-    // Not even once it is on its way to take over, whatever the group says of it then.
+    // Other snapshots are also rejected during installation, even if the Raft group drops this one.
     incoming.install(snapshot(9), mark(9), state -> {});
     incoming.drop();
     assertThat(incoming.accept(snapshot(12))).isEmpty();
@@ -190,7 +190,7 @@ class IncomingSnapshotsTest {
     return new StateRecordStore.Mark(new StateRecordStore.Position(index, 1), MEMBERS);
   }
 
-  /** A cluster with regions of these ids. */
+  /** Returns a cluster state with the regions {@code first} to {@code last}. */
   private static PdState state(long first, long last) {
     PdState state = new PdState();
     state.apply(new PdCommand.InitialiseCluster(7));

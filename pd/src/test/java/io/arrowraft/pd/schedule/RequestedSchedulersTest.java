@@ -6,7 +6,7 @@ import io.arrowraft.pd.region.RegionInfo;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Schedulers that people ask for, and the one that minds slow stores. */
+/** Tests the schedulers that administrators add on demand, and the slow store scheduler. */
 class RequestedSchedulersTest {
   private static final String GRANT = "grant-leader-scheduler";
   private static final String EVICT = "evict-leader-scheduler";

@@ -65,7 +65,9 @@ class SchedulersTest {
     assertThat(cluster.leadersOn(2)).isEqualTo(3);
   }
 
-  /** Three stores had three leaders each until the second one stopped. */
+  /**
+   * Returns a cluster whose three stores had three leaders each before store 2 lost its leaders.
+   */
   private static ToyCluster withoutLeadersOnStore2() {
     ToyCluster cluster = new ToyCluster(3);
     cluster.addRegions(9);
@@ -140,7 +142,10 @@ class SchedulersTest {
         .allMatch(progress -> progress.status() == OperatorStatus.SUCCESS);
   }
 
-  /** With a columnar store, what truncated tables left behind stayed for good. */
+  /**
+   * Regression test: with a columnar store, the empty regions of truncated tables were never
+   * merged.
+   */
   @Test
   void regionsWithLearnersBecomeOneWhereverTheirLearnersAre() {
     ToyCluster cluster = new ToyCluster(6);
@@ -158,7 +163,7 @@ class SchedulersTest {
                 assertThat(region.peers()).hasSize(4).filteredOn(ToyCluster::isVoter).hasSize(3));
   }
 
-  /** Found by the simulation's seed 210647: for ten minutes nobody replaced the peer. */
+  /** Regression test for simulation seed 210647: the lost peer was not replaced for ten minutes. */
   @Test
   void aMergeMakesWayForARepairWhenARegionHasLostAPeer() {
     ToyCluster cluster = new ToyCluster(3);
@@ -183,7 +188,9 @@ class SchedulersTest {
         .isFalse();
   }
 
-  /** Found by the simulation's seed 300248: the region was kept busy for ten minutes. */
+  /**
+   * Regression test for simulation seed 300248: the operator blocked the region for ten minutes.
+   */
   @Test
   void aLearnerOfAStoreThatHasLeftIsNotPromoted() {
     ToyCluster cluster = new ToyCluster(3);
@@ -227,7 +234,9 @@ class SchedulersTest {
         .allSatisfy(region -> assertThat(region.peers()).hasSize(3).allMatch(ToyCluster::isVoter));
   }
 
-  /** Found by the simulation's seed 210525: a store was given up with replicas that it had. */
+  /**
+   * Regression test for simulation seed 210525: a store was removed while it still had replicas.
+   */
   @Test
   void aNewLeaderCallsNoStoreEmptyBeforeAllRegionsAndTheStoreHaveReported() {
     ToyCluster cluster = new ToyCluster(4);

@@ -11,8 +11,9 @@ import java.util.function.Function;
 /**
  * Access path of a scan.
  *
- * @param index empty for a scan of the table, which alone yields rows in the order of their keys
- * @param explanation the choice and its estimates, for EXPLAIN; empty if there was no choice
+ * @param index empty for a table scan, the only path that returns rows in primary key order
+ * @param explanation the chosen path and its estimates, for EXPLAIN; empty if there was no
+ *     alternative
  */
 public record AccessPath(Optional<IndexAccess> index, String explanation) {
   public static final AccessPath TABLE = new AccessPath(Optional.empty(), "");
@@ -21,15 +22,15 @@ public record AccessPath(Optional<IndexAccess> index, String explanation) {
     return index.isEmpty();
   }
 
-  /** The keys that are divided among tasks, given those of the rows. */
+  /** Returns the key ranges to partition among tasks, given the scan's row key ranges. */
   public List<KeyRange> ranges(List<KeyRange> rows) {
     return isTable() || rows.isEmpty() ? rows : index.get().ranges();
   }
 
   /**
-   * Makes the task for a part of the ranges.
+   * Returns a function that creates the read task for a subset of the ranges.
    *
-   * @param request over the table's rows
+   * @param request the plan over the table's rows
    */
   public Function<List<KeyRange>, ReadTask> tasks(PlanRequest request, long timestamp) {
     if (index.isPresent()) {

@@ -15,20 +15,25 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Chooses the access path of a scan. Costs are microseconds of the stores' time. */
+/** Chooses the access path of a scan. Costs are in microseconds of store time. */
 public final class AccessPlanner {
   private static final double REQUEST = 500;
 
-  /** To find a key, which is most of what looking up a row takes. */
+  /** Cost of seeking to a key, which dominates a row lookup. */
   private static final double SEEK = 8;
 
   private static final double ROW = 0.5;
   private static final double ENTRY = 0.4;
 
-  /** 10 ns from column chunks, but one scan in twenty is expected to find none yet. */
+  /**
+   * Cost per row of a columnar scan: 10 ns, plus an allowance for the one scan in twenty that finds
+   * no column chunks yet.
+   */
   private static final double CHUNKED_ROW = 0.035;
 
-  /** So many rows of a range are expected to be read as rows in any case. */
+  /**
+   * Number of rows in a range that are assumed to be read from row storage even if chunks exist.
+   */
   private static final long UNCHUNKED_ROWS = 8_192;
 
   private final TableSchema schema;
@@ -37,8 +42,10 @@ public final class AccessPlanner {
   private final ScanEstimates estimates;
 
   /**
-   * @param schema as of the read timestamp
-   * @param request over the table's rows
+   * Creates a planner for one scan.
+   *
+   * @param schema the schema at the read timestamp
+   * @param request the plan over the table's rows
    */
   public AccessPlanner(
       TableSchema schema,
@@ -52,7 +59,7 @@ public final class AccessPlanner {
   }
 
   /**
-   * The cheapest path, or the one that is asked for.
+   * Returns the requested path, or the cheapest one if none is requested.
    *
    * @throws RuntimeException {@link TikvException.Code#INVALID_OPTION} if the named index cannot be
    *     read
@@ -95,7 +102,10 @@ public final class AccessPlanner {
                             readable.stream().map(each -> each.index().name()).toList())));
   }
 
-  /** Spark says of every join's keys that they are not NULL, which is not worth estimating. */
+  /**
+   * Returns whether the filters restrict the first index column by more than IS NOT NULL, which
+   * Spark adds to every join key and which is not worth estimating.
+   */
   private boolean narrows(IndexAccess access) {
     Column first = IndexEntries.columnOf(schema, access.index(), 0);
     return !ValueRanges.of(schema, first, conditions).hasAllValues();
@@ -107,7 +117,7 @@ public final class AccessPlanner {
   }
 
   private AccessPath cheapest(List<IndexAccess> candidates) {
-    // To look into an index takes a request, and to use it another.
+    // An index costs at least two requests: one to estimate it and one to read it.
     if (candidates.isEmpty() || tableCost() <= 2 * REQUEST) {
       return AccessPath.TABLE;
     }

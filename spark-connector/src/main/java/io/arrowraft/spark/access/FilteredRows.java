@@ -4,10 +4,10 @@ import io.arrowraft.spark.statistics.RangeSize;
 import io.arrowraft.spark.statistics.TableStatistics;
 
 /**
- * Estimate of the rows that pass a scan's conditions.
+ * Estimate of the rows that pass a scan's filters.
  *
- * @param size with all of their columns
- * @param statistics of the whole table
- * @param tableRows that it has now, for scaling those
+ * @param size size of the rows, including all columns
+ * @param statistics statistics of the whole table
+ * @param tableRows current row count of the table, used to scale the statistics
  */
 public record FilteredRows(RangeSize size, TableStatistics statistics, long tableRows) {}

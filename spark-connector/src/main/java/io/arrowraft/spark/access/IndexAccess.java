@@ -14,12 +14,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Access to a scan's rows through an index.
+ * An access path that reads a scan's rows through an index.
  *
- * @param entries estimate of those in the ranges
+ * @param entries estimated number of index entries in the key ranges
  */
 public record IndexAccess(TableSchema schema, IndexSchema index, KeySelection keys, long entries) {
-  /** At least one, if only of a key that is no entry's: a store must say that a count is 0. */
+  /**
+   * Returns the index ranges to scan. An empty selection becomes a single key that matches no
+   * entry, because a store must still return a count of 0.
+   */
   public List<KeyRange> ranges() {
     return keys.ranges().isEmpty()
         ? List.of(KeyRange.point(TableKeys.indexPrefix(schema.tableId(), index.id())))
@@ -39,7 +42,7 @@ public record IndexAccess(TableSchema schema, IndexSchema index, KeySelection ke
   }
 
   Function<List<KeyRange>, ReadTask> tasks(PlanRequest request, long timestamp) {
-    // Single rows are no reason to build column chunks.
+    // Point lookups must not trigger column chunk builds.
     PlanRequest rows = request.withRowsOnly(true);
     Optional<Plan> covering = plans().covering(rows.plan());
     byte[] scan =

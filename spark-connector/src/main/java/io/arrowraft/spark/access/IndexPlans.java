@@ -17,12 +17,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Plans over the entries of an index, made from plans over the table's rows. */
+/** Converts plans over a table's rows into plans over the entries of an index. */
 record IndexPlans(TableSchema schema, IndexSchema index) {
-  /** Id of the handle among the columns, as in TiDB. */
+  /** Column id of the row handle, as in TiDB. */
   private static final long HANDLE_COLUMN = -1;
 
-  /** The same plan over entries; empty if they lack a column that it reads. */
+  /**
+   * Returns the equivalent plan over index entries, or empty if the index does not cover all
+   * columns that the plan reads.
+   */
   Optional<Plan> covering(Plan rows) {
     List<ScanColumn> columns =
         rows.scan().columns().stream().flatMap(column -> inEntry(column).stream()).toList();
@@ -31,14 +34,17 @@ record IndexPlans(TableSchema schema, IndexSchema index) {
         : Optional.empty();
   }
 
-  /** Those of some conditions over the table's columns that entries can answer. */
+  /** Returns the conditions that can be evaluated on index entries alone. */
   List<Expression> covered(List<Expression> conditions) {
     return conditions.stream()
         .filter(each -> covering(filtered(List.of(each))).isPresent())
         .toList();
   }
 
-  /** The plan for the handles of all entries of which no condition is known to be untrue. */
+  /**
+   * Returns a plan that outputs the handles of the entries that pass all conditions covered by the
+   * index.
+   */
   Plan handles(List<Expression> conditions) {
     Plan filtered = covering(filtered(covered(conditions))).orElseThrow();
     int position = index.columnIds().size();
@@ -92,7 +98,7 @@ record IndexPlans(TableSchema schema, IndexSchema index) {
         && key.columnIds().contains(column.columnId())) {
       return Optional.of(indexed + key.columnIds().indexOf(column.columnId()));
     }
-    // A key has 0.0 where the row has -0.0.
+    // Floating-point columns are never covered: index keys normalize -0.0 to 0.0.
     return Optional.of(index.columnIds().indexOf(column.columnId()))
         .filter(part -> part >= 0 && !column.type().isFloating());
   }

@@ -18,15 +18,20 @@ import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.function.LongPredicate;
 
-/** Estimates of what one scan reads and leaves. The cluster is asked late, and once for each. */
+/**
+ * Estimates how many rows a scan reads and returns. Each estimate is fetched from the cluster
+ * lazily and at most once.
+ */
 public final class ScanEstimates {
-  /** So many rows are few whatever their length, and whatever the size of their table. */
+  /** Up to this many point lookups count as a small scan, regardless of row and table size. */
   private static final int POINTS_MAX = 16;
 
-  /** Entries that a store counts in a few milliseconds. */
+  /** Limit of an index dive. A store counts this many entries in a few milliseconds. */
   private static final long COUNTED_MAX = 4_096;
 
-  /** A histogram that has not seen this share of the rows does not choose an index. */
+  /**
+   * A histogram is too stale for index selection if it misses more than this fraction of the rows.
+   */
   private static final double UNSEEN_MAX = 0.2;
 
   private final TikvCluster cluster;
@@ -35,7 +40,9 @@ public final class ScanEstimates {
   private RangeSize scanned;
 
   /**
-   * @param conditions over the table's columns
+   * Creates the estimates for one scan.
+   *
+   * @param conditions the scan's filters, over the table's columns
    */
   public ScanEstimates(TikvCluster cluster, TableSchema schema, List<Expression> conditions) {
     this.cluster = cluster;
@@ -51,15 +58,15 @@ public final class ScanEstimates {
     return keys;
   }
 
-  /** The rows or index entries that stores look at. */
+  /** Returns the estimated number of rows or index entries that the stores read. */
   public long rowsRead(AccessPath path) {
     return path.index().map(IndexAccess::entries).orElseGet(() -> scanned().rows());
   }
 
   /**
-   * The rows that pass the scan's conditions.
+   * Estimates the rows that pass the scan's filters.
    *
-   * @param sampled the fraction of them that is wanted
+   * @param sampled the sampling fraction
    */
   public FilteredRows filtered(AccessPath path, double sampled) {
     KeySelection read = path.index().map(IndexAccess::keys).orElse(keys);
@@ -69,13 +76,13 @@ public final class ScanEstimates {
     }
     RangeSize size = scanned();
     double rows = rowsRead(path) * sampled;
-    // Spark takes an estimate of nothing for certain, and multiplies by it.
+    // Estimate at least one row: Spark treats zero as exact and multiplies other estimates by it.
     long passing =
         Math.max(Math.min(1, size.rows()), Math.round(rows * selectivity().of(read.remaining())));
     return new FilteredRows(size.bytes() == 0 ? size : size.withRows(passing), kept(), tableRows());
   }
 
-  /** What a scan of the table reads. */
+  /** Returns the estimated input size of a table scan. */
   synchronized RangeSize scanned() {
     if (scanned == null) {
       scanned =
@@ -110,11 +117,12 @@ public final class ScanEstimates {
   }
 
   /**
-   * How many entries of an index there are. Few are counted by the stores (MySQL's index dive),
-   * whatever the histogram says: updates may have made a rare value frequent, and looking up all of
-   * its rows would be slow.
+   * Estimates the number of entries in the selected index ranges. Small estimates are replaced by a
+   * count on the stores (MySQL's index dive), because updates may have made a rare value frequent
+   * since the histogram was built, and looking up all its rows would be slow.
    *
-   * @param matters whether the index might be chosen with so many, so that more are worth counting
+   * @param matters tests whether the index could still be chosen with a given entry count, in which
+   *     case counting further is worthwhile
    */
   long entries(IndexSchema index, KeySelection entries, LongPredicate matters) {
     if (entries.points()) {
@@ -134,7 +142,8 @@ public final class ScanEstimates {
   }
 
   /**
-   * Rows that meet conditions on one column; 0 if they speak of others, or no histogram is recent.
+   * Estimates the rows that match conditions on one column. Returns 0 if the conditions involve
+   * other columns or there is no recent histogram.
    */
   private long byHistogram(Column column, List<Expression> conditions) {
     if (!conditions.stream().allMatch(each -> ValueRanges.express(schema, column, each))) {

@@ -1,13 +1,13 @@
 /**
- * Access paths: whether a scan reads the table, an index that covers it, or an index and then rows,
- * and the estimates by which that is chosen.
+ * Cost-based selection of a scan's access path: table scan, covering index scan, or index scan with
+ * row lookups.
  *
  * <ol>
- *   <li>Every path evaluates all of the scan's plan, so the choice changes no answer.
- *   <li>An index is read only if it is public in the definition of the read timestamp.
- *   <li>A scan for a few values of a unique key is estimated without asking the cluster.
+ *   <li>Every path evaluates the scan's entire plan, so the choice does not affect the result.
+ *   <li>An index is read only if it is public in the schema at the read timestamp.
+ *   <li>A scan for a few values of a unique key is estimated without a request to the cluster.
  * </ol>
  *
- * <p>Threading: paths are values; estimates are safe for use by any thread.
+ * <p>Threading: paths are immutable and estimates are thread-safe.
  */
 package io.arrowraft.spark.access;

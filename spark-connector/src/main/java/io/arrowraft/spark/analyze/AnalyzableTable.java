@@ -10,6 +10,6 @@ public interface AnalyzableTable extends Table {
 
   TableSchema tableSchema();
 
-  /** The same table, with the definition and the rows of a timestamp. */
+  /** Returns this table with its schema and rows as of the given timestamp. */
   AnalyzableTable asOf(long timestamp);
 }

@@ -9,7 +9,10 @@ import scala.collection.immutable.IndexedSeq;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Physical plan of {@code ANALYZE TABLE}. Spark copies it by its constructor and its elements. */
+/**
+ * Physical plan of {@code ANALYZE TABLE}. Spark copies the node by passing its product elements to
+ * its constructor.
+ */
 public final class AnalyzeExec extends V2CommandExec {
   private static final long serialVersionUID = 1L;
 

@@ -11,7 +11,10 @@ import org.apache.spark.sql.execution.SparkStrategy;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Planner strategy for {@code ANALYZE TABLE}, which Spark refuses for tables of DataSource V2. */
+/**
+ * Planner strategy for {@code ANALYZE TABLE}, which Spark does not support for DataSource V2
+ * tables.
+ */
 public final class AnalyzeStrategy extends SparkStrategy {
   @Override
   public Seq<SparkPlan> apply(LogicalPlan plan) {
@@ -42,7 +45,8 @@ public final class AnalyzeStrategy extends SparkStrategy {
           "table " + table.name() + " has no partitions; analyse it without PARTITION");
     }
     if (command.noScan()) {
-      // Sizes come from the stores for each query: only what others have analysed can be news.
+      // Sizes are fetched from the stores for every query, so NOSCAN only needs to load statistics
+      // collected by other clients.
       table.cluster().statistics().reload(table.tableSchema().tableId());
     } else {
       new TableAnalysis(table).ofKeyColumns();

@@ -30,15 +30,15 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
 
 /**
- * Procedure on the statistics of a table; each answers with those that are kept afterwards: a row
- * for the table, whose column is NULL, and one for each column that was analysed.
+ * Stored procedures that collect or show table statistics. Each returns the statistics stored after
+ * the call: one row for the table, with a NULL column name, and one row per analyzed column.
  *
  * <pre>
  * CALL tikv.system.analyze('shop.people', columns =&gt; 'land,city')
  * CALL tikv.system.statistics('shop.people')
  * </pre>
  *
- * @param tables finds a table by its name
+ * @param tables looks up a table by name
  */
 public record StatisticsProcedure(String name, Function<String, AnalyzableTable> tables)
     implements UnboundProcedure, BoundProcedure {

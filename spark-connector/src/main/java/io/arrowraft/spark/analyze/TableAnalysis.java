@@ -32,19 +32,19 @@ import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import scala.Option;
 
 /**
- * Analysis of a table. Columns are read twice: all rows for counts, lengths, extremes and distinct
- * values (HyperLogLog++), and a sample for histograms.
+ * Collects the statistics of a table. Each column is read twice: a full scan computes counts,
+ * lengths, minimum, maximum and distinct values (HyperLogLog++), and a sample builds the histogram.
  */
 final class TableAnalysis {
-  /** PostgreSQL's, after Chaudhuri, Motwani and Narasayya (SIGMOD 1998). */
+  /** PostgreSQL's sample size, based on Chaudhuri, Motwani and Narasayya (SIGMOD 1998). */
   private static final double SAMPLE_ROWS = 30_000;
 
   private static final int BUCKETS_MAX = 128;
 
-  /** Of all columns together, which are kept in one value. */
+  /** Bucket limit across all columns, whose histograms are stored in a single value. */
   private static final int TABLE_BUCKETS_MAX = 16_384;
 
-  /** Histograms know so much of a text. */
+  /** Strings and binary values are truncated to this length in histograms. */
   private static final int TEXT_BYTES_MAX = 48;
 
   private static final int COLUMNS_AT_ONCE = 16;
@@ -54,7 +54,7 @@ final class TableAnalysis {
   private final TableSchema schema;
   private final Dataset<Row> rows;
 
-  /** What is computed of all values of a column. */
+  /** Aggregates computed over all values of a column. */
   private enum Measure {
     VALUES,
     DISTINCT,
@@ -91,9 +91,7 @@ final class TableAnalysis {
             DataSourceV2Relation.create(now, Option.empty(), Option.empty()));
   }
 
-  /**
-   * Analyses the columns of the primary key and of indexes, and those that were analysed before.
-   */
+  /** Analyzes the primary key columns, the indexed columns and all previously analyzed columns. */
   void ofKeyColumns() {
     Set<Long> ids = new TreeSet<>(cluster.statistics().reload(schema.tableId()).columns().keySet());
     schema.primaryKeyColumns().forEach(column -> ids.add(column.id()));
@@ -200,7 +198,10 @@ final class TableAnalysis {
         .collect(Collectors.joining(", ", "named_struct(", ")"));
   }
 
-  /** SQL for a value in a form that depends on no calendar or time zone, and is not long. */
+  /**
+   * Returns a SQL expression that converts a value to a form of bounded length that is independent
+   * of calendar and time zone.
+   */
   private static String physical(Column column, String value) {
     return switch (column.type().kind()) {
       case DATE -> "unix_date(" + value + ")";

@@ -1,10 +1,10 @@
 /**
- * {@code ANALYZE TABLE}, as a statement and as a procedure: queries of Spark's that gather a
- * table's statistics.
+ * Implements {@code ANALYZE TABLE}, as a statement and as a procedure, by running Spark queries
+ * that collect table statistics.
  *
- * <p>Invariant: all queries of one analysis read at one timestamp, and the driver holds a sample of
- * bounded size.
+ * <p>Invariant: all queries of an analysis use the same read timestamp, and the sample collected on
+ * the driver has a bounded size.
  *
- * <p>Threading: on the thread that runs the statement.
+ * <p>Threading: runs on the statement's thread.
  */
 package io.arrowraft.spark.analyze;

@@ -16,18 +16,24 @@ import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.apache.spark.storage.BlockId;
 import org.apache.spark.storage.RDDBlockId;
 
-/** Tells whether a cache lacks parts that its plan can no longer read. */
+/** Detects caches with missing partitions whose read timestamp has been garbage collected. */
 final class CacheExpiry {
   private CacheExpiry() {}
 
-  /** A whole cache never expires, and no cluster is asked about it. */
+  /**
+   * Returns whether the cache has expired. A fully materialized cache never expires and needs no
+   * request to the cluster.
+   */
   static boolean hasExpired(InMemoryRelation cache) {
     return timestampsNeeded(cache)
         .distinct()
         .anyMatch(timestamp -> !timestamp.cluster().keeps(timestamp.value()));
   }
 
-  /** Those at which its missing parts would be read, but for those that the user has named. */
+  /**
+   * Returns the timestamps at which missing partitions would be read, excluding user-specified
+   * timestamps.
+   */
   private static Stream<QueryTimestamp> timestampsNeeded(InMemoryRelation cache) {
     return isWhole(cache.cacheBuilder()) ? Stream.empty() : timestampsOf(cache.cachedPlan());
   }
@@ -48,7 +54,10 @@ final class CacheExpiry {
             .flatMap(CacheExpiry::timestampsOf));
   }
 
-  /** Spark calls it loaded also when parts have been evicted, or lost with an executor. */
+  /**
+   * Returns whether all partitions are present. Spark reports a cache as loaded even after
+   * partitions were evicted or lost with an executor.
+   */
   private static boolean isWhole(CachedRDDBuilder cache) {
     if (!cache.isCachedColumnBuffersLoaded()) {
       return false;

@@ -14,9 +14,10 @@ import org.apache.spark.sql.execution.columnar.InMemoryRelation$;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
- * Rule that renews a cache whose timestamp was collected before it was whole, as {@code REFRESH
- * TABLE} would, and lets the query read the new one. Otherwise every query that meets the cache
- * would fail as too old: after {@code cache()}, {@code show()} and a long lunch, say.
+ * Refreshes a partially materialized cache whose timestamp has been garbage collected, as {@code
+ * REFRESH TABLE} would, and makes the query read the new cache. Otherwise every query that uses the
+ * cache would fail because the timestamp is too old, for example after {@code cache()}, {@code
+ * show()} and a long pause.
  */
 public final class ExpiredCacheRule extends OptionalRule {
   @Override
@@ -32,18 +33,19 @@ public final class ExpiredCacheRule extends OptionalRule {
   private static InMemoryRelation successor(InMemoryRelation expired) {
     SparkSession session = expired.cachedPlan().session();
     CacheManager caches = session.sharedState().cacheManager();
-    // Another part of this query, or another query, may have renewed it already.
+    // Another part of this query, or another query, may already have refreshed the cache.
     entryFor(queryOf(expired))
         .filter(entry -> CacheExpiry.hasExpired(entry.cachedRepresentation()))
         .ifPresent(entry -> Recache.orDrop(() -> caches.recacheByPlan(session, entry.plan())));
     QueryExecution query = queryOf(expired);
     return entryFor(query)
         .map(CachedData::cachedRepresentation)
-        // It was dropped: this query gets a cache of its own, or the reason why there is none.
+        // The cache entry was dropped. Build a private cache for this query, or report why that
+        // fails.
         .orElseGet(() -> InMemoryRelation$.MODULE$.apply(expired.cacheBuilder(), query));
   }
 
-  /** What is cached, over its tables as they are known now. */
+  /** Plans the cached query against the current state of its tables. */
   private static QueryExecution queryOf(InMemoryRelation cache) {
     return cache
         .cachedPlan()

@@ -3,15 +3,16 @@ package io.arrowraft.spark.cache;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Renewal of caches on behalf of a statement that can do without them. */
+/** Best-effort cache refresh for statements that do not depend on the cache. */
 final class Recache {
   private static final Logger LOG = LoggerFactory.getLogger(Recache.class);
 
   private Recache() {}
 
   /**
-   * Spark forgets the caches first, and then plans one after the other. So a failure leaves none
-   * with old rows: whatever was not planned yet is read from its tables from now on.
+   * Runs a refresh and logs any failure. Spark removes the affected caches before re-planning them
+   * one by one, so a failure leaves no stale cache: queries that were not re-planned read their
+   * tables directly.
    */
   static void orDrop(Runnable renewal) {
     try {

@@ -21,15 +21,18 @@ import scala.collection.immutable.Seq;
 import scala.runtime.BoxedUnit;
 
 /**
- * Planner strategy for statements that change a table: Spark's own, except that caches cannot fail
- * them. Spark plans the table's caches again after the commit, and what goes wrong there (an index
- * is gone, a version too old, the cluster away) would tell the user to repeat what is done.
+ * Plans statements that modify a table as Spark does, except that a failed cache refresh does not
+ * fail the statement. Spark re-plans the table's caches after the commit. An error at that point
+ * (dropped index, expired version, unreachable cluster) would lead the user to repeat a committed
+ * statement.
  */
 public final class RecacheStrategy extends SparkStrategy {
   private final Predicate<Table> ours;
 
   /**
-   * @param ours whether a table is the connector's
+   * Creates the strategy.
+   *
+   * @param ours tests whether a table belongs to the connector
    */
   public RecacheStrategy(Predicate<Table> ours) {
     this.ours = ours;

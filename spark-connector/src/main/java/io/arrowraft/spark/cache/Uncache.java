@@ -5,13 +5,13 @@ import io.arrowraft.table.TableName;
 import java.util.List;
 import org.apache.spark.sql.classic.SparkSession;
 
-/** Removal of cached data that Spark would leave behind. */
+/** Removes cached data that Spark does not invalidate itself. */
 public final class Uncache {
   private Uncache() {}
 
   /**
-   * All that is cached of a table, as after {@code DROP TABLE}. Spark would show it as the rows and
-   * columns of the next table of this name.
+   * Removes all cached data of a table, as {@code DROP TABLE} does. Otherwise Spark would serve it
+   * for the next table with the same name.
    */
   public static void table(String catalog, TableName table) {
     SparkSession session = SparkSession.active();

@@ -1,18 +1,18 @@
 /**
- * Data that Spark has cached of a cluster. Spark plans it when it is declared and after each write,
- * fills it later and in parts, and expects that a plan can be run at any time; but a timestamp can
- * be read only as long as its versions are kept.
+ * Support for Spark's cache of cluster data. Spark plans a cache when it is declared and after each
+ * write, then materializes it lazily, partition by partition. It assumes that a plan can run at any
+ * time, but a timestamp is readable only until its versions are garbage collected.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>All parts of a cache are of one timestamp.
- *   <li>A cache that can no longer be completed is begun anew by the next query ({@link
+ *   <li>All partitions of a cache are read at the same timestamp.
+ *   <li>The next query rebuilds a cache that can no longer be completed ({@link
  *       io.arrowraft.spark.cache.ExpiredCacheRule}).
- *   <li>A statement that has committed does not fail for a cache ({@link
+ *   <li>A failed cache refresh does not fail a committed statement ({@link
  *       io.arrowraft.spark.cache.RecacheStrategy}).
  * </ol>
  *
- * <p>Threading: all runs on the thread of a query, and keeps nothing of it.
+ * <p>Threading: everything runs on the query's thread and keeps no per-query state.
  */
 package io.arrowraft.spark.cache;

@@ -7,7 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A rule on which no answer depends, and which so stands back where Spark's classes have changed.
+ * A rule that does not affect query results and is therefore skipped if Spark's internal classes
+ * are incompatible with it.
  */
 public abstract class OptionalRule extends Rule<LogicalPlan> {
   private static final Logger LOG = LoggerFactory.getLogger(OptionalRule.class);

@@ -25,7 +25,7 @@ import scala.Product;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Catalyst's trees for Java. */
+/** Java helpers for Catalyst trees. */
 public final class Trees {
   private Trees() {}
 
@@ -37,7 +37,7 @@ public final class Trees {
     return CollectionConverters.asScala(elements).toList();
   }
 
-  /** A tree's nodes of one class, without those of its subqueries. */
+  /** Returns the nodes of the given class in a tree, excluding subqueries. */
   public static <N extends TreeNode<N>, T> List<T> nodes(N tree, Class<T> kind) {
     return list(tree.<N>map(node -> node)).stream()
         .filter(kind::isInstance)
@@ -45,19 +45,19 @@ public final class Trees {
         .toList();
   }
 
-  /** Where a list has an expression of the same meaning; -1 if nowhere. */
+  /** Returns the index of the first semantically equal expression in the list, or -1. */
   public static int indexOf(Expression wanted, List<? extends Expression> all) {
     return all.stream().map(wanted::semanticEquals).toList().indexOf(true);
   }
 
-  /** The conditions that all must hold. */
+  /** Splits a condition into its conjuncts. */
   public static List<Expression> conjuncts(Expression condition) {
     return condition instanceof And both
         ? Stream.concat(conjuncts(both.left()).stream(), conjuncts(both.right()).stream()).toList()
         : List.of(condition);
   }
 
-  /** The rows that meet all conditions, of which there may be none. */
+  /** Returns {@code rows} filtered by all conditions, or unchanged if the list is empty. */
   public static LogicalPlan filter(List<Expression> conditions, LogicalPlan rows) {
     return conditions.stream()
         .reduce(And::new)
@@ -65,7 +65,7 @@ public final class Trees {
         .orElse(rows);
   }
 
-  /** An expression for people: its columns without catalog and table. */
+  /** Formats an expression for display, without catalog and table qualifiers. */
   public static String sql(Expression expression) {
     UnaryOperator<Expression> bare =
         part ->
@@ -73,7 +73,7 @@ public final class Trees {
     return expression.transformUp(everywhere(bare)).sql();
   }
 
-  /** A function as {@code transform} wants it. */
+  /** Adapts a function to the partial function that {@code transform} requires. */
   public static <T> PartialFunction<T, T> everywhere(UnaryOperator<T> rewrite) {
     return PartialFunction.fromFunction(rewrite::apply);
   }
@@ -86,7 +86,8 @@ public final class Trees {
   }
 
   /**
-   * A node from its first fields. The others are empty options, of which later Sparks have more.
+   * Creates a node from its leading fields. The remaining fields, which newer Spark versions add,
+   * are set to empty options.
    */
   public static <T> T make(Class<T> kind, Object... first) {
     Constructor<?> constructor = kind.getConstructors()[0];
@@ -99,12 +100,15 @@ public final class Trees {
     }
   }
 
-  /** A relation with another scan. */
+  /** Returns a copy of the relation with a different scan. */
   public static LogicalPlan withScan(LogicalPlan relation, TikvScan scan) {
     return copy(relation, Map.of("scan", old -> scan));
   }
 
-  /** The value of a node's field; empty if the node has no such field in this version of Spark. */
+  /**
+   * Returns the value of a node's field, or empty if the field does not exist in this Spark
+   * version.
+   */
   public static Optional<Object> field(Product node, String name) {
     return IntStream.range(0, node.productArity())
         .filter(i -> node.productElementName(i).equals(name))
@@ -112,7 +116,10 @@ public final class Trees {
         .findFirst();
   }
 
-  /** A node with changes to those of the named fields that this Spark gives it. */
+  /**
+   * Copies a node and transforms the named fields. Fields that do not exist in this Spark version
+   * are ignored.
+   */
   public static <N extends TreeNode<N>> N copy(N node, Map<String, UnaryOperator<Object>> changes) {
     return node.makeCopy(
         IntStream.range(0, node.productArity())
@@ -124,7 +131,7 @@ public final class Trees {
             .toArray());
   }
 
-  /** A column that no plan has yet. */
+  /** Creates an attribute with a new expression id. */
   public static AttributeReference attribute(String name, DataType type, boolean nullable) {
     return new AttributeReference(
         name, type, nullable, Metadata.empty(), NamedExpression.newExprId(), seq(List.of()));

@@ -1,7 +1,7 @@
 /**
- * What the connector's rules and strategies share to work on Spark's plans from Java, in every
- * version of Spark that it supports.
+ * Utilities that the connector's rules and strategies use to manipulate Catalyst plans from Java,
+ * across all supported Spark versions.
  *
- * <p>Threading: nothing here keeps anything of a query.
+ * <p>Threading: no class keeps per-query state.
  */
 package io.arrowraft.spark.catalyst;

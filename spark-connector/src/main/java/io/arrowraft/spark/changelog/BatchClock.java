@@ -33,12 +33,12 @@ final class BatchClock {
     this.cluster = cluster;
   }
 
-  /** The clock of the query that runs on this thread. */
+  /** Returns the clock of the query that runs on this thread. */
   static BatchClock of(TikvCluster cluster) {
     return OF_QUERY.get().computeIfAbsent(cluster.address(), address -> new BatchClock(cluster));
   }
 
-  /** A timestamp that covers every commit acknowledged before the current trigger began. */
+  /** Returns a timestamp that covers every commit acknowledged before the current trigger began. */
   long end(ChangeStream stream) {
     if (served.isEmpty() || served.contains(stream)) {
       served.clear();

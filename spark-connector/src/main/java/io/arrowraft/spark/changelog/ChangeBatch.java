@@ -10,11 +10,12 @@ import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
 
 /**
- * The changes between two versions, for a query, which keeps these versions while it runs.
+ * A batch scan of the changes between two versions. The versions are protected from garbage
+ * collection while the query runs.
  *
- * @param after the changes are later
- * @param upTo and no later than this
- * @param read holds back garbage collection
+ * @param after start of the interval, exclusive
+ * @param upTo end of the interval, inclusive
+ * @param read holds the service safe point
  */
 record ChangeBatch(ChangePlan plan, long after, long upTo, RunningQueries.Read read)
     implements Batch {

@@ -23,6 +23,8 @@ final class ChangeOffset extends Offset {
   private final long tableId;
 
   /**
+   * Creates an offset.
+   *
    * @param tableId the table's id at the version, or its first id if it is created later
    */
   ChangeOffset(long version, String cluster, long tableId) {

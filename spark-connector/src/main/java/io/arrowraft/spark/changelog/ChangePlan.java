@@ -27,11 +27,11 @@ import org.apache.spark.sql.connector.read.PartitionReaderFactory;
 import org.apache.spark.sql.types.StructType;
 
 /**
- * Tasks that read changes of a table, one for each region or for neighbouring small ones together,
- * and what can be wrong with such a question.
+ * Plans and validates the tasks that read a table's changes. There is one task per region, except
+ * that adjacent small regions share a task.
  *
- * @param schema the definition that Spark knows the table by
- * @param columns what is read of {@link ChangeRows#schema}
+ * @param schema the schema with which Spark resolved the table
+ * @param columns the requested subset of {@link ChangeRows#schema}
  */
 record ChangePlan(
     TikvCluster cluster, TableSchema schema, StructType columns, ChangelogOptions options) {
@@ -41,8 +41,8 @@ record ChangePlan(
   }
 
   /**
-   * The table that the query refers to at a timestamp: the one with its id, or else the one with
-   * its name, because a Dataset remains valid when its table is overwritten.
+   * Returns the table that the query refers to at a timestamp. The lookup is by id and falls back
+   * to the name, because a Dataset remains valid when its table is overwritten.
    */
   TableSchema tableAt(TableHistory history, long timestamp) {
     Optional<TableSchema> same = history.find(schema.tableId(), timestamp);
@@ -86,9 +86,9 @@ record ChangePlan(
   }
 
   /**
-   * The tasks that read a route.
+   * Returns the tasks that read a route.
    *
-   * @param read protects their versions from garbage collection; null if the caller does that
+   * @param read protects the versions from garbage collection; null if the caller does that
    */
   InputPartition[] tasks(TableHistory.Route route, RunningQueries.Read read) {
     return route.spans().stream().flatMap(span -> parts(span, read)).toArray(InputPartition[]::new);
@@ -116,7 +116,7 @@ record ChangePlan(
     private final ChangeTask task;
     private final List<String> hosts;
 
-    /** On the driver only. */
+    /** Available on the driver only. */
     private final transient RunningQueries.Read read;
 
     Part(ChangeTask task, List<String> hosts, RunningQueries.Read read) {
@@ -125,7 +125,10 @@ record ChangePlan(
       this.read = read;
     }
 
-    /** Spark asks on the driver whenever it is about to hand out the task. */
+    /**
+     * Also reports that the task is about to run: Spark calls this method on the driver each time
+     * it schedules the task.
+     */
     @Override
     public String[] preferredLocations() {
       Optional.ofNullable(read).ifPresent(RunningQueries.Read::isHandedOut);
@@ -140,7 +143,7 @@ record ChangePlan(
     @Override
     public PartitionReader<InternalRow> createReader(InputPartition partition) {
       ChangeTask task = ((Part) partition).task;
-      // An import into the empty table has given it another id.
+      // An import into an empty table changes the table id, so take the id from the key range.
       long tableId = TableKeys.tableIdOf(task.ranges().get(0)).orElseThrow();
       return new TikvChangeReader(
           source.open(task),
@@ -148,7 +151,7 @@ record ChangePlan(
     }
   }
 
-  /** For changes that nobody can tell any more: garbage collection has passed their beginning. */
+  /** Returns the error for an interval whose start has been garbage collected. */
   RuntimeException gap(long after, String remedy, Throwable cause) {
     return TikvException.of(
         TikvException.Code.INVALID_TIMESTAMP,

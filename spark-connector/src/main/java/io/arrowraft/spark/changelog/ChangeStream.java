@@ -45,7 +45,10 @@ final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNo
   private final String clusterId;
   private final TableHistory history;
 
-  /** When this run began, and the table that the query referred to then. */
+  /**
+   * Start timestamp of this run. The next field is the table that the query referred to at that
+   * time.
+   */
   private final long openedAt;
 
   private final TableSchema opened;
@@ -53,14 +56,16 @@ final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNo
   /** Whether the checkpoint is known to belong to {@link #opened}. */
   private boolean verified;
 
-  /** With {@code Trigger.AvailableNow}, where the stream ends. */
+  /** End of the stream under {@code Trigger.AvailableNow}. */
   private OptionalLong last = OptionalLong.empty();
 
   /** Nothing has changed between the most recent start offset and this timestamp. */
   private long quietUpTo;
 
   /**
-   * @param checkpoint the folder in which Spark lets this source keep its state
+   * Creates a stream.
+   *
+   * @param checkpoint the checkpoint directory that Spark assigns to this source
    */
   ChangeStream(ChangePlan plan, ChangeInterval interval, String checkpoint) {
     if (interval.upTo().isPresent()) {
@@ -120,7 +125,10 @@ final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNo
     }
   }
 
-  /** The table id of an offset. The first call checks that the checkpoint is for this table. */
+  /**
+   * Returns the table id of an offset. The first call checks that the checkpoint belongs to this
+   * table.
+   */
   private long tableOf(ChangeOffset offset) {
     if (verified) {
       return offset.namesTable() ? offset.tableId() : origin(offset.version());
@@ -171,7 +179,10 @@ final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNo
     return ClusterFailures.translated(() -> next(deserializeOffset(start.json())));
   }
 
-  /** Fails for an interval that cannot be read, so that Spark does not log it as a batch. */
+  /**
+   * Returns the end offset of the next batch. Fails if the interval cannot be read, so that Spark
+   * does not log it as a batch.
+   */
   private ChangeOffset next(ChangeOffset start) {
     long newest = last.orElseGet(this::triggerEnd);
     if (start.isBeforeRows()) {

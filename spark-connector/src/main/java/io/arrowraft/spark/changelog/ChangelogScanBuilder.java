@@ -14,7 +14,7 @@ import org.apache.spark.sql.connector.read.SupportsPushDownRequiredColumns;
 import org.apache.spark.sql.connector.read.streaming.MicroBatchStream;
 import org.apache.spark.sql.types.StructType;
 
-/** Settles which columns of a table's changes are read, and how: by a query, or by a stream. */
+/** Builds a batch or streaming scan of a table's changes, with column pruning. */
 public final class ChangelogScanBuilder implements SupportsPushDownRequiredColumns {
   private final TikvCluster cluster;
   private final TableSchema schema;
@@ -24,7 +24,9 @@ public final class ChangelogScanBuilder implements SupportsPushDownRequiredColum
   private StructType columns;
 
   /**
-   * @param end where a batch query ends: the end of the interval, or the timestamp of the query
+   * Creates a scan builder.
+   *
+   * @param end end of a batch query: the end of the interval, or else the query's read timestamp
    */
   public ChangelogScanBuilder(
       TikvCluster cluster,

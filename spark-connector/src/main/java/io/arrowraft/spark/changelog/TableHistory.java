@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Follows a table through time by its id, whatever its name is. The id changes when rows are
- * imported into the empty table, which is followed, and when the table is truncated or replaced,
- * which is an error because no row change records it. Not thread-safe.
+ * Tracks a table over time by id, across renames. An import into an empty table changes the id, and
+ * this class follows that change. Truncating or replacing the table also changes the id but is an
+ * error, because no row change records it. Not thread-safe.
  */
 final class TableHistory {
   /** An interval of timestamps in which the rows are stored under one table id. */
@@ -44,7 +44,10 @@ final class TableHistory {
     this.hint = name;
   }
 
-  /** The schema of the table with this id at a timestamp; empty if there was no such table. */
+  /**
+   * Returns the schema of the table with this id at a timestamp, or empty if there was no such
+   * table.
+   */
   Optional<TableSchema> find(long tableId, long timestamp) {
     Optional<TableSchema> found =
         tableAt(hint, timestamp).filter(table -> table.tableId() == tableId);
@@ -60,9 +63,9 @@ final class TableHistory {
   }
 
   /**
-   * The id at {@code after}, or the first id if the table is younger, of the table that has {@code
-   * tableId} at {@code upTo}. Fails if the name belonged to another table at {@code after}: the
-   * caller would apply these changes to the rows of that table.
+   * Traces the table that has {@code tableId} at {@code upTo} back to its id at {@code after}, or
+   * to its first id if it was created later. Fails if the name belonged to another table at {@code
+   * after}, because the caller would apply these changes to the rows of that table.
    */
   long origin(long tableId, long after, long upTo) {
     Optional<Long> named = tableAt(name, after).map(TableSchema::tableId);

@@ -4,9 +4,9 @@ import io.arrowraft.client.keyvalue.CommittedChange;
 import java.util.List;
 import java.util.Optional;
 
-/** Changes of a range, some at a time. Belongs to one thread. */
+/** Paged iterator over the changes in a range. Not thread-safe. */
 @FunctionalInterface
 public interface ChangePages {
-  /** The next ones, perhaps none; empty at the end. */
+  /** Returns the next page, which may contain no changes, or an empty optional at the end. */
   Optional<List<CommittedChange>> next();
 }

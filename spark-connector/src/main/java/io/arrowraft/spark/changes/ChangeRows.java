@@ -20,18 +20,19 @@ import org.apache.spark.unsafe.types.UTF8String;
 import scala.Function1;
 
 /**
- * Makes Spark's rows of changes: the table's columns, then how and when the row changed. An update
- * of {@code (1, 'a')} is {@code (1, 'a', update_preimage, ...), (1, 'b', update_postimage, ...)}.
+ * Converts changes to Spark rows: the table's columns followed by the change type and commit
+ * metadata. An update of {@code (1, 'a')} becomes {@code (1, 'a', update_preimage, ...), (1, 'b',
+ * update_postimage, ...)}.
  */
 public final class ChangeRows {
-  /** The key of a row whose table has no primary key. */
+  /** Column that identifies a row in a table without a primary key. */
   public static final String ROW_ID = "_row_id";
 
   public static final String CHANGE_TYPE = "_change_type";
   public static final String COMMIT_VERSION = "_commit_version";
   public static final String COMMIT_TIMESTAMP = "_commit_timestamp";
 
-  /** What is said beside the table's columns. */
+  /** The metadata columns that are added to the table's columns. */
   public static final List<String> OWN_COLUMNS =
       List.of(ROW_ID, CHANGE_TYPE, COMMIT_VERSION, COMMIT_TIMESTAMP);
 
@@ -43,15 +44,17 @@ public final class ChangeRows {
   private final RowReader reader;
   private final String[] names;
 
-  /** Of the columns that are wanted, where a row of the table has them; -1 for others. */
+  /** Position of each requested column in a table row, or -1 for a metadata column. */
   private final int[] positions;
 
   private final Function1<Object, Object>[] converters;
 
   /**
-   * @param wanted some of the fields of {@link #schema}, in any order
+   * Creates a converter.
+   *
+   * @param wanted a subset of the fields of {@link #schema}, in any order
    */
-  @SuppressWarnings({"unchecked", "rawtypes"}) // An array of functions of one type.
+  @SuppressWarnings({"unchecked", "rawtypes"}) // generic array creation
   public ChangeRows(TableSchema table, StructType wanted) {
     reader = new RowReader(table);
     names = wanted.fieldNames();
@@ -64,7 +67,7 @@ public final class ChangeRows {
     }
   }
 
-  /** All fields that the changes of a table have. */
+  /** Returns the full schema of a table's changelog. */
   public static StructType schema(TableSchema table) {
     StructType schema = SparkTypes.schema(table);
     if (table.primaryKey() instanceof PrimaryKey.HiddenRowId) {
@@ -80,7 +83,7 @@ public final class ChangeRows {
     return DataTypes.createStructField(name, type, false);
   }
 
-  /** Adds the rows of a change; none if it deleted what was not there. */
+  /** Appends the rows for a change. The deletion of a nonexistent row produces none. */
   public void add(CommittedChange change, Queue<InternalRow> rows) {
     boolean isUpdate = change.value().isPresent() && change.previous().isPresent();
     change

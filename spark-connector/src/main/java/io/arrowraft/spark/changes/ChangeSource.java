@@ -2,8 +2,7 @@ package io.arrowraft.spark.changes;
 
 import java.io.Serializable;
 
-/** Source from which tasks get the changes of a table. Travels to executors. */
+/** Opens readers of a table's changes. Serialized and sent to executors. */
 public interface ChangeSource extends Serializable {
-  /** Starts to read. */
   ChangePages open(ChangeTask task);
 }

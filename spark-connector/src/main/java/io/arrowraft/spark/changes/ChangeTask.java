@@ -6,22 +6,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Description of what one task reads. Travels to executors, so it holds bytes and numbers only.
+ * Describes the input of one change task. It is sent to executors, so it contains only bytes and
+ * numbers.
  *
- * @param ranges start and end of each key range in turn
- * @param after changes that were committed later than this
- * @param upTo and at this timestamp or before
+ * @param ranges alternating start and end keys of the key ranges
+ * @param after start of the commit timestamp interval, exclusive
+ * @param upTo end of the commit timestamp interval, inclusive
  */
 public record ChangeTask(List<byte[]> ranges, long after, long upTo, Kind kind)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
-  /** What is read. */
+  /** The kind of read. */
   public enum Kind {
     CHANGES,
-    /** All rows that there are at {@code upTo}, each as if inserted when it was written last. */
+    /**
+     * All rows that exist at {@code upTo}, each reported as an insert at its last commit timestamp.
+     */
     STATE,
-    /** The same rows, as if inserted at {@code upTo}: the table came into being with them. */
+    /**
+     * Like {@code STATE}, but reported as inserts at {@code upTo}, when the table was created with
+     * these rows.
+     */
     FIRST_ROWS
   }
 

@@ -1,9 +1,9 @@
 /**
- * Tasks that read what has changed in a table: stores find it among the versions that they keep,
- * and a change becomes one row of Spark or, if it is an update, two.
+ * Tasks that read the changes of a table. Stores derive the changes from their MVCC versions. Each
+ * change becomes one Spark row, or two for an update.
  *
- * <p>Invariant: what travels to executors holds bytes, numbers and names only.
+ * <p>Invariant: objects sent to executors contain only bytes, numbers and names.
  *
- * <p>Threading: a reader belongs to its task's thread.
+ * <p>Threading: a reader is confined to its task's thread.
  */
 package io.arrowraft.spark.changes;

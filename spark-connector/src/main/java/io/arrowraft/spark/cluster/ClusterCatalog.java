@@ -15,9 +15,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Changes of a cluster's namespaces and tables, each waited for. Safe for use by any thread. */
+/** Blocking DDL operations on a cluster's namespaces and tables. Thread-safe. */
 public final class ClusterCatalog {
-  /** Of what goes through all rows of a table. Each of its requests has a deadline of its own. */
+  /**
+   * Timeout for operations that process all rows of a table. Each of their requests has a separate
+   * deadline.
+   */
   static final Duration LONG_WORK = Duration.ofDays(1);
 
   private final ClusterLocation location;
@@ -26,12 +29,12 @@ public final class ClusterCatalog {
     this.location = location;
   }
 
-  /** Makes a namespace; whether there was none. */
+  /** Creates a namespace. Returns false if it already exists. */
   public boolean createNamespace(String namespace, Map<String, String> properties) {
     return await(tables -> tables.createNamespace(namespace, properties));
   }
 
-  /** Changes what is noted of a namespace; an empty value removes a property. */
+  /** Updates namespace properties. An empty value removes a property. */
   public void alterNamespace(String namespace, Map<String, Optional<String>> properties) {
     await(tables -> tables.alterNamespace(namespace, properties));
   }
@@ -44,7 +47,7 @@ public final class ClusterCatalog {
                 : tables.dropNamespace(namespace));
   }
 
-  /** Changes a table, and waits until all clients go by that. */
+  /** Applies a schema change and waits until all clients use the new schema. */
   public void change(TableName table, SchemaChange change) {
     await(tables -> tables.changes().submit(table, change).thenCompose(SchemaJob::done));
   }
@@ -54,12 +57,12 @@ public final class ClusterCatalog {
         tables -> tables.renameTable(from.toString(), to.toString()).thenCompose(SchemaJob::done));
   }
 
-  /** Begins the rows of a table that is yet to be. */
+  /** Starts staging rows for a new table. */
   public StagedRows stage(TableDefinition definition) {
     return new StagedRows(location, await(tables -> tables.stage(definition)));
   }
 
-  /** Begins other rows for a table. */
+  /** Starts staging replacement rows for an existing table. */
   public StagedRows stageLike(TableSchema table) {
     return new StagedRows(location, await(tables -> tables.stageLike(table)));
   }

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Past of a cluster: what has changed between two timestamps, as long as versions are kept. */
+/**
+ * Reads what changed in a cluster between two timestamps, as long as the versions have not been
+ * garbage collected.
+ */
 public interface ClusterHistory {
   /**
    * A committed change of the schema that is stored under one table name. A rename is two changes
@@ -16,35 +19,39 @@ public interface ClusterHistory {
    */
   record CatalogChange(long commit, Optional<TableSchema> before, Optional<TableSchema> after) {}
 
-  /** The cluster's id, in decimal. A cluster that is restored from a backup has a new one. */
+  /** Returns the cluster id in decimal. A cluster that is restored from a backup has a new id. */
   String clusterId();
 
-  /** The changes of all table schemas after one timestamp and up to another, in commit order. */
+  /** Returns all schema changes in {@code (after, upTo]}, in commit order. */
   List<CatalogChange> catalogChanges(long after, long upTo);
 
   /** Finds a table by its id at a timestamp. Scans the catalog. */
   Optional<TableSchema> tableWithId(long tableId, long timestamp);
 
-  /** A table's marker of a stream at a timestamp, or else the marker of an earlier release. */
+  /**
+   * Returns a table's marker for a stream at a timestamp, falling back to the legacy marker of
+   * earlier releases.
+   */
   Optional<Bytes> streamMarker(long tableId, String stream, long timestamp);
 
-  /** What tasks read changes with. */
+  /** Returns the source from which tasks read changes. */
   ChangeSource changes();
 
-  /** Whether anything was committed in a range after one timestamp and up to another. */
+  /** Returns whether the key range has any commit in {@code (after, upTo]}. */
   boolean hasChanges(KeyRange range, long after, long upTo);
 
-  /** How far garbage collection is. */
+  /** Returns the GC safe point. */
   long safePoint();
 
   /**
-   * Keeps the versions from a timestamp on, also when this process has ended; takes the place of an
-   * earlier claim of the same name.
+   * Registers a service safe point at the timestamp, replacing any earlier one with the same name.
+   * It outlives this process.
    *
-   * @return whether they are all there still; if not, nothing is claimed
+   * @return false if garbage collection has already passed the timestamp, in which case nothing is
+   *     registered
    */
   boolean claim(String service, long timestamp, Duration timeToLive);
 
-  /** Whether anything is in a range at a timestamp. */
+  /** Returns whether the key range contains any key at the timestamp. */
   boolean hasRows(KeyRange range, long timestamp);
 }

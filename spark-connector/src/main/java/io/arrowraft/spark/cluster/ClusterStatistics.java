@@ -7,26 +7,27 @@ import io.arrowraft.spark.statistics.TableStatistics;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
 
-/**
- * Statistics of a cluster: what its stores count, and what it keeps. Safe for use by any thread.
- */
+/** Access to row counts from the stores and to persisted table statistics. Thread-safe. */
 public interface ClusterStatistics {
-  /** How much the regions have in their ranges: counted where that is cheap, else as reported. */
+  /**
+   * Returns the size of the given ranges: counted where that is cheap, and otherwise as reported by
+   * the regions.
+   */
   RangeSize size(List<RegionShare> regions);
 
   /**
    * Counts the rows or index entries in some ranges of one table.
    *
-   * @param most where counting stops; the result is not {@link RangeSize#counted} then
+   * @param most count limit; if it is reached, the result is not {@link RangeSize#counted}
    */
   RangeSize count(List<KeyRange> ranges, long most);
 
-  /** What is kept for a table, as of a minute ago or later. */
+  /** Returns the persisted statistics of a table from a cache that is at most one minute old. */
   TableStatistics kept(long tableId);
 
-  /** What is kept for a table now; {@link #kept} goes by it from here on. */
+  /** Loads the current statistics of a table and updates the cache behind {@link #kept}. */
   TableStatistics reload(long tableId);
 
-  /** Keeps what was found of a table, beside what is known of its other columns. */
+  /** Persists new statistics, merged with the existing statistics of the table's other columns. */
   void keep(TableSchema table, TableStatistics found);
 }

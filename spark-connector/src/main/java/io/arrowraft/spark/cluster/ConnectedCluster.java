@@ -36,7 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.spark.sql.SparkSession;
 
-/** A cluster behind the addresses of its placement drivers. Safe for use by any thread. */
+/** A {@link TikvCluster} that is reached through its placement driver addresses. Thread-safe. */
 public final class ConnectedCluster implements TikvCluster {
   private final ClusterLocation location;
 
@@ -45,9 +45,10 @@ public final class ConnectedCluster implements TikvCluster {
   }
 
   /**
-   * The cluster at this place.
+   * Connects to the cluster at the given location.
    *
-   * @throws RuntimeException {@code TikvException.Code#NO_PLACEMENT_DRIVER} if nobody answers there
+   * @throws RuntimeException {@code TikvException.Code#NO_PLACEMENT_DRIVER} if no placement driver
+   *     responds
    */
   public static TikvCluster at(ClusterLocation location) {
     ConnectedCluster cluster = new ConnectedCluster(location);
@@ -127,7 +128,7 @@ public final class ConnectedCluster implements TikvCluster {
     return findsTable(client -> client.tables().dropTable(name.toString()));
   }
 
-  /** Whether there was a table to work on. */
+  /** Runs an operation on a table. Returns false if the table does not exist. */
   private boolean findsTable(Function<ArrowraftClient, CompletionStage<Void>> work) {
     try {
       await(work);
@@ -167,7 +168,10 @@ public final class ConnectedCluster implements TikvCluster {
         .thenApply(hold -> hold::close);
   }
 
-  /** The safe point does not tell: it follows some time after claims are refused. */
+  /**
+   * Probes with a service safe point. The GC safe point is not a reliable test, because it advances
+   * some time after registrations start being rejected.
+   */
   @Override
   public boolean keeps(long timestamp) {
     // Service safe points have owners, so a fixed id could be registered by another user.
@@ -225,13 +229,16 @@ public final class ConnectedCluster implements TikvCluster {
     return ask(client -> client.placement().clusterId());
   }
 
-  /** Reads from the stores. Travels to executors, so it holds plain values only. */
+  /** Reads from the stores. It is sent to executors, so it contains only plain values. */
   private record Stores(
       ClusterLocation location, int prefetchBatches, long timeoutSeconds, ReplicaRouting routing)
       implements BatchSource {
     private static final long serialVersionUID = 1L;
 
-    /** What stores answer from headers takes them no time: the round trips are all there is. */
+    /**
+     * Concurrent streams for queries served from chunk headers, where round trips are the only
+     * significant cost.
+     */
     private static final int CHEAP_STREAMS = 16;
 
     @Override

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Cache of a bounded number of values, each for a bounded time. Safe for use by any thread. */
+/** A size-bounded cache whose entries expire after a fixed time. Thread-safe. */
 final class ExpiringCache<K, V> {
   private record Entry<V>(V value, long putAtNanos) {}
 

@@ -11,14 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Plans that have run and may run again. A Dataset that is collected twice, or cached data of which
- * a part was lost, reads at the timestamp of its first run, so its versions are kept as long as the
- * program has the plan; yet for {@link HoldTimes#idle} after its last run at most, since they make
- * everybody's reads slower.
+ * Retains old versions for plans that have finished but may run again. A Dataset that is collected
+ * twice, or a cache that lost a partition, reads at the timestamp of its first run. Its versions
+ * are retained while the application references the plan, but for at most {@link HoldTimes#idle}
+ * after its last run, because old versions slow down all reads.
  *
- * <p>A claim on the oldest timestamp keeps what all later ones need, so there is one for each
- * cluster, however many plans there are. Not safe for use by several threads: {@link
- * RunningQueries} has the lock.
+ * <p>A service safe point at the oldest timestamp also protects all later ones, so there is one per
+ * cluster regardless of the number of plans. Not thread-safe; guarded by the lock of {@link
+ * RunningQueries}.
  */
 final class IdlePlans {
   private static final Logger LOG = LoggerFactory.getLogger(IdlePlans.class);
@@ -26,17 +26,16 @@ final class IdlePlans {
   private final Claims claims;
   private final Map<String, Cluster> clusters = new HashMap<>();
 
-  /** Takes claims. */
+  /** Registers service safe points. */
   @FunctionalInterface
   interface Claims {
     CompletableFuture<TikvCluster.Hold> claim(TikvCluster cluster, long timestamp, HoldTimes times);
   }
 
   /**
-   * What may be run again at one timestamp.
+   * The plans that may run again at one timestamp.
    *
-   * @param plans those that the program still has, which is known once the JVM has collected the
-   *     others
+   * @param plans weakly referenced plans; an entry disappears when the JVM garbage collects it
    */
   record Plans(TikvCluster cluster, long timestamp, HoldTimes times, Set<?> plans) {}
 
@@ -51,7 +50,10 @@ final class IdlePlans {
     private long claimedFrom;
     private CompletableFuture<TikvCluster.Hold> claim;
 
-    /** Takes over a claim, and lets go of the one before as soon as this one is there. */
+    /**
+     * Adopts a new service safe point and releases the previous one once the registration
+     * completes.
+     */
     void claimFrom(long timestamp, CompletableFuture<TikvCluster.Hold> taken) {
       CompletableFuture<TikvCluster.Hold> before = claim;
       claimedFrom = timestamp;
@@ -71,9 +73,9 @@ final class IdlePlans {
   }
 
   /**
-   * A query has ended.
+   * Records the plans of a finished query.
    *
-   * @param claim on its timestamp; taken over
+   * @param claim the query's service safe point; this object takes ownership of it
    */
   void add(Plans plans, CompletableFuture<TikvCluster.Hold> claim, long nowNanos) {
     if (plans.times().idle().isZero() || plans.plans().isEmpty()) {
@@ -90,7 +92,8 @@ final class IdlePlans {
   }
 
   /**
-   * Lets go of what nobody can run any more, or has not run for long. To be called now and then.
+   * Releases the versions of plans that are unreachable or have been idle too long. Must be called
+   * periodically.
    */
   void look(long nowNanos) {
     for (Iterator<Cluster> each = clusters.values().iterator(); each.hasNext(); ) {
@@ -115,7 +118,7 @@ final class IdlePlans {
     }
   }
 
-  /** Lets go of everything. */
+  /** Releases all service safe points. */
   void close() {
     clusters.values().forEach(cluster -> letGo(cluster.claim));
     clusters.clear();

@@ -9,18 +9,21 @@ import java.io.Serializable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Writer of one attempt's rows to {@link StagedRows}. Belongs to the thread of its task. */
+/** Writes the rows of one task attempt to {@link StagedRows}. Confined to the task's thread. */
 public final class ImportWriter {
   private static final long BUFFER_BYTES_MIN = 2L << 20;
   private static final long BUFFER_BYTES_MAX = 24L << 20;
 
-  /** The buffers of all cores take one of so many parts of the heap; what is on its way, two. */
+  /**
+   * The buffers of all cores together use 1/{@code HEAP_PARTS} of the heap, and in-flight data uses
+   * two such parts.
+   */
   private static final int HEAP_PARTS = 16;
 
   private final ArrowraftClient client;
   private final StageWriter writer;
 
-  /** Where to write. Travels to executors. */
+  /** The destination of the rows. Serialized and sent to executors. */
   public record Target(ClusterLocation location, byte[] state) implements Serializable {
     private static final long serialVersionUID = 1L;
   }
@@ -36,7 +39,7 @@ public final class ImportWriter {
                 target.state(), Math.max(BUFFER_BYTES_MIN, Math.min(BUFFER_BYTES_MAX, share)));
   }
 
-  /** Adds a row, in the order of the table's columns. */
+  /** Adds a row whose values are in table column order. */
   public void insert(Object[] values) {
     try {
       CompletableFuture<Void> room = writer.add(values);
@@ -48,7 +51,7 @@ public final class ImportWriter {
     }
   }
 
-  /** Sends what is left; the runs that hold the rows. */
+  /** Flushes the remaining rows and returns the runs that contain this attempt's rows. */
   public List<Long> finish() {
     try {
       return client.await(writer.finish(), ClusterCatalog.LONG_WORK);

@@ -13,7 +13,7 @@ import org.apache.spark.unsafe.Platform;
  * not depend on the order of the rows, which a shuffle does not preserve.
  */
 final class InputDigest {
-  /** What is done with a row. */
+  /** The operation applied to a row. */
   enum Action {
     INSERT,
     UPSERT,
@@ -26,6 +26,8 @@ final class InputDigest {
   private long sum;
 
   /**
+   * Adds a row to the checksum.
+   *
    * @param rowId empty for a new row
    * @param values empty for a delete
    */

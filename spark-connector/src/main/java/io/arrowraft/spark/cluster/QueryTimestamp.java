@@ -8,11 +8,14 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The timestamp at which all scans of one query read one cluster: asked for when the first of them
- * needs it, the same for all. Safe for use by any thread.
+ * The read timestamp that all scans of a query share on one cluster. It is fetched lazily, when the
+ * first scan needs it. Thread-safe.
  */
 public final class QueryTimestamp {
-  /** By so much may clocks of Spark and of the cluster differ before a moment counts as future. */
+  /**
+   * Tolerated clock skew between Spark and the cluster. A timestamp further ahead is rejected as
+   * being in the future.
+   */
   static final Duration AHEAD_MAX = Duration.ofSeconds(5);
 
   /** The placement driver's clock advances in ticks, so polling it faster gains little. */
@@ -23,7 +26,10 @@ public final class QueryTimestamp {
   private OptionalLong value;
   private boolean written;
 
-  /** Null unless this is the same as another, in a session that began without our rules. */
+  /**
+   * The timestamp that this one was unified with, or null. Used only in sessions that started
+   * without the connector's rules.
+   */
   private QueryTimestamp shared;
 
   private QueryTimestamp(TikvCluster cluster, boolean chosen, OptionalLong value) {
@@ -37,12 +43,12 @@ public final class QueryTimestamp {
   }
 
   /**
-   * The timestamp that a user names. Waits until the cluster has no more commits to make at it or
-   * before, so that whoever reads at it sees the same for ever: {@code current_timestamp()} ends
-   * with its millisecond, which is not over yet, and Spark's clock may be ahead.
+   * Returns a user-specified timestamp. Waits until the cluster's clock has passed it, so that
+   * reads at it are repeatable. The wait is needed because {@code current_timestamp()} extends to
+   * the end of the current millisecond, and Spark's clock may be ahead.
    *
-   * @throws RuntimeException {@link TikvException.Code#INVALID_TIMESTAMP} if that would take longer
-   *     than {@link #AHEAD_MAX}
+   * @throws RuntimeException {@link TikvException.Code#INVALID_TIMESTAMP} if the wait would exceed
+   *     {@link #AHEAD_MAX}
    */
   public static QueryTimestamp fixed(TikvCluster cluster, long timestamp) {
     awaitPast(cluster, timestamp);
@@ -75,7 +81,10 @@ public final class QueryTimestamp {
     return cluster;
   }
 
-  /** Whether the query names it, so that no other may take its place. */
+  /**
+   * Returns whether the query specified this timestamp explicitly, in which case it must not be
+   * replaced.
+   */
   public boolean isChosen() {
     return chosen;
   }
@@ -91,8 +100,8 @@ public final class QueryTimestamp {
   }
 
   /**
-   * Whether the caller is the first who wants to write at it. Two transactions that begin at one
-   * timestamp would be taken for one.
+   * Reserves this timestamp as a transaction's start timestamp. Only the first call returns true,
+   * because two transactions with the same start timestamp would be indistinguishable.
    */
   public boolean takeForWriting() {
     QueryTimestamp leader = leader();
@@ -103,7 +112,7 @@ public final class QueryTimestamp {
     }
   }
 
-  /** The one of those that were made the same which says what they are. */
+  /** Returns the representative that holds the value for a set of unified timestamps. */
   private QueryTimestamp leader() {
     QueryTimestamp next;
     synchronized (this) {
@@ -112,7 +121,7 @@ public final class QueryTimestamp {
     return next == null ? this : next.leader();
   }
 
-  /** Makes this and all that are the same as it the same as another. */
+  /** Unifies this timestamp, and all that are already unified with it, with {@code other}. */
   public void share(QueryTimestamp other) {
     QueryTimestamp own = leader();
     QueryTimestamp leader = other.leader();
@@ -123,7 +132,7 @@ public final class QueryTimestamp {
     }
   }
 
-  /** Whether two scans read at one timestamp. */
+  /** Returns whether both timestamps have the same value. */
   public boolean isSameAs(QueryTimestamp other) {
     return leader() == other.leader() || value() == other.value();
   }

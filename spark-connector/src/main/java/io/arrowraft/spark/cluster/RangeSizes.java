@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sizes of the regions of a scan, as the placement driver has heard them. Those that lie in the
- * ranges as a whole are taken to be alike; the others, which may be of any size, are asked for
- * singly, and all at once.
+ * Estimates the region sizes of a scan from the placement driver's statistics. Regions that the
+ * ranges cover completely are assumed to be equal in size. Partially covered regions can have any
+ * size and are queried individually, in parallel.
  */
 final class RangeSizes {
-  /** A range has two ends; lists of keys may touch many regions, each with little to read. */
+  /**
+   * Limit on individually queried regions. A range has only two boundary regions, but a key list
+   * may touch many regions and read little from each.
+   */
   private static final int REGIONS_ASKED_MAX = 4;
 
   private static final RangeStatistics NOTHING = new RangeStatistics(0, 0, 0, List.of());
@@ -27,7 +30,7 @@ final class RangeSizes {
     this.client = client;
   }
 
-  /** The regions that hold the ranges, in key order, and how much each has in all. */
+  /** Returns the regions that overlap the ranges, in key order, each with its total size. */
   List<RegionShare> of(List<KeyRange> ranges, ReplicaRouting routing) {
     List<RegionRanges> targets =
         client.await(client.coprocessor().currentRegionsOf(ranges, routing));
@@ -58,7 +61,7 @@ final class RangeSizes {
                     KeySpace.TRANSACTIONAL.keyAt(target.region().endKey()).unsafeArray())));
   }
 
-  /** Of all regions from the first of these to the last. */
+  /** Fetches the combined statistics of all regions from the first to the last in the list. */
   private CompletableFuture<RangeStatistics> statistics(List<RegionRanges> regions) {
     return client
         .placement()

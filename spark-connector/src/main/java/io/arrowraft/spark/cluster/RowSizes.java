@@ -11,15 +11,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Size of a table's rows without its index entries. The indexes lie just before the rows, and a
- * region that holds some of both reports them all as keys. But each row has one entry in each
- * index, wherever that lies.
+ * Estimates the size of a table's rows, excluding index entries. Indexes are stored immediately
+ * before the rows, and a region that contains both reports a single key count. The estimate
+ * corrects for this using the fact that each row has exactly one entry in each index.
  */
 public final class RowSizes {
   private RowSizes() {}
 
   /**
-   * @param regions with ranges of the table's rows, in key order
+   * Returns the estimated size of the rows in the given regions.
+   *
+   * @param regions regions with ranges of the table's rows, in key order
    */
   public static RangeSize of(TikvCluster cluster, TableSchema schema, List<RegionShare> regions) {
     RangeSize size = cluster.statistics().size(regions);

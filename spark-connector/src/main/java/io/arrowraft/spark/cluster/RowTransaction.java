@@ -3,22 +3,23 @@ package io.arrowraft.spark.cluster;
 import io.arrowraft.spark.write.RowSink;
 
 /**
- * Transaction of one statement that writes to a table, as its driver sees it. Each of its shares
- * must be written, by a task or by the driver itself, before it commits.
+ * Driver-side handle of the transaction of a write statement. Every write set must be completed, by
+ * a task or by the driver, before the commit.
  */
 public interface RowTransaction {
-  /** Where a statement writes that only adds rows: it looks at none that are there. */
+  /** Returns the sink for a statement that only inserts rows and reads no existing ones. */
   RowSink additions();
 
-  /** Where a statement writes that changes or removes rows, and may add some as well. */
+  /** Returns the sink for a statement that updates or deletes rows and may also insert. */
   RowSink changes();
 
-  /** Makes the writes of all shares visible, all at once. */
+  /** Atomically makes all write sets visible. */
   void commit();
 
   /**
-   * Gives the transaction up after a failure. Idempotent, and does not fail for the cluster's sake,
-   * which would hide that failure: what is not committed never will be, and its locks expire.
+   * Rolls back the transaction after a failure. Idempotent. Cluster errors are suppressed so that
+   * they do not mask the original failure; this is safe because an uncommitted transaction never
+   * commits and its locks expire.
    */
   void rollback();
 }

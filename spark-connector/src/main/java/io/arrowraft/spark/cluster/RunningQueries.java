@@ -34,25 +34,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the versions that running queries read: a timestamp is held from when the first tasks of a
- * query are planned until the query ends, however it ends. Nothing is held for what is planned and
- * never run.
+ * Holds service safe points for running queries. A timestamp is held from the time the query's
+ * first tasks are planned until the query finishes or fails. Nothing is held for a query that is
+ * planned but never run.
  *
- * <p>Spark plans the tasks of a Dataset once. When it runs them again, for a second action or for
- * cached data that was lost, only its scheduler knows: it asks each task where it would best run,
- * and then announces the stage. A {@link Read} passes that on as an event, which reaches this
- * listener just before the stage's own. Such a hold is taken while the stage starts, and lasts as
- * long as the query that the stage is part of; without a query, as long as the stage.
+ * <p>Spark plans the tasks of a Dataset only once. When it reruns them, for a second action or to
+ * recompute lost cache partitions, only the scheduler is involved: it calls each task's {@code
+ * preferredLocations} and then submits the stage. {@link Read} turns that call into an event, which
+ * reaches this listener just before the stage event. The safe point is then registered while the
+ * stage starts and is held until the enclosing query ends or, if there is none, until the stage
+ * ends.
  *
- * <p>A query that has ended leaves its claim to {@link IdlePlans}, since its plan may run again.
+ * <p>A finished query transfers its safe point to {@link IdlePlans}, because its plan may run
+ * again.
  *
- * <p>Safe for use by any thread. Events come on one thread, which does not wait here.
+ * <p>Thread-safe. Events arrive on a single thread, which this class never blocks.
  */
 public final class RunningQueries extends SparkListener {
   private static final Logger LOG = LoggerFactory.getLogger(RunningQueries.class);
   private static final Duration CLAIM_WITHIN = Duration.ofMinutes(1);
 
-  /** One context at a time runs in a JVM; tests make several. */
+  /** A JVM has one active context at a time, but tests create several. */
   private static final Map<SparkContext, RunningQueries> BY_CONTEXT = new IdentityHashMap<>();
 
   private final SparkContext context;
@@ -60,13 +62,18 @@ public final class RunningQueries extends SparkListener {
   private final Map<Versions, Held> held = new HashMap<>();
   private final IdlePlans idle = new IdlePlans(this::claim);
 
-  /** Handed out, in a stage that is to be announced; of the listener's thread. */
+  /**
+   * Reads scheduled in a stage whose submission event has not arrived yet. Confined to the listener
+   * thread.
+   */
   private final Set<Read> handedOut = new LinkedHashSet<>();
 
   private record Versions(String cluster, long timestamp) {}
 
   /**
-   * @param plans that read these versions; those alone that somebody else still has
+   * The service safe point for one timestamp.
+   *
+   * @param plans weakly referenced plans that read at this timestamp
    */
   private record Held(
       TikvCluster cluster,
@@ -75,21 +82,21 @@ public final class RunningQueries extends SparkListener {
       Set<User> users,
       Set<Read> plans) {}
 
-  /** What a timestamp is held for. */
+  /** A query or stage for which a timestamp is held. */
   private sealed interface User permits Query, Stage {}
 
   private record Query(long executionId) implements User {}
 
   private record Stage(int id) implements User {}
 
-  /** What the tasks of a scan read. */
+  /** The cluster and timestamp that the tasks of a scan read. */
   public static final class Read {
     private final TikvCluster cluster;
     private final QueryTimestamp timestamp;
     private final HoldTimes times;
     private final AtomicBoolean announced = new AtomicBoolean();
 
-    /** Null before its tasks are planned, and if it is not to be held. */
+    /** Null until the tasks are planned, and always null if no safe point is to be held. */
     private volatile SparkContext plannedIn;
 
     public Read(TikvCluster cluster, QueryTimestamp timestamp, HoldTimes times) {
@@ -98,7 +105,10 @@ public final class RunningQueries extends SparkListener {
       this.times = times;
     }
 
-    /** Some of its tasks are about to run. Called by Spark's scheduler, so it must not wait. */
+    /**
+     * Reports that some of the scan's tasks are about to run. Called by Spark's scheduler, so it
+     * must not block.
+     */
     public void isHandedOut() {
       if (plannedIn != null && announced.compareAndSet(false, true)) {
         plannedIn.listenerBus().post(new HandedOut(this));
@@ -121,7 +131,7 @@ public final class RunningQueries extends SparkListener {
     this.context = context;
   }
 
-  /** Those of an application, which are watched from the first call on. */
+  /** Returns the instance for an application. The first call registers it as a listener. */
   public static RunningQueries of(SparkContext context) {
     synchronized (BY_CONTEXT) {
       return BY_CONTEXT.computeIfAbsent(
@@ -135,10 +145,11 @@ public final class RunningQueries extends SparkListener {
   }
 
   /**
-   * The tasks of a scan are being planned: holds what they will read for the query that runs on
-   * this thread, if one does, and waits until it is held.
+   * Called when the tasks of a scan are planned. If a query is running on this thread, registers a
+   * service safe point for it and waits for the registration.
    *
-   * @throws RuntimeException a {@link TikvException} if what is to be read is collected already
+   * @throws RuntimeException a {@link TikvException} if the timestamp has already been garbage
+   *     collected
    */
   public void begins(Read read) {
     if (read.times.atMost().isZero()) {
@@ -164,7 +175,10 @@ public final class RunningQueries extends SparkListener {
     }
   }
 
-  /** The query that properties speak of: the outermost, whose parts read at its timestamp. */
+  /**
+   * Returns the query identified by Spark's local properties. Prefers the root execution, because
+   * nested executions read at its timestamp.
+   */
   private static Optional<Query> query(UnaryOperator<String> properties) {
     return Optional.ofNullable(properties.apply(SQLExecution.EXECUTION_ROOT_ID_KEY()))
         .or(() -> Optional.ofNullable(properties.apply(SQLExecution.EXECUTION_ID_KEY())))
@@ -230,7 +244,7 @@ public final class RunningQueries extends SparkListener {
             .whenComplete(
                 (hold, failure) -> {
                   if (failure != null) {
-                    // Whether its reads can still be served, the stores will tell.
+                    // The stores will reject the reads if the versions are gone.
                     LOG.warn("old versions are not claimed: user={}", user, failure);
                   }
                 });
@@ -246,7 +260,7 @@ public final class RunningQueries extends SparkListener {
     ended(new Stage(completed.stageInfo().stageId()));
   }
 
-  /** Comes every few seconds, from the driver too. */
+  /** Serves as a timer: this event arrives every few seconds, including from the driver. */
   @Override
   public void onExecutorMetricsUpdate(SparkListenerExecutorMetricsUpdate update) {
     lookAtIdlePlans(SystemTime.INSTANCE.nanos());
@@ -269,7 +283,7 @@ public final class RunningQueries extends SparkListener {
   }
 
   private void ended(User ended) {
-    // Spark drops events when its queue is full, so whoever else has ended is looked for too.
+    // Spark drops events when its queue is full, so also release any other query that has ended.
     release(
         user ->
             user.equals(ended)
@@ -293,7 +307,7 @@ public final class RunningQueries extends SparkListener {
     }
   }
 
-  /** How many timestamps running queries hold. */
+  /** Returns the number of timestamps held by running queries. */
   synchronized int timestampsHeld() {
     return held.size();
   }

@@ -20,21 +20,21 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.spark.TaskContext;
 
 /**
- * Writes a task's share of a distributed transaction, a part at a time: while the stores take one,
- * the next is gathered.
+ * Writes a task's write set of a distributed transaction in batches. The next batch is buffered
+ * while the stores prewrite the previous one.
  *
- * <p>The share begins with its first part. So a task of few rows begins it when they are all there
- * and, where tasks speculate, Spark has let it commit: a second run of the same task does not get
- * in its way.
+ * <p>The write set is opened with its first batch. A task with few rows therefore opens it only
+ * after it has received all rows and, with speculative execution, after Spark has authorized its
+ * commit. Another attempt of the same task then cannot conflict with it.
  */
 final class ShareWriter implements TaskWriter {
-  /** So large is a part, about. */
+  /** Approximate size of a batch. */
   private static final long PART_BYTES = 4L << 20;
 
-  /** A change counts for so much more where its row is read, to find its index entries. */
+  /** Size charged per edit when the old row must be read to find its index entries. */
   private static final int ROW_READ_BYTES = 512;
 
-  /** What a change takes beside its values. */
+  /** Size charged per edit in addition to its values. */
   private static final int EDIT_BYTES = 64;
 
   private static final int VALUE_BYTES = 16;
@@ -63,9 +63,11 @@ final class ShareWriter implements TaskWriter {
   private long bytesWritten;
 
   /**
+   * Creates a writer for one task attempt.
+   *
    * @param table pinned to the schema that the statement was planned with
-   * @param onlyAdds whether the statement does nothing but add rows
-   * @param state of the transaction
+   * @param onlyAdds whether the statement only inserts rows
+   * @param state serialized state of the transaction
    */
   ShareWriter(
       ArrowraftClient client,
@@ -177,7 +179,10 @@ final class ShareWriter implements TaskWriter {
         });
   }
 
-  /** A task is killed when its statement or a competing attempt has ended; that needs no undo. */
+  /**
+   * Abandons the write set unless the task was killed. A task is killed when its statement or a
+   * competing attempt has ended, and then nothing needs to be undone.
+   */
   @Override
   public void abort() {
     TaskContext context = TaskContext.get();

@@ -21,21 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The clients of this JVM, one for each cluster. Spark makes catalogs and readers by itself and
- * gives them no place to keep a connection, so this and {@code RunningQueries} are the places in
- * the connector with static state. Clients stay open until the application ends; of those that
- * nobody asked for lately only a few are kept. Safe for use by any thread.
+ * The clients of this JVM, one per cluster. Spark instantiates catalogs and readers itself and
+ * provides no place to keep a connection, so this state is static. Clients stay open until the
+ * application ends, or until they are evicted as least recently used. Thread-safe.
  */
 final class SharedClients {
   private static final Logger LOG = LoggerFactory.getLogger(SharedClients.class);
   private static final int CLUSTERS_MAX = 16;
 
-  /** Longer than a client itself takes to give up. */
+  /** Longer than the client's own connection timeout. */
   private static final Duration CONNECTED_WITHIN = Duration.ofMinutes(1);
 
   private static final SharedClients INSTANCE = new SharedClients();
 
-  /** A client, and what reads through it. */
+  /** A client and the readers that use it. */
   record Connection(
       ArrowraftClient client,
       TableReaders readers,
@@ -51,7 +50,7 @@ final class SharedClients {
     }
   }
 
-  /** Those that are being made as well. Least recently used first. */
+  /** Includes connections that are still being established. Least recently used first. */
   private final LinkedHashMap<ClusterLocation, CompletableFuture<Connection>> connections =
       new LinkedHashMap<>(16, 0.75f, true);
 
@@ -62,15 +61,16 @@ final class SharedClients {
   }
 
   /**
-   * The connection to a cluster, made if there is none.
+   * Returns the connection to a cluster, connecting if necessary.
    *
-   * @throws RuntimeException {@link TikvException.Code#NO_PLACEMENT_DRIVER} if nobody answers there
+   * @throws RuntimeException {@link TikvException.Code#NO_PLACEMENT_DRIVER} if no placement driver
+   *     responds
    */
   Connection to(ClusterLocation location) {
     CompletableFuture<Connection> made = new CompletableFuture<>();
     CompletableFuture<Connection> shared = share(location, made);
     if (shared == made) {
-      // Nobody waits here for a cluster that does not answer but those who asked for it.
+      // Connect outside the lock, so that an unreachable cluster blocks only its own callers.
       try {
         made.complete(connect(location));
       } catch (RuntimeException | Error failure) {
@@ -87,7 +87,7 @@ final class SharedClients {
                 "no connection to " + location.pdAddresses() + " within " + CONNECTED_WITHIN));
   }
 
-  /** The connection to a cluster, or {@code otherwise} in its place if there was none. */
+  /** Returns the existing connection to a cluster, or registers and returns {@code otherwise}. */
   private synchronized CompletableFuture<Connection> share(
       ClusterLocation location, CompletableFuture<Connection> otherwise) {
     CompletableFuture<Connection> known = connections.putIfAbsent(location, otherwise);
@@ -116,13 +116,16 @@ final class SharedClients {
         client, readers, new StoredStatistics(client, readers, SystemTime.INSTANCE), allocator);
   }
 
-  /** Spark interrupts the threads of a cancelled job only where the job has asked for that. */
+  /**
+   * Returns whether the current task was killed. Spark interrupts the threads of a cancelled job
+   * only if the job is configured for it.
+   */
   private static boolean isTaskKilled() {
     TaskContext task = TaskContext.get();
     return task != null && task.isInterrupted();
   }
 
-  /** Closes every client; they are made again when needed. */
+  /** Closes all clients. They are re-created on demand. */
   void closeAll() {
     List<CompletableFuture<Connection>> open;
     synchronized (this) {

@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Rows of one statement under a table id of their own, as the thread on its driver sees them. */
+/**
+ * Driver-side handle of the rows that a statement stages under a new table id. Used by the
+ * statement's thread.
+ */
 public final class StagedRows implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StagedRows.class);
 
@@ -39,17 +42,17 @@ public final class StagedRows implements AutoCloseable {
     return stage.schema();
   }
 
-  /** Where tasks write. */
+  /** Returns the destination for write tasks. */
   public ImportWriter.Target target() {
     return new ImportWriter.Target(location, stage.state());
   }
 
-  /** Ends the writing, with the runs of the attempts that count. */
+  /** Completes the write phase, given the runs of the committed task attempts. */
   public void seal(List<Long> runs) {
     await(stage.seal(runs));
   }
 
-  /** Makes them a new table; false if its name is taken. */
+  /** Publishes the rows as a new table. Returns false if the name is taken. */
   public boolean create() {
     return succeeds(stage.create(), ErrorCode.TABLE_EXISTS);
   }
@@ -59,7 +62,7 @@ public final class StagedRows implements AutoCloseable {
     source = Optional.of(read);
   }
 
-  /** Puts them in the place of the table; false if there is none. */
+  /** Replaces the table with the staged rows. Returns false if the table does not exist. */
   public boolean replace() {
     if (source.isEmpty()) {
       return succeeds(stage.replace(), ErrorCode.UNKNOWN_TABLE);
@@ -78,7 +81,10 @@ public final class StagedRows implements AutoCloseable {
     return falseOn(stage.replaceIfEmpty(), ErrorCode.UNKNOWN_TABLE);
   }
 
-  /** Adds them to a table that was empty: by a transaction, if others have added some meanwhile. */
+  /**
+   * Appends the staged rows to a table that was empty when the statement began. If rows were added
+   * in the meantime, copies the staged rows in a transaction.
+   */
   public void append(TikvCluster cluster) {
     boolean empty = cluster.table(schema().tableName()).filter(cluster::takesImport).isPresent();
     // A table that was dropped in the meantime is reported below.
@@ -125,7 +131,10 @@ public final class StagedRows implements AutoCloseable {
     writer.finish();
   }
 
-  /** Lets go of them. Idempotent, and does not fail: what has no name goes in any case. */
+  /**
+   * Releases the staged rows. Idempotent and never fails, because unpublished rows are eventually
+   * garbage collected anyway.
+   */
   @Override
   public void close() {
     try {

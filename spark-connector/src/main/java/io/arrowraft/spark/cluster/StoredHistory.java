@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The past of a cluster, by the versions in its stores. */
+/** A {@link ClusterHistory} that reads the MVCC versions in the stores. */
 record StoredHistory(ClusterLocation location) implements ClusterHistory {
   private ArrowraftClient client() {
     return SharedClients.instance().to(location).client();
@@ -140,7 +140,7 @@ record StoredHistory(ClusterLocation location) implements ClusterHistory {
     }
   }
 
-  /** Asks for a page when the one before is used up: what is not read yet lies in the stores. */
+  /** Fetches one page at a time on demand, without prefetching. */
   private static final class Pages implements ChangePages {
     private final ArrowraftClient client;
     private final boolean firstRows;

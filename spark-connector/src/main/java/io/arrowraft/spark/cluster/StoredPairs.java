@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The raw or the transactional pairs of a cluster. Travels to executors. */
+/**
+ * Reads the raw or transactional key-value pairs of a cluster. Serialized and sent to executors.
+ */
 public record StoredPairs(ClusterLocation location, KeySpace space) implements Serializable {
-  /** The keys inside of a range at which regions begin, in order. */
+  /** Returns the region start keys within a range, in order. */
   public List<Bytes> regionStarts(Bytes start, Bytes end) {
     return ask(
         client ->
@@ -25,9 +27,9 @@ public record StoredPairs(ClusterLocation location, KeySpace space) implements S
   }
 
   /**
-   * The first pairs of a range.
+   * Returns the first pairs of a range.
    *
-   * @param timestamp means nothing to raw pairs, which have no versions
+   * @param timestamp ignored for raw pairs, which are not versioned
    */
   public ScanPage scan(ScanRange range, long timestamp, int limit) {
     return ask(

@@ -26,16 +26,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rows of one statement that lie in the stores, under a transaction which the driver keeps alive.
+ * A {@link RowTransaction} that writes a statement's rows to the stores in a distributed
+ * transaction, which the driver keeps alive.
  */
 final class StoredRows implements RowTransaction {
   private static final Logger LOG = LoggerFactory.getLogger(StoredRows.class);
 
-  /** How often the stores are asked whether they have committed. */
+  /** Maximum number of commit attempts while the outcome is unknown. */
   private static final int QUESTIONS_MAX = 3;
 
   /**
-   * A commit writes the keys that change hands, however many; each step has a deadline of its own.
+   * Overall commit timeout. A commit may have to write any number of keys that move between rows;
+   * each step has a separate deadline.
    */
   private static final Duration COMMIT_WITHIN = Duration.ofDays(1);
 
@@ -80,8 +82,9 @@ final class StoredRows implements RowTransaction {
   }
 
   /**
-   * Begins a micro-batch unless it has committed. Its marker is written first, in one more share,
-   * so that of two drivers which run the same stream one fails before its tasks begin.
+   * Begins the transaction of a micro-batch, unless the batch is already committed. The marker is
+   * prewritten first, in an extra write set, so that if two drivers run the same stream, one fails
+   * before its tasks start.
    */
   static Optional<RowTransaction> beginOnce(
       ClusterLocation location, TableSchema table, long timestamp, int shares, StreamBatch batch) {
@@ -134,6 +137,8 @@ final class StoredRows implements RowTransaction {
   }
 
   /**
+   * The sink that is sent to write tasks.
+   *
    * @param schema the encoded schema that the statement was planned with; tasks use no other
    */
   private record Tasks(ClusterLocation location, byte[] state, byte[] schema, boolean onlyAdd)

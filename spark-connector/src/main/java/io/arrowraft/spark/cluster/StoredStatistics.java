@@ -36,26 +36,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Statistics of a connected cluster, with this JVM's cache of them.
+ * A {@link ClusterStatistics} for a connected cluster, with a per-JVM cache.
  *
- * <p>A region at the end of a range holds other keys too, so its store counts the wanted ones,
- * unless the scan is large anyway. It stops at a bound, beyond which the region counts as a whole.
- * A count that took some milliseconds holds until the region reports another size.
+ * <p>A region at the boundary of a range also contains other keys, so its store counts the keys
+ * within the range, unless the scan is large anyway. Counting stops at a limit, beyond which the
+ * size of the whole region is used. Counts that took several milliseconds are cached until the
+ * region reports a different size.
  */
 final class StoredStatistics implements ClusterStatistics {
   private static final Logger LOG = LoggerFactory.getLogger(StoredStatistics.class);
 
-  /** Of more regions, only the first and the last are counted. */
+  /** If a scan has more regions than this, only the first and the last are counted. */
   private static final int REGIONS_COUNTED_MAX = 4;
 
   private static final long ROWS_COUNTED_MAX = 100_000;
   private static final long BYTES_COUNTED_MAX = 16L << 20;
   private static final long ROWS_REMEMBERED_MIN = 2_000;
 
-  /** By so much of a count may a region's report change before it is counted again. */
+  /**
+   * A cached count is discarded when the region's reported key count changes by more than this
+   * fraction of it.
+   */
   private static final double DRIFT_MAX = 0.2;
 
-  /** Who has so much in the other regions is not broadcast, whatever the ends hold. */
+  /**
+   * If the inner regions reach this size, the scan is too large to broadcast, so the boundary
+   * regions are not counted.
+   */
   private static final long LARGE_BYTES = 256L << 20;
 
   private static final Duration COUNT_WITHIN = Duration.ofSeconds(5);
@@ -122,7 +129,7 @@ final class StoredStatistics implements ClusterStatistics {
   public RangeSize count(List<KeyRange> ranges, long most) {
     long table = TableKeys.tableIdOf(ranges.get(0).start().toByteArray()).orElseThrow();
     Plan keys = Plan.of(new TableScan(table, List.of(), false)).then(new PlanStep.Limit(most));
-    // Column chunks would not say how long the rows are.
+    // Scan rows, because column chunks do not provide the row sizes.
     PlanRequest plan = PlanRequest.of(keys).withRowsOnly(true);
     ReadLimits limits = ReadLimits.defaults().withTimeout(COUNT_WITHIN);
     try (TableReader reader =

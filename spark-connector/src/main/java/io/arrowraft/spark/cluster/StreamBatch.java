@@ -37,7 +37,7 @@ public record StreamBatch(
     }
   }
 
-  /** The marker that commits with this batch. */
+  /** Returns the marker that is committed with this batch. */
   Bytes marker() {
     return Bytes.wrap(
         ByteBuffer.allocate(MARKER_BYTES)

@@ -6,7 +6,7 @@ import io.arrowraft.table.TableName;
 
 /** The snapshot at which an overwrite has read the table that it replaces. */
 public record TableRead(TableName table, long tableId, long timestamp) {
-  /** The error for an overwrite that would discard a change made after this snapshot. */
+  /** Returns the error for an overwrite that would discard a change made after this snapshot. */
   public RuntimeException conflict() {
     return TikvException.of(
         TikvException.Code.CONFLICT,

@@ -18,19 +18,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Access to a cluster: what the connector asks of it while it plans, on the driver. Calls wait for
- * their answer within a bound.
+ * The cluster operations that the connector uses on the driver during planning. Calls block, with a
+ * timeout.
  */
 public interface TikvCluster {
-  /** A fresh timestamp: everything committed before this call is visible at it. */
+  /** Returns a new timestamp, at which everything committed before this call is visible. */
   long timestamp();
 
   List<String> namespaces();
 
-  /** What is noted of a namespace that there is. */
+  /** Returns the properties of an existing namespace. */
   Map<String, String> namespace(String namespace);
 
-  /** Those of all namespaces. */
+  /** Lists the tables of all namespaces. */
   List<TableName> tables();
 
   List<TableName> tables(String namespace);
@@ -38,15 +38,16 @@ public interface TikvCluster {
   Optional<TableSchema> table(TableName name);
 
   /**
-   * A table as it was defined at a timestamp, whatever has become of it since; empty if there was
-   * none.
+   * Returns the schema of a table at a timestamp, or empty if the table did not exist then. Later
+   * changes have no effect on the result.
    */
   Optional<TableSchema> tableAt(TableName name, long timestamp);
 
   /**
-   * A table as it was defined at a timestamp.
+   * Returns the schema of a table at a timestamp.
    *
-   * @throws RuntimeException {@link TikvException.Code#INVALID_TIMESTAMP} if there was none
+   * @throws RuntimeException {@link TikvException.Code#INVALID_TIMESTAMP} if the table did not
+   *     exist then
    */
   default TableSchema schemaAt(TableName name, long timestamp) {
     return tableAt(name, timestamp)
@@ -60,82 +61,87 @@ public interface TikvCluster {
                         + Timestamps.describe(timestamp)));
   }
 
-  /** Makes a table, and its namespace if there is none; false if the name is taken. */
+  /** Creates a table and, if necessary, its namespace. Returns false if the name is taken. */
   boolean createTable(TableDefinition definition);
 
   /**
-   * Puts an empty table into the place of the one of its name, at once for everybody; false if
-   * there is none.
+   * Atomically replaces the table of the same name with an empty one. Returns false if there is no
+   * such table.
    */
   boolean replaceTable(TableDefinition definition);
 
-  /** Removes a table and its rows; false if there is none. */
+  /** Drops a table and its rows. Returns false if there is no such table. */
   boolean dropTable(TableName name);
 
   /**
    * Begins a transaction that writes to a table.
    *
-   * @param timestamp at which it begins; no other one does
-   * @param shares how many write: tasks, and behind them the driver if it has something to add
+   * @param timestamp the start timestamp, which no other transaction may use
+   * @param shares number of write sets: one per task, followed by one for the driver if it also
+   *     writes
    */
   RowTransaction write(TableSchema table, long timestamp, int shares);
 
   /**
-   * As {@link #write}, for a micro-batch, whose marker commits with its rows.
+   * Like {@link #write}, but for a micro-batch, whose marker is committed with its rows.
    *
-   * @return empty if the table has this batch already
+   * @return empty if the batch is already committed to the table
    */
   Optional<RowTransaction> writeOnce(
       TableSchema table, long timestamp, int shares, StreamBatch batch);
 
-  /** The regions that hold the ranges, in key order. */
+  /** Returns the regions that overlap the ranges, in key order. */
   List<RegionShare> regions(List<KeyRange> ranges, ReplicaRouting routing);
 
-  /** The same with the hosts of their leaders. */
+  /** Returns the regions that overlap the ranges, with the hosts of their leaders. */
   default List<RegionShare> regions(List<KeyRange> ranges) {
     return regions(ranges, ReplicaRouting.LEADER);
   }
 
   /**
-   * Keeps the versions that reads at a timestamp need, until the result is closed.
+   * Holds a service safe point at the timestamp until the result is closed.
    *
-   * @param service names the claim among all others
-   * @param times when it ends if nobody closes it
-   * @return fails if they are being collected already
+   * @param service unique name of the safe point
+   * @param times when the safe point expires if it is not closed
+   * @return a future that fails if garbage collection has already passed the timestamp
    */
   CompletableFuture<Hold> holdVersions(String service, long timestamp, HoldTimes times);
 
-  /** Whether the versions that reads at a timestamp need could still be held. */
+  /** Returns whether a service safe point could still be registered at the timestamp. */
   boolean keeps(long timestamp);
 
-  /** A claim on old versions. Closing it is idempotent, does not wait and does not fail. */
+  /** A held service safe point. Closing it is idempotent, does not block and does not fail. */
   interface Hold extends AutoCloseable {
     @Override
     void close();
   }
 
-  /** Whether rows that are added to a table may go by import: it has none. */
+  /** Returns whether rows can be added by bulk import, which requires an empty table. */
   boolean takesImport(TableSchema table);
 
-  /** Changes namespaces and tables. */
+  /** Returns the DDL operations on namespaces and tables. */
   ClusterCatalog catalog();
 
-  /** Its keys and values, whether they belong to a table or not. */
+  /**
+   * Returns a reader of all key-value pairs in a key space, including those that belong to tables.
+   */
   StoredPairs pairs(KeySpace space);
 
-  /** How many rows there are, and with which values. */
+  /** Returns access to row counts and column statistics. */
   ClusterStatistics statistics();
 
-  /** What has changed here. */
+  /** Returns access to the cluster's change history. */
   ClusterHistory history();
 
-  /** What tasks read this cluster with. */
+  /** Returns the source from which tasks read record batches. */
   BatchSource batches(TikvReadOptions options);
 
-  /** Tells clusters apart. */
+  /** Returns the address that identifies this cluster. */
   String address();
 
-  /** Whether both lead to the same cluster, possibly through different addresses. */
+  /**
+   * Returns whether both objects refer to the same cluster, possibly through different addresses.
+   */
   default boolean isSameAs(TikvCluster other) {
     return address().equals(other.address());
   }

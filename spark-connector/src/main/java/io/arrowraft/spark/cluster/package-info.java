@@ -1,10 +1,10 @@
 /**
- * The cluster as the connector sees it: the port {@link io.arrowraft.spark.cluster.TikvCluster},
- * its implementation on the client, the timestamps of queries and their claims on old versions.
+ * The connector's access to a cluster: the {@link io.arrowraft.spark.cluster.TikvCluster}
+ * interface, its client-based implementation, and the read timestamps and service safe points of
+ * queries.
  *
- * <p>Invariant: garbage collection does not pass the timestamp of a query that runs.
+ * <p>Invariant: the GC safe point does not pass the timestamp of a running query.
  *
- * <p>Threading: clients are shared by all threads of a JVM that use the same cluster; calls wait
- * for their answer within a bound.
+ * <p>Threading: all threads of a JVM share one client per cluster. Calls block, with a timeout.
  */
 package io.arrowraft.spark.cluster;

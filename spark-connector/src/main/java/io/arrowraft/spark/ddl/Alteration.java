@@ -18,8 +18,8 @@ import org.apache.spark.sql.connector.catalog.TableChange;
 import org.apache.spark.sql.connector.catalog.constraints.Constraint;
 
 /**
- * One {@code ALTER TABLE} as online changes of the table layer: first the columns that go, then
- * those that come, all edits, and indexes. Belongs to the thread that plans it.
+ * Translates one {@code ALTER TABLE} into online schema changes, in this order: dropped columns,
+ * added columns, other edits, indexes. Confined to the planning thread.
  */
 public final class Alteration {
   private final TableSchema table;
@@ -32,7 +32,10 @@ public final class Alteration {
     this.table = table;
   }
 
-  /** The changes to make, in order; refuses all if the definition does not permit one. */
+  /**
+   * Returns the schema changes to apply, in order. Rejects the whole statement if any change is
+   * invalid for the schema.
+   */
   public static List<SchemaChange> of(TableSchema table, TableChange... changes) {
     Alteration alteration = new Alteration(table);
     try {
@@ -148,7 +151,7 @@ public final class Alteration {
               + " is defined; say CREATE INDEX, DROP INDEX or REPLACE TABLE to change that");
     }
     value.ifPresent(set -> TableProperties.requireHarmless(name));
-    // COMMENT ON TABLE ... IS NULL comes as an empty text.
+    // COMMENT ON TABLE ... IS NULL arrives as an empty string.
     edits.add(
         new DefinitionEdit.Property(
             name, value.filter(text -> !text.isEmpty() || !name.equals(TableSchema.COMMENT))));

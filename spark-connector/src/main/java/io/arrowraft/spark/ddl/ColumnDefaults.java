@@ -22,9 +22,12 @@ import org.apache.spark.sql.types.Metadata;
 import org.apache.spark.sql.types.StructType;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Columns as Spark sees them, with what it puts where a statement leaves one out. */
+/** Converts table columns and their default values to and from Spark's representation. */
 public final class ColumnDefaults {
-  /** Metadata of a column whose default only asks for a key. It stays with copies of the column. */
+  /**
+   * Metadata key that marks a column whose default is only a placeholder for a generated key.
+   * Copies of the column keep the metadata.
+   */
   private static final String STAND_IN = "tikv.generated";
 
   private ColumnDefaults() {}
@@ -67,10 +70,11 @@ public final class ColumnDefaults {
   }
 
   /**
-   * The value of a default that a statement gives; empty for NULL. Spark would compute {@code
-   * current_date()} once, and the table keep that day for ever.
+   * Evaluates the default value in a statement; returns empty for NULL. Function calls are
+   * rejected, because Spark would evaluate {@code current_date()} once and the table would keep
+   * that date forever.
    *
-   * @param given null for none
+   * @param given the default, or null if there is none
    */
   static Optional<Object> constant(String column, DataType type, DefaultValue given) {
     if (given == null) {

@@ -18,7 +18,8 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
 
 /**
- * Procedure on the indexes of a table; each answers with those that it has afterwards.
+ * Stored procedures that create, drop and list indexes. Each returns the table's indexes after the
+ * call.
  *
  * <pre>
  * CALL tikv.system.create_index('shop.people', 'by_place', 'land,city', is_unique =&gt; false)
@@ -26,7 +27,7 @@ import org.apache.spark.unsafe.types.UTF8String;
  * CALL tikv.system.indexes('shop.people')
  * </pre>
  *
- * @param tables finds a table by its name
+ * @param tables looks up a table by name
  */
 public record IndexProcedure(String name, Function<String, IndexedTable> tables)
     implements UnboundProcedure, BoundProcedure {

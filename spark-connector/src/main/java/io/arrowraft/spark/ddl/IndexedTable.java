@@ -18,17 +18,17 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import scala.Option;
 
 /**
- * Table whose indexes Spark makes and drops: {@code CREATE INDEX i ON t (a) OPTIONS (unique =
+ * A table that supports Spark's index DDL, such as {@code CREATE INDEX i ON t (a) OPTIONS (unique =
  * true)}.
  */
 public interface IndexedTable extends SupportsIndex {
-  /** The option of an index that has no value twice. */
+  /** The option that makes an index unique. */
   String UNIQUE = "unique";
 
-  /** As it was when Spark loaded the table. */
+  /** Returns the schema as of the time Spark loaded the table. */
   TableSchema tableSchema();
 
-  /** Makes a change, and waits until all clients go by it. */
+  /** Applies a schema change and waits until all clients use the new schema. */
   void change(SchemaChange change);
 
   @Override

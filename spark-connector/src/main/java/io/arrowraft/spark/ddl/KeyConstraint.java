@@ -14,12 +14,12 @@ import org.apache.spark.sql.connector.catalog.constraints.Unique;
 import org.apache.spark.sql.connector.expressions.NamedReference;
 
 /**
- * Primary key or unique index as a constraint. Spark's own classes would print {@code ENFORCED},
- * which is true here and which its parser refuses.
+ * A primary key or unique index, exposed as a Spark constraint. Spark's own constraint classes
+ * would print {@code ENFORCED}, which is accurate but rejected by Spark's parser.
  */
 public record KeyConstraint(String name, boolean primary, List<String> columns)
     implements Constraint {
-  /** Those that hold for a table. */
+  /** Returns the constraints in effect for a table. */
   public static Constraint[] all(TableSchema table) {
     List<Constraint> all = new ArrayList<>();
     if (!table.primaryKeyColumns().isEmpty()) {
@@ -39,12 +39,12 @@ public record KeyConstraint(String name, boolean primary, List<String> columns)
     return all.toArray(Constraint[]::new);
   }
 
-  /** What Spark calls a primary key that a statement leaves without a name. */
+  /** Returns Spark's default name for an unnamed primary key. */
   static String usualName(TableName table) {
     return table.name() + "_pk";
   }
 
-  /** One that a statement asks for; refuses other kinds. */
+  /** Converts a constraint from a statement. Rejects anything other than PRIMARY KEY and UNIQUE. */
   static KeyConstraint of(Constraint asked) {
     if (asked instanceof KeyConstraint own) {
       return own;

@@ -21,14 +21,17 @@ import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.connector.catalog.TableInfo;
 import org.apache.spark.sql.types.StringType;
 
-/** Tables that {@code CREATE TABLE} describes. Without a primary key rows get a hidden id. */
+/**
+ * Builds table definitions from {@code CREATE TABLE} statements. Rows of a table without a primary
+ * key get a hidden row id.
+ */
 public final class NewTables {
   private NewTables() {}
 
   /**
-   * The definition that a statement asks for.
+   * Returns the table definition for a statement.
    *
-   * @param properties in the place of those of {@code info}
+   * @param properties used instead of the properties of {@code info}
    */
   public static TableDefinition definition(
       TableName name, TableInfo info, Map<String, String> properties) {
@@ -152,8 +155,8 @@ public final class NewTables {
               + ", or nothing");
     }
     Map<String, String> kept = new TreeMap<>(properties);
-    // Spark names the user who asks, whether or not a catalog has owners; and it hands over each
-    // option a second time, with a prefix.
+    // Spark always passes the current user as the owner, even if the catalog has no owners. It also
+    // passes each option a second time, with a prefix.
     kept.remove(TableCatalog.PROP_OWNER);
     kept.keySet()
         .removeIf(

@@ -1,13 +1,13 @@
 /**
- * Between Spark's statements about tables and the definitions that the cluster keeps.
+ * Translates between Spark's DDL statements and the table schemas stored in the cluster.
  *
  * <ol>
- *   <li>What a statement asks for is kept, or refused before anything is changed.
- *   <li>What {@code SHOW CREATE TABLE} says makes such a table again: properties tell what Spark's
- *       text has no words for.
- *   <li>A statement returns once all clients go by the new definition.
+ *   <li>Every clause of a statement is either persisted or rejected before anything is changed.
+ *   <li>The output of {@code SHOW CREATE TABLE} re-creates an equivalent table. Table properties
+ *       express the features for which Spark has no syntax.
+ *   <li>A statement returns once all clients use the new schema.
  * </ol>
  *
- * <p>Threading: nothing here has state; it runs on the driver's threads.
+ * <p>Threading: stateless; runs on driver threads.
  */
 package io.arrowraft.spark.ddl;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Scans through indexes, the statistics that choose them, and what Spark makes of those. */
+/** Tests index scans, cost-based index selection, and Spark's use of table statistics. */
 class SparkIndexesIT extends SparkCases {
   @TestFactory
   Stream<DynamicTest> indexesAndStatistics() {
@@ -84,7 +84,7 @@ class SparkIndexesIT extends SparkCases {
     assertRead(
         "SELECT count(shop) FROM c.costs.orders WHERE buyer = 8", "0", "index look-up", 0, 0);
 
-    // Entries are not in the order of the primary key, so Spark must sort them.
+    // Index entries are not in primary key order, so Spark must sort them.
     assertThat(
             sql("SELECT id FROM c.costs.orders WHERE buyer IN (3, 5) SORT BY id")
                 .collectAsList()
@@ -183,7 +183,7 @@ class SparkIndexesIT extends SparkCases {
         .sum();
   }
 
-  /** As texts, which tell -0.0 from 0.0. */
+  /** Returns the rows as sorted strings, which distinguish -0.0 from 0.0. */
   private static List<String> exactly(Dataset<Row> query) {
     return query.collectAsList().stream()
         .map(

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Joins send their keys to the stores, and no answer depends on it. */
+/** Tests that join keys are pushed down to the stores without changing query results. */
 class SparkJoinKeysIT extends SparkOverCluster {
   private static final String FEW = "(SELECT * FROM orders WHERE o_orderdate < DATE '1992-03-01')";
   private static final String ON = " ON l_orderkey = o_orderkey";
@@ -33,7 +33,7 @@ class SparkJoinKeysIT extends SparkOverCluster {
     }
   }
 
-  /** The executed query, whose answer is the one without keys. */
+  /** Runs a query, checks that its result is the same without join key pushdown, and returns it. */
   private Dataset<Row> checked(String text) {
     sendKeys(false);
     List<Row> expected = spark().sql(text).collectAsList();
@@ -62,7 +62,10 @@ class SparkJoinKeysIT extends SparkOverCluster {
     assertThat(metric(lines, "rowsSent")).isBetween(1L, 30L);
   }
 
-  /** As TPC-DS q64: a filter that stays with Spark makes it prune by every join above. */
+  /**
+   * As in TPC-DS q64, a filter that is not pushed down makes Spark add dynamic pruning for every
+   * join above it.
+   */
   @Test
   void thePlanOfAChainOfJoinsDoesNotDoubleWithEach() {
     // The 1,500 orders are close to the threshold of the other tests, and the placement driver's
@@ -85,7 +88,8 @@ class SparkJoinKeysIT extends SparkOverCluster {
   }
 
   /**
-   * Spark analyses the optimised parts of a recursion again, which dynamic prunings do not bear.
+   * Spark re-analyzes the optimized parts of a recursive query, which fails if they contain dynamic
+   * pruning expressions.
    */
   @ParameterizedTest
   @ValueSource(

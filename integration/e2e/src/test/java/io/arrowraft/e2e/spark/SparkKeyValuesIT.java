@@ -15,7 +15,7 @@ import org.apache.spark.sql.Row;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Views of keys and values that have no table. */
+/** Tests the system views of raw and transactional key-value pairs. */
 class SparkKeyValuesIT extends SparkOverCluster {
   private static final List<String> KEYS = List.of("kv1", "kv2", "kv3", "kv4", "kv5", "kw");
   private static final String OURS = "string(key) LIKE 'kv%'";

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A statement whose cluster goes away, so that it can neither commit nor roll back. */
+/** Tests a statement that can neither commit nor roll back because the cluster shuts down. */
 @Tag("nightly")
 class SparkOutageLongIT extends JavaDataFrameSuiteBase {
   /** The tasks run in this JVM. */
@@ -26,7 +26,9 @@ class SparkOutageLongIT extends JavaDataFrameSuiteBase {
     return false;
   }
 
-  /** A rollback that failed once made all of it Spark's "Writing job failed". */
+  /**
+   * Regression test: a failed rollback used to hide the cause behind Spark's "Writing job failed".
+   */
   @Test
   void theStatementSaysWhyItFailed(@TempDir Path directory) {
     runBefore();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtendWith;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** A Spark session beside a cluster that holds the test tables. */
+/** Base class that provides a Spark session and a cluster loaded with the test tables. */
 @ExtendWith(RunningCluster.Resolver.class)
 abstract class SparkOverCluster extends JavaDataFrameSuiteBase {
   static final Map<String, String> PUSH_NOTHING =
@@ -61,13 +61,13 @@ abstract class SparkOverCluster extends JavaDataFrameSuiteBase {
     spark().conf().set(option, value);
   }
 
-  /** Queries of many kinds, each asked seldom: compiling code for them takes most of the time. */
+  /** Disables code generation, which dominates the run time of tests with many distinct queries. */
   void compileNothing() {
     set("spark.sql.codegen.wholeStage", "false");
     set("spark.sql.codegen.factoryMode", "NO_CODEGEN");
   }
 
-  /** A table with no options but where it is and those given. */
+  /** Reads a table with only the placement driver address and the given options. */
   Dataset<Row> read(String table, Map<String, String> options) {
     return spark()
         .read()
@@ -78,7 +78,7 @@ abstract class SparkOverCluster extends JavaDataFrameSuiteBase {
         .load();
   }
 
-  /** Lets queries find each table by its bare name in {@code source}. */
+  /** Registers each table from {@code source} as a temporary view under its unqualified name. */
   void viewsOf(Function<TestTable, Dataset<Row>> source) {
     TABLES.forEach(table -> source.apply(table).createOrReplaceTempView(table.view()));
   }
@@ -91,7 +91,7 @@ abstract class SparkOverCluster extends JavaDataFrameSuiteBase {
     viewsOf(table -> table.local(spark(), read(table.name(), Map.of()).schema()));
   }
 
-  /** Every scan of an executed query, in the plan's order, those of subqueries too. */
+  /** Returns all scans of an executed query in plan order, including scans in subqueries. */
   static List<BatchScanExec> scansOf(Dataset<Row> query) {
     List<BatchScanExec> scans = new ArrayList<>();
     addScans(query.queryExecution().executedPlan(), scans);

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A Spark session whose tasks may fail once, and for each test a table of four guests in two
- * regions with two indexes. In statements it is {@code $t}, or {@code $x} in the transactional
- * catalog.
+ * Base class that provides a Spark session in which each task may fail once, and a new table for
+ * each test. The table has four guest rows, two regions and two indexes. Statements refer to it as
+ * {@code $t}, or as {@code $x} in the transactional catalog.
  */
 @ExtendWith(RunningCluster.Resolver.class)
 abstract class SparkOverGuests extends JavaDataFrameSuiteBase {
@@ -99,7 +99,9 @@ abstract class SparkOverGuests extends JavaDataFrameSuiteBase {
     return sql(query).collectAsList().stream().map(row -> row.mkString(" ")).toList();
   }
 
-  /** The table has these rows, each index finds them, and there is no other entry. */
+  /**
+   * Asserts that the table and each index contain exactly the expected rows, with no stray entries.
+   */
   void assertGuests(String... expected) {
     assertThat(texts("SELECT * FROM $t")).containsExactlyInAnyOrder(expected);
     Snapshot now = client.await(client.snapshot());

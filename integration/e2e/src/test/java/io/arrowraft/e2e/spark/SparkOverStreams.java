@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Fixture for streaming tests: a Spark session with the cluster as catalog {@code c}, a checkpoint
- * for each test, and operations that copy, damage and restore checkpoints and tables.
+ * for each test, and operations that copy, corrupt and restore checkpoints and tables.
  */
 @ExtendWith(RunningCluster.Resolver.class)
 abstract class SparkOverStreams extends JavaDataFrameSuiteBase {

@@ -16,7 +16,7 @@ import org.apache.spark.sql.execution.exchange.BroadcastExchangeExec;
 import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** What of a query runs in the stores, and what a user is told about it and about mistakes. */
+/** Tests which parts of a query run in the stores, the EXPLAIN output, and error messages. */
 class SparkPlansIT extends SparkOverCluster {
   private static final int LINEITEM_REGIONS = 4;
   private static final int Q1_GROUPS = 4;
@@ -30,7 +30,7 @@ class SparkPlansIT extends SparkOverCluster {
                 .getLocation()
                 .getPath())
         .endsWith("-shaded.jar");
-    // The plain client and the connector's own lie side by side.
+    // The plain client and the connector's shaded client coexist on the class path.
     assertThat(Class.forName("io.arrowraft.spark.shaded.client.ArrowraftClient"))
         .isNotEqualTo(io.arrowraft.client.ArrowraftClient.class);
   }
@@ -94,7 +94,7 @@ class SparkPlansIT extends SparkOverCluster {
 
   @Test
   void shippingPriorityBroadcastsCustomerBecauseItIsKnownToBeSmall() {
-    // Without adaptive execution, only the estimates of the scans can lead there.
+    // Without adaptive execution, only the scans' size estimates can trigger a broadcast.
     set("spark.sql.adaptive.enabled", "false");
     viewsOfCluster(Map.of());
     Dataset<Row> query = spark().sql(Tpch.Q3);

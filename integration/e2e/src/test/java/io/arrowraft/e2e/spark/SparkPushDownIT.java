@@ -17,7 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What Spark offers to no source is pushed down all the same, and EXPLAIN says why not. */
+/**
+ * Tests pushdown of expressions that Spark does not offer to data sources, and the reasons that
+ * EXPLAIN reports when an expression is not pushed down.
+ */
 class SparkPushDownIT extends SparkOverCluster {
   private static final String LINES = "tpch.lineitem";
 
@@ -134,7 +137,7 @@ class SparkPushDownIT extends SparkOverCluster {
             expected.stream().map(row -> row.get(0) + " " + row.get(1)).toList());
   }
 
-  /** So does a view. */
+  /** A view also keeps the decimal settings that it was created with. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aDatasetKeepsTheRulesForDecimalsThatItWasMadeBy(boolean lossAllowed) {

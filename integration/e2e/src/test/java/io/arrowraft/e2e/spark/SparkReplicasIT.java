@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Spark beside a cluster of two voters and a columnar learner, whose table was imported. */
+/** Tests Spark reads of an imported table on a cluster with two voters and a columnar learner. */
 class SparkReplicasIT extends SparkOverCluster {
   private static final Duration BOUND = Duration.ofMinutes(1);
   private static final String TABLE = "replicas.texts";
@@ -92,7 +92,7 @@ class SparkReplicasIT extends SparkOverCluster {
   @Test
   void cancellingAJobStopsTheWorkInTheStores() {
     compileNothing();
-    // Seconds of work for a store, in which it has nothing to send.
+    // This filter keeps a store busy for seconds, during which it has no output to send.
     String slow =
         LongStream.range(0, 200)
             .mapToObj(i -> "contains(text, '" + "a".repeat(50) + "b" + i + "')")

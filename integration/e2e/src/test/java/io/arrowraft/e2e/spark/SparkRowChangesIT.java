@@ -26,9 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scala.jdk.javaapi.CollectionConverters;
 
-/**
- * Statements that change rows: {@code UPDATE}, {@code DELETE}, {@code MERGE}, upserts, overwrites.
- */
+/** Tests {@code UPDATE}, {@code DELETE}, {@code MERGE}, upserts and overwrites. */
 class SparkRowChangesIT extends SparkOverGuests {
   @Test
   void rowsAreUpdatedAndDeleted() {
@@ -163,7 +161,10 @@ class SparkRowChangesIT extends SparkOverGuests {
     assertThat(texts("SELECT * FROM c.party.tickets")).containsExactly("1 A", "2 B", "3 c");
   }
 
-  /** The other one commits after the row was read and before it is written, also by a retry. */
+  /**
+   * Another transaction commits after the statement reads the row and before any task attempt
+   * writes it.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -195,7 +196,9 @@ class SparkRowChangesIT extends SparkOverGuests {
     assertGuests("1 10 Oslo", "2 20 Oslo", "3 30 Roma", "4 40 Wien");
   }
 
-  /** Its first attempt has sent a part, with other values than those of the second. */
+  /**
+   * The first attempt has already sent some writes, with different values than the second attempt.
+   */
   @Test
   @Tag("nightly")
   void aTaskThatRunsAgainUpdatesOnce() {
@@ -302,7 +305,7 @@ class SparkRowChangesIT extends SparkOverGuests {
     assertGuests();
   }
 
-  /** Pushed by Spark, and by the connector's own rule. */
+  /** Covers aggregates pushed down by Spark and by the connector's optimizer rule. */
   @ParameterizedTest
   @ValueSource(strings = {"count(*)", "count(*) FILTER (WHERE seat > 0)"})
   void aggregatesOfStoresAreWrittenToKeysAndNotNullColumns(String count) {
@@ -319,7 +322,10 @@ class SparkRowChangesIT extends SparkOverGuests {
     assertThat(texts("SELECT * FROM $t_made")).containsExactlyInAnyOrder("Oslo 2", "Roma 2");
   }
 
-  /** Everybody's seed is 42, which once drew all of such a table, or none. */
+  /**
+   * Regression test: sampling a table that was itself sampled with the same seed (commonly 42) used
+   * to return all rows or none.
+   */
   @Test
   void drawsOfOneSeedFromTwoTablesAreIndependent() {
     String keyed = " TBLPROPERTIES ('primary-key' = 'id') AS ";
@@ -334,7 +340,10 @@ class SparkRowChangesIT extends SparkOverGuests {
     }
   }
 
-  /** Spark's coordinator learns late that an attempt has failed, and once denied its retry. */
+  /**
+   * Regression test: Spark's commit coordinator is notified late of a failed attempt, and used to
+   * deny the commit of its retry.
+   */
   @Test
   void aTaskIsNotDeniedForAnAttemptThatIsOver() {
     UDF1<Long, Long> afterAnotherAttempt =

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a scan can do beside filters and aggregates. */
+/** Tests scan features other than filter and aggregate pushdown. */
 class SparkScansIT extends SparkOverCluster {
   private static final String KEYS = "SELECT l_orderkey, l_linenumber FROM lineitem ";
 
@@ -147,7 +147,8 @@ class SparkScansIT extends SparkOverCluster {
   }
 
   /**
-   * As when regions split between them, which once put most of a test set into the training set.
+   * Regression test: if the task layout changed between evaluating the parts, as after a region
+   * split, most of the test set ended up in the training set.
    */
   @ParameterizedTest
   @ValueSource(

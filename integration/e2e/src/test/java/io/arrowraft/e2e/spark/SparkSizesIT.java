@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What Spark is told about the size of tables: it broadcasts what it takes for small. */
+/** Tests the table size estimates that Spark uses to choose broadcast joins. */
 class SparkSizesIT extends SparkOverCluster {
   private static final long TEXTS = 80;
   private static final int TEXT_BYTES = 200_000;
@@ -29,7 +29,7 @@ class SparkSizesIT extends SparkOverCluster {
     }
   }
 
-  /** Loaded by somebody else, while this session has long known the table's regions. */
+  /** Another client loads the table after this session has cached the table's regions. */
   @Test
   void aTableThatWasEmptyAMomentAgoIsAsLargeAsItsTexts() {
     cluster()

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** All tables and subqueries of a query are read as of one moment, whoever writes meanwhile. */
+/** Tests that all tables and subqueries of a query read one snapshot despite concurrent writes. */
 class SparkSnapshotIT extends SparkOverCluster {
   private static final int ACCOUNTS = 40;
   private static final int QUERIES = 8;
@@ -116,7 +116,7 @@ class SparkSnapshotIT extends SparkOverCluster {
       for (String query : List.of(bySubqueries, byUnion, byJoin)) {
         int before = moves.get();
         Dataset<Row> total = spark().sql(query);
-        // Between making the plan and running it, and between its scans, money has moved.
+        // Transfers commit between planning and execution, and between the scans of the query.
         Bounded.awaitNo(
             "money moved",
             MOVES_BOUND,

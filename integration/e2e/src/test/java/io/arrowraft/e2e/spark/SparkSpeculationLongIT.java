@@ -19,8 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import scala.Option;
 
 /**
- * Spark runs each task twice at once, and kills the attempt that is behind, wherever it is. Rows
- * are so large that both attempts have sent a part of them to the stores by then.
+ * Tests writes under speculative execution. Spark runs two concurrent attempts of each task and
+ * kills the slower one at an arbitrary point. Rows are large enough that both attempts have sent
+ * some of them to the stores by then.
  */
 @Tag("nightly")
 @ExtendWith(RunningCluster.Resolver.class)
@@ -32,7 +33,10 @@ class SparkSpeculationLongIT {
     DriverProcess.run(home, SpeculatingWriter.class, 0, cluster.pdAddress());
   }
 
-  /** Ends with code 0 if each statement was written twice at once, and has left what it should. */
+  /**
+   * Spark application that exits with code 0 if every statement ran with speculative attempts and
+   * wrote the expected rows.
+   */
   public static final class SpeculatingWriter {
     private static final String PAD = "repeat('x', 100000)";
     private static final String SUMS = "SELECT concat_ws(' ', count(*), sum(id), sum(n)) FROM ";
@@ -49,7 +53,7 @@ class SparkSpeculationLongIT {
      * @param arguments the placement driver's address
      */
     public static void main(String[] arguments) throws Exception {
-      // Master and workers never end by themselves.
+      // Exit explicitly on failure, because the master and worker threads keep the JVM alive.
       Thread.currentThread()
           .setUncaughtExceptionHandler(
               (thread, failure) -> {
@@ -78,7 +82,10 @@ class SparkSpeculationLongIT {
       System.exit(0);
     }
 
-    /** Spark speculates on another host only, and tells hosts apart by their names. */
+    /**
+     * Starts a master and two workers with different host names, because Spark launches a
+     * speculative attempt only on another host.
+     */
     private static String startTwoHosts() {
       SparkConf conf = new SparkConf().set("spark.master.rest.enabled", "false");
       String master =
@@ -99,7 +106,7 @@ class SparkSpeculationLongIT {
       return master;
     }
 
-    /** A row that is written twice would be there twice. */
+    /** Writes to a table without a key, where a row that is written twice appears twice. */
     private void withoutAKey() throws TimeoutException {
       String table = "c.speculated.heap";
       write("CREATE TABLE " + table + " AS " + rows(0, 200), table, "200 19900 200");
@@ -107,7 +114,8 @@ class SparkSpeculationLongIT {
     }
 
     /**
-     * The attempts meet each other's locks, and the loser must not take back what the winner needs.
+     * The attempts encounter each other's locks. The killed attempt must not roll back writes that
+     * the successful attempt needs.
      */
     private void withAKeyAndAUniqueIndex() throws TimeoutException {
       String table = "c.speculated.keyed";
@@ -141,7 +149,7 @@ class SparkSpeculationLongIT {
     }
   }
 
-  /** The last stage of a statement is the one that writes. */
+  /** Records whether the last stage of a statement, the write stage, had a speculative task. */
   private static final class Stages extends SparkListener {
     private int last = -1;
     private boolean speculated;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.TestFactory;
 class SparkStatementModelIT extends SparkCases {
   private static final List<List<Integer>> KEYS = List.of(List.of(), List.of(0), List.of(2, 0));
 
-  /** So many consecutive seeds cover every kind of table. They run concurrently. */
+  /** Number of consecutive seeds that cover every kind of table. These seeds run concurrently. */
   private static final int KINDS = 2 * KEYS.size();
 
   private static final int PAGE = 10_000;

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Valid statements that need more than Spark's defaults, and column names that Spark reserves. */
+/**
+ * Tests valid statements that need connector-specific rules, and column names that Spark reserves.
+ */
 class SparkStatementsIT extends SparkCases {
   @TempDir Path directory;
 
@@ -49,7 +51,10 @@ class SparkStatementsIT extends SparkCases {
         dynamicTest("a reserved name from the Java API", this::reservedNameFromJava));
   }
 
-  /** Creates one table at a time: on a busy machine, many at once time out on the id counter. */
+  /**
+   * Serializes table creation, because concurrent creations time out on the id counter on a busy
+   * machine.
+   */
   @Override
   Dataset<Row> sql(String text) {
     if (!text.startsWith("CREATE TABLE")) {

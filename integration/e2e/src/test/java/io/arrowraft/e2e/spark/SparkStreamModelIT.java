@@ -69,7 +69,7 @@ class SparkStreamModelIT extends SparkOverStreams {
   private final List<String> expectedLog = new ArrayList<>();
   private final Map<Long, String> expectedCopy = new TreeMap<>();
 
-  /** Which failures the steps since the last check justify. */
+  /** Flags that record which failures are expected after the steps since the last check. */
   private boolean needsRestart;
 
   private boolean mayMismatch;
@@ -176,7 +176,7 @@ class SparkStreamModelIT extends SparkOverStreams {
     }
   }
 
-  /** Stops the stream wherever it is. A failure that it has had recurs in the next run. */
+  /** Stops the stream at an arbitrary point. Any failure of the stream recurs in the next run. */
   private void stop() throws Exception {
     query.stop();
     needsRestart = false;
@@ -187,7 +187,10 @@ class SparkStreamModelIT extends SparkOverStreams {
     start();
   }
 
-  /** The last remedy: a new checkpoint and a new sink, filled from the current rows. */
+  /**
+   * Applies the remedy of last resort: a new checkpoint and a new sink, filled from the current
+   * rows.
+   */
   private void startOver() throws Exception {
     checkpoint = directory.resolve("checkpoint" + checkpoints++);
     sink = newName();

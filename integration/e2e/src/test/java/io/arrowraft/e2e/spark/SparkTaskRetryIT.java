@@ -37,7 +37,7 @@ class SparkTaskRetryIT extends SparkOverGuests {
   /** Enough deletes to make a writer send what it has buffered. */
   private static final int BUFFERED_DELETES = 8_000;
 
-  /** By table name: opens when the retry of task 0 has completed. */
+  /** Latches by table name, each released when the retry of task 0 completes. */
   private static final Map<String, CountDownLatch> RETRIED = new ConcurrentHashMap<>();
 
   @Test
@@ -103,7 +103,7 @@ class SparkTaskRetryIT extends SparkOverGuests {
     assertGuests("3 30 Roma", "4 40 Roma");
   }
 
-  /** The write of a DELETE whose task attempts the test runs itself, in a chosen order. */
+  /** Plans the write of a DELETE, so that the test can run its task attempts in a chosen order. */
   private DeltaBatchWrite plannedDelete() throws Exception {
     SessionState session = spark().sessionState();
     WriteDelta plan =

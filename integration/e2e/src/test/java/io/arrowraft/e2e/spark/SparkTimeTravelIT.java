@@ -11,7 +11,7 @@ import org.apache.spark.sql.Row;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Queries of the past, and tables that are no longer what they were. */
+/** Tests time travel queries on tables that were later truncated, replaced or dropped. */
 class SparkTimeTravelIT extends SparkOverCluster {
   private static final String TABLE = "past.events";
 
@@ -29,7 +29,7 @@ class SparkTimeTravelIT extends SparkOverCluster {
     return spark().sql(text);
   }
 
-  /** Inserts a row by another client, and returns a timestamp from right after. */
+  /** Inserts a row through another client and returns a timestamp taken just after the commit. */
   private long insert(long id, String name) {
     TableHandle table = client.await(client.tables().open(TABLE));
     client.await(table.autoCommit().insert(table.row(id, name)));

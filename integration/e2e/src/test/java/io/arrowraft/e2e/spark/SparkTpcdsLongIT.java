@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * All queries of TPC-DS give Parquet's answers, while the store builds the chunks that they ask
- * for. {@code -Dtpcds.only='q3|q14.'} chooses some.
+ * Checks that all TPC-DS queries return the same results as on Parquet, while the store builds
+ * column chunks in the background. Select queries with {@code -Dtpcds.only='q3|q14.'}.
  */
 @Tag("nightly")
 class SparkTpcdsLongIT extends SparkBesideParquet {
@@ -32,7 +32,7 @@ class SparkTpcdsLongIT extends SparkBesideParquet {
   /** The last digits of a sum of doubles depend on the order of its rows. */
   private static final MathContext DIGITS_OF_DOUBLES = new MathContext(10);
 
-  /** At so small a scale, on Parquet too. */
+  /** Queries that divide by zero at this small scale factor, also on Parquet. */
   private static final List<String> DIVIDE_BY_ZERO = List.of("q12", "q90");
 
   private int asked;
@@ -91,7 +91,7 @@ class SparkTpcdsLongIT extends SparkBesideParquet {
     parquet.read().schema(schema).parquet(files).createOrReplaceTempView(table.view());
   }
 
-  /** Sorted, since many queries leave the order of ties open. */
+  /** Returns the rows as sorted strings, because many queries do not define the order of ties. */
   private static List<String> lines(List<Row> answer) {
     return answer.stream()
         .map(

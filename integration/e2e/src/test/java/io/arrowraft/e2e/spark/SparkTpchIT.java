@@ -16,7 +16,10 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.Test;
 
-/** All queries of TPC-H give Parquet's answers, from rows and from chunks. */
+/**
+ * Checks that all TPC-H queries return the same results as on Parquet, from both row storage and
+ * column chunks.
+ */
 class SparkTpchIT extends SparkBesideParquet {
   private static final double SCALE = 0.01;
 
@@ -53,7 +56,7 @@ class SparkTpchIT extends SparkBesideParquet {
     }
 
     assertThat(answers).allSatisfy((name, answer) -> assertThat(answer).as(name).isNotEmpty());
-    // Small tables get no chunks, and the few keys of a join are looked up in the rows.
+    // Small tables have no chunks, and joins with few keys look them up in row storage.
     assertThat(withoutChunks).hasSizeLessThan(6);
     pushed.checkReadme(Boolean.getBoolean("tpch.rewrite"));
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.Option;
 
-/** Transactions that Spark opens, and those of a stream's micro-batches. */
+/** Tests transactions that Spark opens for statements and for streaming micro-batches. */
 class SparkTransactionsIT extends SparkOverGuests {
   @TempDir private Path directory;
 
@@ -68,7 +68,7 @@ class SparkTransactionsIT extends SparkOverGuests {
     assertThat(texts("SELECT id FROM $t WHERE id > 4")).containsExactly("6");
   }
 
-  /** A transaction whose write has ended. */
+  /** Returns an uncommitted transaction that has finished writing one row. */
   private Transaction withRow(long id) throws Exception {
     Transaction transaction =
         ((TransactionalCatalogPlugin) spark().sessionState().catalogManager().catalog("x"))
@@ -131,7 +131,7 @@ class SparkTransactionsIT extends SparkOverGuests {
     assertThat(query.awaitTermination(120_000)).isTrue();
   }
 
-  /** As if the driver had died between the table's commit and its own. */
+  /** Simulates a driver crash after the table commit and before the checkpoint commit. */
   private void forgetFirstBatch() throws IOException {
     Files.delete(directory.resolve("checkpoint/commits/0"));
     Files.deleteIfExists(directory.resolve("checkpoint/commits/.0.crc"));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An executor and a driver that die when a part of their rows is in the stores. */
+/** Tests executor and driver crashes after some rows have been written to the stores. */
 @Tag("nightly")
 @ExtendWith(RunningCluster.Resolver.class)
 class SparkWriterDeathLongIT {
@@ -91,7 +91,7 @@ class SparkWriterDeathLongIT {
         .anyMatch(dropped -> dropped.keys().contains(staged.start()));
   }
 
-  /** Without a key, so that a row which is written twice is there twice. */
+  /** Creates a table without a key, where a row that is written twice appears twice. */
   private TableHandle create(String name) {
     TableDefinition definition =
         TableDefinition.named("dying." + name)
@@ -116,14 +116,14 @@ class SparkWriterDeathLongIT {
   }
 
   /**
-   * A Spark application in which the first process to reach the last row halts, as if killed. Its
-   * rows are so large that the stores have taken a part of them by then.
+   * A Spark application in which the first process to reach the last row halts, as if killed. Rows
+   * are large enough that some have been sent to the stores by then.
    */
   public static final class DyingWriter {
     private DyingWriter() {}
 
     /**
-     * @param arguments what to do, Spark's master, the placement driver's address
+     * @param arguments the workload, the Spark master and the placement driver address
      */
     public static void main(String[] arguments) throws Exception {
       SparkSession spark = DriverProcess.session(arguments[1], arguments[2]).getOrCreate();

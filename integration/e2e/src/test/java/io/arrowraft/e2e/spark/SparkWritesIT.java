@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rows that Spark adds: all of a statement's or none, whatever becomes of its tasks. */
+/** Tests that Spark inserts are atomic per statement, even if tasks fail or are retried. */
 @ExtendWith(RunningCluster.Resolver.class)
 class SparkWritesIT extends JavaDataFrameSuiteBase {
   private static final String PEOPLE = "written.people";
@@ -40,14 +40,14 @@ class SparkWritesIT extends JavaDataFrameSuiteBase {
   private ArrowraftClient client;
   private TableHandle people;
 
-  /** Two cores, and tasks that may fail twice. */
+  /** Configures two cores and allows each task to fail twice. */
   @Override
   public SparkConf conf() {
     return new SparkConf()
         .setMaster("local[2,3]")
         .setAppName("writes")
         .set("spark.ui.enabled", "false")
-        // Transactions, although the table is empty at first.
+        // Use transactions instead of bulk import, even though the table is initially empty.
         .set("spark.datasource.tikv.import", "false")
         .set("spark.sql.shuffle.partitions", "2")
         .set("spark.sql.session.timeZone", "UTC")
@@ -60,7 +60,7 @@ class SparkWritesIT extends JavaDataFrameSuiteBase {
     return false;
   }
 
-  /** The session of other classes has tasks that may not fail. */
+  /** Stops the shared session, because other test classes do not allow task retries. */
   @BeforeAll
   @AfterAll
   static void endSession() {
@@ -164,7 +164,9 @@ class SparkWritesIT extends JavaDataFrameSuiteBase {
         .containsExactly("Oslo 2", "Oslo 2", "Roma 1", "Roma 1");
   }
 
-  /** Its first attempt has sent most of its rows, which differ from those of the second. */
+  /**
+   * The first attempt has already sent most of its rows, which differ from the second attempt's.
+   */
   @Test
   void aTaskThatFailsAndRunsAgainWritesOnce() {
     UDF1<Long, String> attempt =
@@ -197,7 +199,7 @@ class SparkWritesIT extends JavaDataFrameSuiteBase {
         "INSERT INTO c." + PEOPLE + " SELECT id + 100, %s, 'Oslo', NULL FROM range(1, 101, 1, 2)";
     assertKeyExists(
         others.formatted("if(id = 99, 'taken', concat('m', id))"), "by_mail, key (taken)");
-    // By two tasks of the same statement, which know nothing of each other.
+    // The duplicates come from two independent tasks of the same statement.
     assertKeyExists(others.formatted("concat('m', id % 50)"), "index by_mail, key (m");
     assertKeyExists(
         "INSERT INTO c."

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The one file that a user puts beside Spark. */
+/** Tests the standalone connector jar, the only file that a user adds to Spark. */
 @ExtendWith(RunningCluster.Resolver.class)
 class StandaloneJarIT {
   private static final long PROGRAM_SECONDS_MAX = 120;
@@ -89,7 +89,10 @@ class StandaloneJarIT {
         .contains("pushed aggregates=[COUNT(*), SUM(amount)]");
   }
 
-  /** Runs the program from its source, so that no class of the tests is beside it. */
+  /**
+   * Returns a command that runs the application from source, with no test classes on its class
+   * path.
+   */
   private static List<String> command(String... arguments) throws Exception {
     String path =
         Stream.concat(SparkClassPath.spark().stream(), Stream.of(SparkClassPath.connector()))

@@ -21,13 +21,13 @@ import java.util.stream.Collectors;
 import scala.util.Properties;
 
 /**
- * {@link SubmittedProgram} on a standalone Spark of its own: a driver with the connector as {@code
- * --jars}, and two executors, each a process.
+ * Runs {@link SubmittedProgram} on a dedicated standalone Spark cluster. The driver, which receives
+ * the connector through {@code --jars}, and two executors are separate processes.
  */
 final class SubmittedApplication implements AutoCloseable {
   private static final Duration BOUND = Duration.ofMinutes(10);
 
-  /** Three short lives: better compiled quickly than well. */
+  /** JVM options that favor fast startup, because all three processes are short-lived. */
   static final List<String> SHORT_LIVED = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
   private final Path output;
@@ -39,10 +39,10 @@ final class SubmittedApplication implements AutoCloseable {
   }
 
   /**
-   * Submits the program and waits until it has answered.
+   * Submits the application and waits until it has printed its query results.
    *
-   * @param directory is empty, and holds Spark's home
-   * @param settings of Spark
+   * @param directory an empty directory to use as the Spark home
+   * @param settings Spark configuration properties
    */
   static SubmittedApplication submit(
       Path directory, Path javaHome, Map<String, String> settings, List<String> queries)
@@ -79,7 +79,7 @@ final class SubmittedApplication implements AutoCloseable {
     return application;
   }
 
-  /** A process with the environment that Spark's own scripts set. */
+  /** Returns a process builder with the environment that Spark's launch scripts set. */
   static ProcessBuilder atHome(List<String> command, Path sparkHome, Path javaHome) {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("SPARK_HOME", sparkHome.toString());
@@ -91,7 +91,7 @@ final class SubmittedApplication implements AutoCloseable {
     return builder;
   }
 
-  /** Writes a jar that is empty and has others on its class path. */
+  /** Writes an empty jar whose manifest class path lists {@code jars}. */
   static void referTo(List<Path> jars, Path jar) throws IOException {
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
@@ -132,7 +132,7 @@ final class SubmittedApplication implements AutoCloseable {
     }
   }
 
-  /** What follows a word in each line that begins with it. */
+  /** Returns the remainder of each output line that starts with {@code word}. */
   List<String> said(String word) {
     return everything()
         .lines()
@@ -149,7 +149,7 @@ final class SubmittedApplication implements AutoCloseable {
     }
   }
 
-  /** Where clients of Spark Connect find it. */
+  /** Returns the address of the Spark Connect server. */
   String connectAddress() {
     return "sc://127.0.0.1:" + said(SubmittedProgram.SERVES).get(0);
   }

@@ -9,8 +9,8 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.connect.service.SparkConnectService$;
 
 /**
- * What a user hands to {@code spark-submit}. Answers the queries that are its arguments, and then
- * serves Spark Connect until its input ends.
+ * A user application for {@code spark-submit}. Runs the queries given as arguments, then serves
+ * Spark Connect until standard input is closed.
  */
 public final class SubmittedProgram {
   static final String ANSWER = "answer: ";
@@ -22,20 +22,20 @@ public final class SubmittedProgram {
 
   public static void main(String[] queries) throws IOException {
     SparkSession spark = SparkSession.builder().getOrCreate();
-    // Has the executors start first: on a busy machine that alone takes longer than a connection
-    // may.
+    // Start the executors first. On a busy machine their startup alone exceeds the connection
+    // timeout.
     spark.range(2).repartition(2).count();
     Arrays.stream(queries).map(query -> ANSWER + answer(spark, query)).forEach(System.out::println);
     System.out.println(SERVES + SparkConnectService$.MODULE$.localPort());
     while (System.in.read() >= 0) {
-      // Whatever is said, only the end counts.
+      // Discard input until end of file.
     }
     spark.stop();
   }
 
   /**
-   * Asks again if no placement driver has answered: a connection has five seconds, and a JVM that
-   * has just started on a busy machine may need them for itself.
+   * Runs a query, retrying if no placement driver responds. A newly started JVM on a busy machine
+   * can exceed the five-second connection timeout.
    */
   private static List<Row> answer(SparkSession spark, String query) {
     for (int attempt = 1; ; attempt++) {

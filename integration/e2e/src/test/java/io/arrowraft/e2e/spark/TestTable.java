@@ -17,25 +17,25 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.StructType;
 
 /**
- * A table that is both in the cluster and in memory.
+ * A test table that exists both in the cluster and in memory.
  *
- * @param rows values in column order, of the Java types that Spark and the cluster agree on
- * @param splitAt primary keys at which regions begin
+ * @param rows values in column order, using Java types that both Spark and the client accept
+ * @param splitAt primary keys at which to split regions
  */
 record TestTable(TableDefinition definition, List<Object[]> rows, List<Object[]> splitAt) {
   private static final Duration LOAD_BOUND = Duration.ofMinutes(2);
 
-  /** {@code namespace.table}. */
+  /** Returns the qualified name, {@code namespace.table}. */
   String name() {
     return definition.name().toString();
   }
 
-  /** What queries call it. */
+  /** Returns the view name that queries use. */
   String view() {
     return definition.name().name();
   }
 
-  /** Makes the table, splits it and fills it through the plain client. */
+  /** Creates, splits and loads the table through the plain client. */
   void load(ArrowraftClient client) {
     client.await(client.tables().createTable(definition));
     TableHandle table = client.await(client.tables().open(name()));
@@ -48,7 +48,7 @@ record TestTable(TableDefinition definition, List<Object[]> rows, List<Object[]>
         LOAD_BOUND);
   }
 
-  /** The same rows without the cluster. */
+  /** Returns the same rows as an in-memory dataset. */
   Dataset<Row> local(SparkSession spark, StructType schema) {
     return spark.createDataFrame(rows.stream().map(RowFactory::create).toList(), schema);
   }

@@ -17,7 +17,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Spark's executors, each a process, read a cluster with TLS by certificates that Spark brings. */
+/**
+ * Tests that Spark executor processes read a TLS cluster with certificates distributed by Spark.
+ */
 class TlsExecutorsIT {
   private static final TestTable TABLE =
       new TestTable(

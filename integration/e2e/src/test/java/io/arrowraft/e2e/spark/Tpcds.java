@@ -25,25 +25,25 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The 24 tables of TPC-DS from Trino's generator, and its queries in Spark's words. */
+/** The 24 TPC-DS tables from Trino's generator, and the TPC-DS queries in Spark SQL. */
 final class Tpcds {
   private static final double SCALE = 0.01;
 
-  /** Unpacked from the jar of Spark's tests. */
+  /** Query directory, unpacked from Spark's test jar. */
   private static final Path QUERIES = Path.of("target/tpcds");
 
-  /** The demographics that rows so far refer to. */
+  /** Keys of the customer demographics referenced by the rows generated so far. */
   private final Set<Object> demographics = new HashSet<>();
 
   private Tpcds() {}
 
-  /** Texts by name: 103, since four of the 99 have two parts. */
+  /** Returns the queries by name. There are 103, because four of the 99 have two parts. */
   static Map<String, String> queries() throws IOException {
     assertThat(QUERIES).as("the queries, which Maven's profile nightly unpacks").isDirectory();
     Map<String, String> queries = new TreeMap<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(QUERIES, "q*.sql")) {
       for (Path file : files) {
-        // The specification has renamed one column since.
+        // The specification renamed one column after these queries were written.
         queries.put(
             file.getFileName().toString().replace(".sql", ""),
             Files.readString(file).replaceAll("c_last_review_date\\b", "$0_sk"));
@@ -53,8 +53,8 @@ final class Tpcds {
   }
 
   /**
-   * Makes one table after the other. Of the 1.9 million demographics, which do not shrink with the
-   * scale, only those that some row refers to: no query reaches the others.
+   * Generates the tables one at a time. The demographics table has 1.9 million rows at every scale
+   * factor, so only its referenced rows are kept; no query reads the rest.
    */
   static void generate(String namespace, Consumer<TestTable> each) {
     Tpcds tables = new Tpcds();

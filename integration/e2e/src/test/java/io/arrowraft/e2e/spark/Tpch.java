@@ -5,7 +5,7 @@ import io.arrowraft.tpch.TpchTables;
 import io.trino.tpch.TpchTable;
 import java.util.List;
 
-/** Four tables of TPC-H at a tiny scale, and three of its queries. */
+/** Four TPC-H tables at a very small scale factor, and three TPC-H queries. */
 final class Tpch {
   static final String Q1 = TpchQuery.of(1).sql();
   static final String Q3 = TpchQuery.of(3).sql();

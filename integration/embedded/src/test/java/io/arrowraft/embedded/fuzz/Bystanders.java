@@ -14,8 +14,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Others who use the cluster meanwhile: some put plain keys, each once, others move money between
- * accounts. What they were told is done must be found afterwards.
+ * Background workload that runs alongside the fuzzer: writers put distinct raw keys, and
+ * transactions transfer money between accounts. Every acknowledged write must be readable
+ * afterwards.
  */
 final class Bystanders {
   private static final int WRITERS = 2;
@@ -110,14 +111,14 @@ final class Bystanders {
     lastSuccess = now;
   }
 
-  /** Waits for what is under way. */
+  /** Stops the workload and waits for in-flight operations. */
   void stop() {
     stopped = true;
     ends.forEach(client::await);
     succeeded();
   }
 
-  /** How long nobody was served. */
+  /** Returns the longest interval without a successful operation. */
   Duration longestGap() {
     return Duration.ofNanos(longestGap);
   }
@@ -126,7 +127,7 @@ final class Bystanders {
     return acknowledged.size() + transfers.get();
   }
 
-  /** What is wrong with what they left; empty if nothing is. */
+  /** Verifies the workload's data and returns a description of the first violation, if any. */
   static Optional<String> complaint(ArrowraftClient reader, Bystanders past) {
     List<Bytes> keys = List.copyOf(past.acknowledged.keySet());
     for (int i = 0; i < keys.size(); i += 500) {

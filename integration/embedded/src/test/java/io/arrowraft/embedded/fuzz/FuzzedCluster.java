@@ -25,7 +25,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** The nodes under attack, wired as in a process each, which tell what they could not handle. */
+/**
+ * The cluster under test. Each node is wired as a standalone process and reports its unhandled
+ * errors.
+ */
 final class FuzzedCluster implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
   private static final int STORES = 3;

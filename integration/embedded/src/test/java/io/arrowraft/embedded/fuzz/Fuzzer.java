@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 /** Sends seeds and their mutations to a cluster, one at a time, and collects the faults. */
 final class Fuzzer {
   /**
-   * The time for which a valid request may fail, for example during an election on a busy machine.
+   * How long a valid request may keep failing, for example during an election on a busy machine.
    */
   static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -25,8 +25,9 @@ final class Fuzzer {
   /**
    * The size of a run.
    *
-   * @param sample one in so many expensive mutations is applied; 1 applies the extreme ones too
-   * @param pairs random combinations of two mutations for each RPC seed
+   * @param sample sampling interval for expensive mutations; 1 applies all, including the extreme
+   *     ones
+   * @param pairs number of random combinations of two mutations for each RPC seed
    */
   record Scope(long seed, int sample, int pairs) {}
 
@@ -41,7 +42,7 @@ final class Fuzzer {
   private int accepted;
 
   /**
-   * @param firstNumber makes keys and ids that an earlier fuzzer on the same data has not used
+   * @param firstNumber base for keys and ids, not used by an earlier fuzzer on the same data
    */
   Fuzzer(FuzzedCluster cluster, ArrowraftClient client, RpcClient transport, long firstNumber) {
     this.cluster = cluster;
@@ -50,7 +51,7 @@ final class Fuzzer {
     this.number = firstNumber;
   }
 
-  /** Sends the valid request until it succeeds; a fault if it never does. */
+  /** Retries the valid request until it succeeds, and reports a fault on timeout. */
   void checkValid(Seed seed) {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     String expected = seed.options().get("expect");
@@ -163,12 +164,12 @@ final class Fuzzer {
     return faults;
   }
 
-  /** Mutated requests so far. */
+  /** Returns the number of mutated requests sent. */
   int sent() {
     return sent;
   }
 
-  /** Mutated requests that succeeded, and so passed every check. */
+  /** Returns the number of mutated requests that passed validation and succeeded. */
   int accepted() {
     return accepted;
   }

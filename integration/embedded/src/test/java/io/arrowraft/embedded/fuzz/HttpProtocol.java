@@ -48,7 +48,7 @@ final class HttpProtocol implements Protocol<JsonNode> {
           "a".repeat(17_000),
           "7a".repeat(16_384));
 
-  /** Replace any value in a body, verbatim. */
+  /** Raw JSON literals that are substituted for each value in a body. */
   private static final List<String> LITERALS =
       List.of(
           "0",

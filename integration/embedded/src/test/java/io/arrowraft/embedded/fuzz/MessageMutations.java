@@ -29,7 +29,7 @@ final class MessageMutations {
 
   private MessageMutations() {}
 
-  /** Changes to each field of {@code valid}, and of the messages that are set in it. */
+  /** Returns mutations for each field of {@code valid} and of its nested messages. */
   static List<Mutation<Message>> of(Message valid) {
     List<Mutation<Message>> all = new ArrayList<>();
     for (FieldDescriptor field : valid.getDescriptorForType().getFields()) {
@@ -154,7 +154,7 @@ final class MessageMutations {
     }
   }
 
-  /** A copy that differs from the other copies; keys ascend with {@code index}. */
+  /** Returns a distinct copy for each {@code index}. Keys ascend with the index. */
   private static Object variant(Object value, int index) {
     String suffix = Integer.toString(10_000_000 + index);
     if (value instanceof ByteString bytes) {

@@ -86,7 +86,10 @@ class RequestFuzzIT {
     }
   }
 
-  /** Separates the fuzzer's regions, and gives the spare placement driver imaginary stores. */
+  /**
+   * Creates separate regions for the fuzzer and registers fake stores with the spare placement
+   * driver.
+   */
   private static void setUp(Fuzzer fuzzer, FuzzedCluster cluster, ArrowraftClient client) {
     cluster.awaitReplicas(client);
     List<Bytes> borders =

@@ -48,7 +48,7 @@ final class RpcProtocol implements Protocol<List<Message>> {
   private final Function<String, RpcClient> clients;
 
   /**
-   * @param clients by address, each naming the cluster of that node
+   * @param clients returns, for an address, a client that sends that node's cluster identity
    */
   RpcProtocol(Function<String, RpcClient> clients) {
     this.clients = clients;
@@ -122,7 +122,9 @@ final class RpcProtocol implements Protocol<List<Message>> {
     return new Outcome(shortened(error), "");
   }
 
-  /** The responses; fails with a {@link CompletionException} if the call ends with a status. */
+  /**
+   * Returns the responses, or throws {@link CompletionException} if the call fails with a status.
+   */
   List<Message> call(Seed seed, String address, List<Message> request) {
     return call(seed, address, request, TIMEOUT);
   }
@@ -196,7 +198,9 @@ final class RpcProtocol implements Protocol<List<Message>> {
     return text.substring(0, Math.min(TEXT_MAX, text.length())).replaceAll("\\s+", " ");
   }
 
-  /** Found among the generated classes, so that a new service needs no change here. */
+  /**
+   * Discovers the RPC methods from the generated classes, so a new service needs no change here.
+   */
   private static Map<String, RpcMethod<Message, Message>> findMethods() {
     try {
       Path place =

@@ -37,7 +37,9 @@ import java.util.regex.Pattern;
  * computed from the live cluster on first use, so that every request starts out valid.
  */
 final class Variables {
-  /** The fuzzer reads and writes keys from here on, in a region that holds nothing else. */
+  /**
+   * First key of the range that the fuzzer reads and writes, in a region that holds no other data.
+   */
   static final String OWN_KEYS = "zz";
 
   /** Regions are split between here and {@link #OWN_KEYS}. */
@@ -155,7 +157,10 @@ final class Variables {
     };
   }
 
-  /** A new region of the spare placement driver, on imaginary stores that have just reported. */
+  /**
+   * Returns a new region for the spare placement driver, after sending heartbeats for its fake
+   * stores.
+   */
   private String spareRegion() {
     for (int store = 1001; store <= 1004; store++) {
       call(
@@ -172,7 +177,7 @@ final class Variables {
         peers {id: $fresh3 store_id: 1003}""");
   }
 
-  /** Frees the quota of members, and returns a name for it. */
+  /** Removes all learners to stay below the member limit, and returns a name for a new learner. */
   private String removeLearners() {
     String members = "/pd/api/v1/members";
     for (JsonNode member :
@@ -206,7 +211,7 @@ final class Variables {
       try {
         return fuzzer.rpc().call(seed, address(node), request).get(0);
       } catch (CompletionException failure) {
-        // On a busy machine a leader's lease can lapse for a moment.
+        // On a busy machine a leader's lease can expire briefly.
         if (System.nanoTime() > deadline) {
           throw failure;
         }

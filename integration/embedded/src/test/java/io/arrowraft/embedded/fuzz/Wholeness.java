@@ -20,7 +20,7 @@ import io.arrowraft.runtime.rpc.RpcClient;
 import java.time.Duration;
 import java.util.List;
 
-/** What a cluster must be able to do when the nonsense has ended. */
+/** Checks that the cluster is still fully functional after fuzzing. */
 final class Wholeness {
   private static final int REGIONS_MAX = 100_000;
   private static final long ONE_HOUR_MILLIS = Duration.ofHours(1).toMillis();
@@ -34,7 +34,7 @@ final class Wholeness {
   }
 
   /**
-   * @param name makes keys that were not used before
+   * @param name distinguishes this check's keys from those of earlier checks
    */
   void check(String name) {
     regionsCoverAllKeys();
@@ -71,8 +71,9 @@ final class Wholeness {
   }
 
   /**
-   * Commits in one phase without a bound for the timestamp, as clients do that know none: a store
-   * that was told of a time far ahead would commit then, and nobody could read or write the key.
+   * Commits in one phase without a maximum commit timestamp, as simple clients do. If a store had
+   * accepted a timestamp far in the future, it would commit at that time, and no client could read
+   * or write the key.
    */
   private void simpleClientCommitsNow(String name) {
     ByteString key = ByteString.copyFromUtf8("whole-" + name + "-3");

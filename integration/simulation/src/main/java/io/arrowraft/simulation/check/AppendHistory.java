@@ -11,16 +11,17 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Transactions that append distinct elements to lists and read others. Since a list tells in which
- * order its elements came, the order of all versions is known, and with it who depends on whom. A
- * circle of dependencies in which at most one is a reader that missed a later write contradicts
- * snapshot isolation. After the method of Elle (Kingsbury and Alvaro, VLDB 2020).
+ * Checks a history of transactions that append unique elements to some lists and read others.
+ *
+ * <p>A list records the order of its appends, which gives the version order and hence the
+ * dependencies between transactions. A dependency cycle with at most one read-write anti-dependency
+ * violates snapshot isolation. Based on Elle (Kingsbury and Alvaro, VLDB 2020).
  */
 public final class AppendHistory {
   /**
-   * One list as a transaction found it.
+   * A transaction's access to one list.
    *
-   * @param appended the element that it added behind; empty if it only read
+   * @param appended the appended element, or empty for a read-only access
    */
   public record Access(int list, List<Long> found, Optional<Long> appended) {
     public Access {
@@ -28,7 +29,7 @@ public final class AppendHistory {
     }
   }
 
-  /** A transaction; times are of one clock, in any unit. */
+  /** A transaction. All times come from one clock, in any unit. */
   public record Append(
       long id, long invokedAt, long completedAt, Outcome outcome, List<Access> accesses) {
     public Append {
@@ -51,21 +52,21 @@ public final class AppendHistory {
     return (int) transactions.stream().filter(each -> each.outcome() == Outcome.OK).count();
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   public List<Violation> check() {
     return new Judgement().judge();
   }
 
-  /** One look at the whole history. */
+  /** State of one check of the whole history. */
   private final class Judgement {
     private final List<Violation> violations = new ArrayList<>();
 
-    /** By list: the elements in the order in which they came, as far as anybody has seen. */
+    /** Longest observed sequence of elements, by list. */
     private final Map<Integer, List<Long>> orders = new TreeMap<>();
 
     private final Map<Long, Append> writers = new LinkedHashMap<>();
 
-    /** Who comes after whom because it wrote or read what the other had written. */
+    /** Dependency graph: maps a writer to the transactions that read or overwrote its write. */
     private final Map<Long, Set<Long>> after = new LinkedHashMap<>();
 
     List<Violation> judge() {
@@ -74,7 +75,7 @@ public final class AppendHistory {
       transactions.forEach(this::checkReadings);
       transactions.forEach(this::checkAppends);
       if (violations.isEmpty()) {
-        // The order of versions can be relied on.
+        // The version order is consistent, so dependencies can be derived from it.
         transactions.stream().filter(this::counts).forEach(this::addDependencies);
         findCircles();
       }
@@ -158,7 +159,9 @@ public final class AppendHistory {
       }
     }
 
-    /** Whether a transaction has taken effect: known, or seen. */
+    /**
+     * Returns whether the transaction took effect: it was acknowledged or its write was observed.
+     */
     private boolean counts(Append transaction) {
       return transaction.outcome() == Outcome.OK
           || transaction.accesses().stream()
@@ -199,7 +202,7 @@ public final class AppendHistory {
       }
     }
 
-    /** Who wrote what a reading has missed first. */
+    /** Returns the writer of the first element that a read-only access did not see. */
     private Optional<Append> overwriter(Append reader, Access access) {
       List<Long> order = order(access.list());
       int next = access.found().size();
@@ -209,7 +212,7 @@ public final class AppendHistory {
       return Optional.of(writers.get(order.get(next))).filter(writer -> writer.id() != reader.id());
     }
 
-    /** A way along dependencies, of one step at least. */
+    /** Finds a dependency path with at least one edge. */
     private Optional<List<Long>> path(long from, long to) {
       Map<Long, Long> reachedFrom = new LinkedHashMap<>();
       ArrayDeque<Long> open = new ArrayDeque<>();

@@ -7,14 +7,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Snapshots of accounts between which money moves: every snapshot must hold the whole money, no
- * account may be overdrawn, and two readings of one snapshot must agree.
+ * Checks snapshots of the bank transfer workload: the total balance is constant, no account is
+ * overdrawn, and two reads at the same timestamp agree.
  */
 public final class BankHistory {
   /**
-   * One reading of all accounts.
+   * One read of all accounts.
    *
-   * @param timestamp at which the snapshot was taken
+   * @param timestamp snapshot timestamp
    */
   public record Snapshot(long timestamp, SortedMap<Long, Long> balances) {
     public Snapshot {
@@ -27,7 +27,9 @@ public final class BankHistory {
   private final List<Snapshot> snapshots = new ArrayList<>();
 
   /**
-   * @param total of all balances, at all times
+   * Creates an empty history.
+   *
+   * @param total expected sum of all balances
    */
   public BankHistory(int accounts, long total) {
     this.accounts = accounts;
@@ -42,7 +44,7 @@ public final class BankHistory {
     return snapshots.size();
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   public List<Violation> check() {
     List<Violation> violations = new ArrayList<>();
     Map<Long, Snapshot> firstReadings = new TreeMap<>();

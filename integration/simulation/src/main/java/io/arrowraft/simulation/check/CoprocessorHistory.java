@@ -7,15 +7,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * History of what was read of accounts next to the data and from it, with the rules that it keeps:
- * all snapshots hold the whole money, and whatever was read at one timestamp, as rows or as sums,
- * by one way or by another, agrees.
+ * Checks account balances read through the coprocessor and through ordinary reads. Every snapshot
+ * must have the same total balance, and all reads at one timestamp must agree, whether they return
+ * rows or aggregates.
  */
 public final class CoprocessorHistory {
   /**
-   * What an aggregation says.
+   * Result of an aggregation.
    *
-   * @param least the lowest balance; meaningless without rows
+   * @param least minimum balance; undefined if there are no rows
    */
   public record Sums(long rows, long total, long least) {
     private static Sums of(SortedMap<Long, Long> balances) {
@@ -38,20 +38,22 @@ public final class CoprocessorHistory {
   private int readings;
 
   /**
-   * @param name of the workload
-   * @param total of all balances, at all times
+   * Creates an empty history.
+   *
+   * @param name workload name
+   * @param total expected sum of all balances
    */
   public CoprocessorHistory(String name, long total) {
     this.name = name;
     this.total = total;
   }
 
-  /** How much was read. */
+  /** Returns the number of recorded reads. */
   public int readings() {
     return readings;
   }
 
-  /** All rows as of a timestamp. */
+  /** Records a read of all rows at a timestamp. */
   public void rows(long timestamp, String by, SortedMap<Long, Long> balances) {
     Rows read = new Rows(new TreeMap<>(balances), by);
     Rows before = rowsAt.putIfAbsent(timestamp, read);
@@ -63,7 +65,7 @@ public final class CoprocessorHistory {
     sums(timestamp, by, Sums.of(balances));
   }
 
-  /** What an aggregation over all rows says. */
+  /** Records the result of an aggregation over all rows. */
   public void sums(long timestamp, String by, Sums sums) {
     readings++;
     if (sums.total() != total) {
@@ -78,12 +80,12 @@ public final class CoprocessorHistory {
     }
   }
 
-  /** Something that cannot be, whatever was read. */
+  /** Records a violation detected by the caller. */
   public void broken(String format, Object... values) {
     violations.add(new Violation(name, format.formatted(values)));
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   public List<Violation> check() {
     return List.copyOf(violations);
   }

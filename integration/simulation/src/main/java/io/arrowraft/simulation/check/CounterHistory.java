@@ -8,18 +8,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Counters that transactions count up, one or several at a time. The higher the value, the later
- * the commit; a reading finds what was committed up to its timestamp, of each counter and of all
- * that a transaction has counted; and no value is made twice.
+ * Checks a history of transactions that increment one or more counters. Higher values must have
+ * later commit timestamps, a read must see exactly the transactions committed up to its timestamp,
+ * each in full, and no value may be written twice.
  */
 public final class CounterHistory {
-  /** Who wrote the value of a counter that nobody has counted. */
+  /** Writer id of a counter that has never been incremented. */
   public static final long NOBODY = 0;
 
   /**
-   * A counter as it was found.
+   * The observed state of a counter.
    *
-   * @param writer the transaction whose value it is, or {@link #NOBODY}
+   * @param writer the transaction that wrote the value, or {@link #NOBODY}
    */
   public record Found(long value, long writer) {
     public static final Found NOTHING = new Found(0, NOBODY);
@@ -43,9 +43,10 @@ public final class CounterHistory {
   private final List<Reading> readings = new ArrayList<>();
 
   /**
-   * A transaction is about to commit. Until it is said how it ended, its outcome is unknown.
+   * Records that a transaction is about to commit. Its outcome is unknown until {@link #committed}
+   * or {@link #failed} is called.
    *
-   * @param writer names it; not {@link #NOBODY}
+   * @param writer unique transaction id; not {@link #NOBODY}
    * @param made the values that it writes, by counter
    */
   public void invoked(long writer, SortedMap<Integer, Long> made) {
@@ -55,19 +56,19 @@ public final class CounterHistory {
     }
   }
 
-  /** A transaction was acknowledged. */
+  /** Records that a transaction committed. */
   public void committed(long writer, long timestamp) {
     Increment increment = increments.get(writer);
     increment.outcome = Outcome.OK;
     increment.committedAt = timestamp;
   }
 
-  /** A transaction was refused. */
+  /** Records that a transaction was rejected. */
   public void failed(long writer) {
     increments.get(writer).outcome = Outcome.FAILED;
   }
 
-  /** A reading of counters at one timestamp. */
+  /** Records a read of counters at one timestamp. */
   public void read(long timestamp, SortedMap<Integer, Found> found) {
     readings.add(new Reading(timestamp, new TreeMap<>(found)));
   }
@@ -80,19 +81,19 @@ public final class CounterHistory {
     return (int) increments.values().stream().filter(each -> each.outcome == Outcome.OK).count();
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   public List<Violation> check() {
     return new Judgement().judge();
   }
 
-  /** One look at the whole history. */
+  /** State of one check of the whole history. */
   private final class Judgement {
     private final List<Violation> violations = new ArrayList<>();
 
-    /** By counter: what is known to have been committed, by value. */
+    /** Acknowledged increments of each counter, ordered by value. */
     private final SortedMap<Integer, List<Step>> steps = new TreeMap<>();
 
-    /** By counter and value: who wrote it, as far as anybody knows. */
+    /** Known writers, by counter and value. */
     private final SortedMap<Integer, SortedMap<Long, Long>> writers = new TreeMap<>();
 
     List<Violation> judge() {
@@ -194,7 +195,7 @@ public final class CounterHistory {
           });
     }
 
-    /** Of transactions of unknown outcome, only the readings tell. */
+    /** Checks that reads are monotonic, which also covers transactions with an unknown outcome. */
     private void checkReadingsInOrder() {
       List<Reading> byTime = new ArrayList<>(readings);
       byTime.sort(Comparator.comparingLong(Reading::timestamp));

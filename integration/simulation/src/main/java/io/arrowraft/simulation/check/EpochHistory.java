@@ -8,9 +8,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * A table that is emptied now and then, which gives it another number: what was written under one
- * number is found under it and no other, and nothing is committed under a number that a reader has
- * found to be gone before.
+ * Checks the history of a table that is truncated repeatedly and gets a new table id each time. A
+ * row must be visible only under the id it was written with, and no write may commit under an old
+ * id after a reader has seen a newer one.
  */
 public final class EpochHistory {
   private static final class Epoch {
@@ -25,28 +25,28 @@ public final class EpochHistory {
     return epochs.computeIfAbsent(number, each -> new Epoch());
   }
 
-  /** As {@link VersionHistory#invoked}, under one of the table's numbers. */
+  /** Same as {@link VersionHistory#invoked}, for one table id. */
   public void invoked(
       long number, long writer, SortedSet<Integer> put, SortedSet<Integer> deleted) {
     epoch(number).rows.invoked(writer, put, deleted);
   }
 
-  /** A transaction was acknowledged. */
+  /** Records that a transaction committed. */
   public void committed(long number, long writer, long timestamp) {
     Epoch epoch = epoch(number);
     epoch.rows.committed(writer, timestamp);
     epoch.lastCommitted = Math.max(epoch.lastCommitted, timestamp);
   }
 
-  /** A transaction was refused. */
+  /** Records that a transaction was rejected. */
   public void failed(long number, long writer) {
     epoch(number).rows.failed(writer);
   }
 
   /**
-   * A reading.
+   * Records a read.
    *
-   * @param number of the table as of the timestamp
+   * @param number table id at the read timestamp
    * @param found the value of each key, or {@link VersionHistory#ABSENT}
    */
   public void read(long number, long timestamp, SortedMap<Integer, Long> found) {
@@ -55,12 +55,12 @@ public final class EpochHistory {
     epoch.rows.read(timestamp, found);
   }
 
-  /** All numbers that the table has had, as far as anybody has seen. */
+  /** Returns all table ids observed so far. */
   public List<Long> numbers() {
     return List.copyOf(epochs.keySet());
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   public List<Violation> check() {
     List<Violation> violations = new ArrayList<>();
     long committed = 0;

@@ -9,11 +9,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Groups of keys that are written once each, by transactions that write nothing else, and read a
- * group at a time. Two readings of which each saw a write that the other one missed put these
- * writes in opposite orders: a long fork, which parallel snapshot isolation permits and snapshot
- * isolation does not. Since timestamps are known as well, a reading must see the writes that were
- * committed up to its own, and no others.
+ * Checks for the long fork anomaly. Each key of a group is written once, by a transaction that
+ * writes nothing else, and reads cover a whole group.
+ *
+ * <p>If two reads each see a write that the other missed, they order these writes differently.
+ * Parallel snapshot isolation permits this; snapshot isolation does not. Because timestamps are
+ * recorded, each read must also see exactly the writes committed up to its timestamp.
  */
 public final class ForkHistory {
   private record Member(int group, int number) implements Comparable<Member> {
@@ -26,7 +27,7 @@ public final class ForkHistory {
     }
   }
 
-  /** What is known of a write; the timestamp only of one that was acknowledged. */
+  /** The outcome of a write. The commit timestamp is set only if the write was acknowledged. */
   private record Write(Outcome outcome, long committedAt) {}
 
   private record Reading(long timestamp, SortedSet<Integer> seen) {
@@ -39,7 +40,10 @@ public final class ForkHistory {
   private final Map<Member, Write> writes = new TreeMap<>();
   private final Map<Integer, List<Reading>> readings = new TreeMap<>();
 
-  /** A write begins. Until it is said how it ended, its outcome is unknown. */
+  /**
+   * Records the start of a write. Its outcome is unknown until {@link #committed} or {@link
+   * #failed} is called.
+   */
   public void invoked(int group, int member) {
     if (writes.putIfAbsent(new Member(group, member), new Write(Outcome.UNKNOWN, 0)) != null) {
       throw new IllegalArgumentException(
@@ -47,20 +51,20 @@ public final class ForkHistory {
     }
   }
 
-  /** A write was acknowledged. */
+  /** Records that a write committed. */
   public void committed(int group, int member, long timestamp) {
     writes.put(new Member(group, member), new Write(Outcome.OK, timestamp));
   }
 
-  /** A write was refused. */
+  /** Records that a write was rejected. */
   public void failed(int group, int member) {
     writes.put(new Member(group, member), new Write(Outcome.FAILED, 0));
   }
 
   /**
-   * A reading of a whole group.
+   * Records a read of a whole group.
    *
-   * @param timestamp at which it was read
+   * @param timestamp read timestamp
    * @param seen members that had a value
    */
   public void read(int group, long timestamp, SortedSet<Integer> seen) {
@@ -77,7 +81,7 @@ public final class ForkHistory {
     return (int) writes.values().stream().filter(each -> each.outcome() == Outcome.OK).count();
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   public List<Violation> check() {
     List<Violation> violations = new ArrayList<>();
     readings.forEach(
@@ -89,7 +93,7 @@ public final class ForkHistory {
     return violations;
   }
 
-  /** If each holds all of the next smaller one, any two can be compared. */
+  /** Sorts the reads by size. There is no fork if each read is a superset of the previous one. */
   private static void findForks(int group, List<Reading> all, List<Violation> violations) {
     List<Reading> bySize = new ArrayList<>(all);
     bySize.sort(Comparator.comparingInt(reading -> reading.seen().size()));

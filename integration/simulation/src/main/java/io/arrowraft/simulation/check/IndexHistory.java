@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * Entries of indexes, key by key as they are stored, beside those that the rows of the same instant
- * should have. A complete index has these and no others. One that is being built or dropped may
- * lack some, but has none that a row does not account for.
+ * Compares stored index entries with the entries derived from the rows at the same timestamp. A
+ * complete index must match exactly. An index that is being built or dropped may lack entries, but
+ * must not have an entry without a row.
  */
 public final class IndexHistory {
   private static final int VIOLATIONS_MAX = 10;
@@ -18,12 +18,12 @@ public final class IndexHistory {
   private int readings;
 
   /**
-   * A reading.
+   * Records and checks a read of an index.
    *
-   * @param complete whether readers may rely on the index
-   * @param due what the rows say, by key; of a unique index that is not complete yet several rows
-   *     may want the same key, and one of them has it
-   * @param stored what is there
+   * @param complete whether the index is visible to queries
+   * @param due expected values by index key, derived from the rows. In an incomplete unique index
+   *     several rows may map to one key; the entry must match one of them.
+   * @param stored the entries actually stored
    */
   public void read(
       long timestamp,
@@ -54,7 +54,7 @@ public final class IndexHistory {
     }
   }
 
-  /** A reading of an index that was dropped, after whatever it left has been deleted. */
+  /** Checks that a dropped index has no entries after its cleanup has finished. */
   public void readDropped(long timestamp, String index, SortedMap<String, String> stored) {
     readings++;
     stored.forEach(
@@ -65,7 +65,7 @@ public final class IndexHistory {
     return readings;
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   public List<Violation> check() {
     return List.copyOf(violations);
   }

@@ -1,11 +1,11 @@
 package io.arrowraft.simulation.check;
 
-/** Outcome of an operation, as far as its client knows. */
+/** Outcome of an operation, as observed by the client. */
 public enum Outcome {
-  /** Acknowledged: it happened. */
+  /** Acknowledged: the operation took effect. */
   OK,
-  /** Refused or aborted: it did not happen. */
+  /** Rejected or aborted: the operation had no effect. */
   FAILED,
-  /** No answer: it may have happened, or may yet happen. */
+  /** No response: the operation may have taken effect or may still do so. */
   UNKNOWN
 }

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Pairs of accounts from either of which money may be taken as long as the two together stay at
- * zero or above. Two withdrawals that each read both accounts and write one of them are the
- * classical write skew: their outcome breaks the rule although each kept it.
+ * Checks for write skew on pairs of accounts whose combined balance must not be negative. Two
+ * concurrent withdrawals that each read both accounts and write a different one can violate this
+ * constraint, although each preserves it in isolation.
  */
 public final class PairHistory {
   private record Reading(long timestamp, int pair, long first, long second) {}
@@ -21,7 +21,7 @@ public final class PairHistory {
     return readings.size();
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   public List<Violation> check() {
     List<Violation> violations = new ArrayList<>();
     for (Reading reading : readings) {

@@ -7,12 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Raw keys that are written once each. An acknowledged value must be found by every reading that
- * begins later; a value that one reading has found must be found by every reading that begins after
- * it; nothing else may ever be found.
+ * Checks a history of raw keys that are each written once. After a value has been acknowledged or
+ * read, every read that starts later must return it. No read may return any other value.
  */
 public final class RawHistory {
-  /** What is known of one key: the earliest instant from which its value must be found. */
+  /** State of one key, including the earliest time from which its value must be visible. */
   private static final class Key {
     private final String value;
     private final long invokedAt;
@@ -34,14 +33,14 @@ public final class RawHistory {
   private final List<Violation> violations = new ArrayList<>();
   private int readings;
 
-  /** A write begins. Until {@link #written} its outcome is unknown. */
+  /** Records the start of a write. Its outcome is unknown until {@link #written} is called. */
   public void invoked(String key, String value, long at) {
     if (keys.putIfAbsent(key, new Key(value, at)) != null) {
       throw new IllegalArgumentException("key " + key + " has been written before");
     }
   }
 
-  /** The write's outcome, known at {@code at}. */
+  /** Records the outcome of a write, which the client observed at time {@code at}. */
   public void written(String key, long at, Outcome outcome) {
     Key known = keys.get(key);
     if (outcome == Outcome.OK) {
@@ -51,7 +50,7 @@ public final class RawHistory {
     }
   }
 
-  /** A reading, which has to be told after all readings and writes that completed before it. */
+  /** Records and checks a read. All operations that completed earlier must already be recorded. */
   public void read(String key, long invokedAt, long completedAt, Optional<String> found) {
     readings++;
     Key known = keys.get(key);
@@ -84,7 +83,7 @@ public final class RawHistory {
     return readings;
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   public List<Violation> check() {
     return List.copyOf(violations);
   }

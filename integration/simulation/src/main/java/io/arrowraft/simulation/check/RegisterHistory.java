@@ -10,28 +10,30 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Registers that are read and swapped: for each there must be one order of its operations, each at
- * some instant between its beginning and its end, in which every reading finds what was written
- * last and every swap what it expected (Herlihy and Wing). Searched for as by Wing and Gong, with
- * the pruning by Lowe: a set of done operations that has led nowhere with one value is not tried
- * again.
+ * Linearizability checker for registers with read, put and compare-and-swap operations.
+ *
+ * <p>The operations on each register must have a total order in which each takes effect between its
+ * invocation and its completion, every read returns the latest write, and every swap finds its
+ * expected value (Herlihy and Wing). The search uses the Wing and Gong algorithm with Lowe's
+ * memoization: each pair of linearized operation set and register value is explored only once.
  */
 public final class RegisterHistory {
-  /** No value, such as of a key that was never written. */
+  /** Represents a missing value, for example of a key that was never written. */
   public static final String ABSENT = "";
 
   private static final long NEVER = Long.MAX_VALUE;
 
-  /** Configurations tried for one register before the search is given up. */
+  /** Maximum number of configurations to explore per register before abandoning the search. */
   private static final int TRIED_MAX = 2_000_000;
 
   /**
-   * One operation.
+   * One operation on a register.
    *
-   * @param expected what a reading found, or what a swap asked for; {@code null} for whatever
-   * @param written what a swap writes; {@code null} for a reading
-   * @param completedAt {@link #NEVER} if it may yet happen
-   * @param optional it may also not have happened
+   * @param expected the value that a read returned or a swap expected; {@code null} matches any
+   *     value
+   * @param written the value written; {@code null} for a read
+   * @param completedAt completion time, or {@link #NEVER} if the operation may still take effect
+   * @param optional whether the operation may have had no effect
    */
   private record Operation(
       String expected, String written, long invokedAt, long completedAt, boolean optional) {
@@ -55,28 +57,28 @@ public final class RegisterHistory {
   private final Map<String, List<Operation>> registers = new TreeMap<>();
   private int operations;
 
-  /** A reading has found {@code value}. */
+  /** Records a read that returned {@code value}. */
   public void read(String register, long invokedAt, long completedAt, String value) {
     add(register, new Operation(value, null, invokedAt, completedAt, false));
   }
 
-  /** A swap has found {@code expected} and written {@code written}. */
+  /** Records a successful swap of {@code expected} for {@code written}. */
   public void swapped(
       String register, long invokedAt, long completedAt, String expected, String written) {
     add(register, new Operation(expected, written, invokedAt, completedAt, false));
   }
 
-  /** A swap has no answer: it may have happened at any time since, or may yet. */
+  /** Records a swap without a response, which may take effect at any time after its invocation. */
   public void unknown(String register, long invokedAt, String expected, String written) {
     add(register, new Operation(expected, written, invokedAt, NEVER, true));
   }
 
-  /** A put has written {@code written} over whatever was there. */
+  /** Records a successful unconditional write. */
   public void put(String register, long invokedAt, long completedAt, String written) {
     add(register, new Operation(null, written, invokedAt, completedAt, false));
   }
 
-  /** A put has no answer. */
+  /** Records a put without a response. */
   public void unknownPut(String register, long invokedAt, String written) {
     add(register, new Operation(null, written, invokedAt, NEVER, true));
   }
@@ -90,7 +92,7 @@ public final class RegisterHistory {
     return operations;
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   public List<Violation> check() {
     List<Violation> violations = new ArrayList<>();
     registers.forEach(
@@ -103,7 +105,7 @@ public final class RegisterHistory {
     return violations;
   }
 
-  /** One register's search: a depth-first walk over which operation comes next. */
+  /** Depth-first search for a linearization of one register's operations. */
   private static final class Search {
     private record Tried(BitSet done, String value) {}
 
@@ -150,7 +152,7 @@ public final class RegisterHistory {
       return "";
     }
 
-    /** The next operation from {@code from} on that may come now, or -1. */
+    /** Returns the first operation at or after {@code from} that can be linearized next, or -1. */
     private int choose(int from) {
       long deadline = earliestEnd();
       for (int i = from; i < operations.size(); i++) {
@@ -165,7 +167,10 @@ public final class RegisterHistory {
       return -1;
     }
 
-    /** Nothing may come after the end of an operation that has to come before it. */
+    /**
+     * Returns the earliest completion time of the remaining operations. An operation invoked after
+     * that time cannot be linearized next.
+     */
     private long earliestEnd() {
       long earliest = NEVER;
       for (int i = done.nextClearBit(0); i < operations.size(); i = done.nextClearBit(i + 1)) {

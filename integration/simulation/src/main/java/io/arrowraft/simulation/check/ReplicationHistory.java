@@ -7,13 +7,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * History of what the replicas of all groups logged, committed, applied and led, as it happened.
- * Raft's safety (figure 3 of its paper) is checked with each event: one leader in a term, logs that
- * match, and committed entries that no replica ever has another one in place of; and that replicas
- * of a region apply the same.
+ * Checks Raft's safety properties (figure 3 of the Raft paper) on each append, commit, apply and
+ * leadership event of all groups.
+ *
+ * <p>There must be at most one leader per term, logs must match, a committed entry must never be
+ * replaced, and all replicas of a region must apply the same entries.
  */
 public final class ReplicationHistory {
-  /** Enough to see what went wrong; one broken rule breaks every later entry. */
+  /** Limits the report, because one violation causes further violations for all later entries. */
   private static final int VIOLATIONS_MAX = 10;
 
   private record Place(String group, long index) {}
@@ -32,12 +33,12 @@ public final class ReplicationHistory {
   private final List<Violation> violations = new ArrayList<>();
   private long events;
 
-  /** How many events were checked. */
+  /** Returns the number of events checked. */
   public long events() {
     return events;
   }
 
-  /** A replica has put an entry into its log. */
+  /** Records that a replica appended an entry to its log. */
   public void logged(String replica, String group, long index, long term, long hash) {
     events++;
     List<Seen> known = logged.computeIfAbsent(new Place(group, index), each -> new ArrayList<>(1));
@@ -54,25 +55,25 @@ public final class ReplicationHistory {
     known.add(new Seen(new Version(term, hash), replica));
   }
 
-  /** A replica knows that the entry in its log is committed. */
+  /** Records that a replica marked an entry in its log as committed. */
   public void committed(String replica, String group, long index, long term, long hash) {
     events++;
     agree("committed", committed, replica, new Place(group, index), new Version(term, hash));
   }
 
-  /** Whether another entry than this is known to be committed at its place. */
+  /** Returns whether a different entry is known to be committed at this index. */
   public boolean contradictsCommitted(String group, long index, long term, long hash) {
     Seen known = committed.get(new Place(group, index));
     return known != null && !known.version().equals(new Version(term, hash));
   }
 
-  /** A replica has applied an entry, again perhaps after a restart. */
+  /** Records that a replica applied an entry, possibly for a second time after a restart. */
   public void applied(String replica, String group, long index, long term, long hash) {
     events++;
     agree("applied", applied, replica, new Place(group, index), new Version(term, hash));
   }
 
-  /** A replica leads and has applied an entry of its term. */
+  /** Records that a replica is the leader and has applied an entry of its own term. */
   public void leads(String replica, String group, long term) {
     events++;
     String other = leaders.putIfAbsent(new Place(group, term), replica);
@@ -82,10 +83,10 @@ public final class ReplicationHistory {
   }
 
   /**
-   * A replica's region has this range at this version: everywhere the same, and the regions that a
-   * store holds, and all of one version, do not overlap.
+   * Records a replica's key range. All replicas must have the same range at the same region
+   * version, and the regions on one store must not overlap.
    *
-   * @param here ranges of the other regions of the same store, by start; gets this one
+   * @param here ranges of the store's other regions, by start key; this range is added to it
    */
   public void holds(
       String replica,
@@ -116,12 +117,12 @@ public final class ReplicationHistory {
     here.put(start, end);
   }
 
-  /** Whether anything was broken. */
+  /** Returns whether any violation was found. */
   public boolean isBroken() {
     return !violations.isEmpty();
   }
 
-  /** What was broken; empty if nothing. */
+  /** Returns the violations found, if any. */
   public List<Violation> check() {
     return List.copyOf(violations);
   }
@@ -145,7 +146,7 @@ public final class ReplicationHistory {
     }
   }
 
-  /** Something else that a watcher found. */
+  /** Records a violation detected by an observer. */
   public void violation(String text) {
     if (violations.size() < VIOLATIONS_MAX) {
       violations.add(new Violation("replication", text));

@@ -6,9 +6,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Additions of distinct elements to a set, and readings of the whole set. An acknowledged element
- * must be in every reading that began after the acknowledgement, and a refused one in none: a lost
- * write or a stale read contradicts that.
+ * Checks a history of unique additions to a set and reads of the whole set, to detect lost writes
+ * and stale reads. An acknowledged element must appear in every read that starts after the
+ * acknowledgement. A rejected element must never appear.
  */
 public final class SetHistory {
   private record Addition(long element, long invokedAt, long completedAt, Outcome outcome) {}
@@ -18,7 +18,7 @@ public final class SetHistory {
   private final List<Addition> additions = new ArrayList<>();
   private final List<Reading> readings = new ArrayList<>();
 
-  /** Records an addition; times are of one clock, in any unit. */
+  /** Records an addition. All times come from one clock, in any unit. */
   public void added(long element, long invokedAt, long completedAt, Outcome outcome) {
     additions.add(new Addition(element, invokedAt, completedAt, outcome));
   }
@@ -35,7 +35,7 @@ public final class SetHistory {
     return readings.size();
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   public List<Violation> check() {
     List<Violation> violations = new ArrayList<>();
     for (Reading reading : readings) {

@@ -4,22 +4,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Timestamps that clients were given: each must be above all that any of them had before it asked.
+ * Checks that each timestamp is greater than every timestamp that any client had received before it
+ * was requested.
  */
 public final class TimestampHistory {
   private final List<Violation> violations = new ArrayList<>();
   private long highest;
   private int given;
 
-  /** The highest timestamp that anybody has: to be kept by who asks for another one. */
+  /** Returns the highest timestamp received so far. Callers save it before requesting a new one. */
   public long highest() {
     return highest;
   }
 
   /**
-   * A timestamp was given.
+   * Records a timestamp received by a client.
    *
-   * @param highestBefore {@link #highest} as of when it was asked for
+   * @param highestBefore the value of {@link #highest} when the request was sent
    */
   public void given(long timestamp, long highestBefore) {
     given++;
@@ -39,7 +40,7 @@ public final class TimestampHistory {
     return given;
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   public List<Violation> check() {
     return List.copyOf(violations);
   }

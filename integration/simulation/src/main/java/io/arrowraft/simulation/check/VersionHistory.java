@@ -9,13 +9,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Keys that transactions write and delete over and over, and readings of all of them at timestamps
- * of the present and of the past. Whenever it happens, a reading finds for each key what was
- * committed last up to its timestamp: never more, which is what stays when a deletion is collected
- * before the versions that it hides, and never less.
+ * Checks current and historical reads of keys that transactions repeatedly write and delete.
+ *
+ * <p>For each key, a read must return the latest version committed up to its timestamp. This
+ * detects both lost versions and deleted values that reappear because garbage collection removed a
+ * delete marker before the versions that it hides.
  */
 public final class VersionHistory {
-  /** A key without value. */
+  /** Represents a key without a value. */
   public static final long ABSENT = 0;
 
   private static final class Change {
@@ -40,9 +41,10 @@ public final class VersionHistory {
   private final List<Reading> readings = new ArrayList<>();
 
   /**
-   * A transaction is about to commit. Until it is said how it ended, its outcome is unknown.
+   * Records that a transaction is about to commit. Its outcome is unknown until {@link #committed}
+   * or {@link #failed} is called.
    *
-   * @param writer names it, and is the value that it puts; not {@link #ABSENT}
+   * @param writer unique transaction id, which is also the value written; not {@link #ABSENT}
    */
   public void invoked(long writer, SortedSet<Integer> put, SortedSet<Integer> deleted) {
     if (writer == ABSENT || changes.putIfAbsent(writer, new Change(put, deleted)) != null) {
@@ -50,20 +52,20 @@ public final class VersionHistory {
     }
   }
 
-  /** A transaction was acknowledged. */
+  /** Records that a transaction committed. */
   public void committed(long writer, long timestamp) {
     Change change = changes.get(writer);
     change.outcome = Outcome.OK;
     change.committedAt = timestamp;
   }
 
-  /** A transaction was refused. */
+  /** Records that a transaction was rejected. */
   public void failed(long writer) {
     changes.get(writer).outcome = Outcome.FAILED;
   }
 
   /**
-   * A reading.
+   * Records a read.
    *
    * @param found the value of each key, or {@link #ABSENT}
    */
@@ -75,7 +77,7 @@ public final class VersionHistory {
     return readings.size();
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   public List<Violation> check() {
     List<Violation> violations = new ArrayList<>();
     Map<Long, Reading> first = new TreeMap<>();
@@ -129,7 +131,7 @@ public final class VersionHistory {
         : "T%d changed it at %d".formatted(newest, changes.get(newest).committedAt);
   }
 
-  /** Who is known to have changed the key last up to a timestamp. */
+  /** Returns the last acknowledged transaction that changed the key at or before the timestamp. */
   private long newestBefore(long timestamp, int key) {
     long newest = ABSENT;
     long newestAt = 0;

@@ -1,10 +1,10 @@
 package io.arrowraft.simulation.check;
 
 /**
- * A promise that a history breaks.
+ * A violation of a guarantee, found in a history.
  *
- * @param checker which judge says so
- * @param text what was seen and what would have been right
+ * @param checker name of the checker that found it
+ * @param text description of the observed and the expected behavior
  */
 public record Violation(String checker, String text) {
   @Override

@@ -1,12 +1,13 @@
 /**
- * Judges of histories: what clients saw, recorded outside of the cluster, against what the cluster
- * promises.
+ * History checkers, which verify the operations that clients observed against the cluster's
+ * consistency guarantees.
  *
  * <ol>
- *   <li>A checker is a pure function of a history; it never looks into the cluster.
- *   <li>It names the operations that contradict each other, so that a report can be read without a
+ *   <li>A checker is a pure function of a history; it never inspects the cluster.
+ *   <li>It reports the conflicting operations, so that a failure can be understood without a
  *       replay.
- *   <li>An operation whose outcome is unknown may have happened or not, and only that.
+ *   <li>An operation with an unknown outcome may or may not have taken effect; nothing else is
+ *       allowed.
  * </ol>
  */
 package io.arrowraft.simulation.check;

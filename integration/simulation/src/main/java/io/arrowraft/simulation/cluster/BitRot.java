@@ -20,16 +20,19 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Turns bits of what stores hold: of a region's data, or of its log. All damage at one time is on
- * one store, and of regions that have three voters at least, all of them there, and no change of
- * members under way: so a majority of each region stays undamaged, and nothing that was
- * acknowledged may be lost. The damage goes when its replica is replaced, or the value rewritten;
- * before that no other store rots.
+ * Injects bit flips into a region's data or Raft log.
+ *
+ * <p>Only one store is corrupt at a time, and only in regions that have at least three voters, all
+ * present, and no membership change in progress. A majority of each region therefore stays intact,
+ * and no acknowledged write may be lost. Another store can be corrupted only after the corrupt
+ * replicas have been replaced or the values overwritten.
  */
 final class BitRot {
   private static final int VOTERS_MIN = 3;
 
-  /** How keys of a group in the log begin, and how long the key of its state is, as written. */
+  /**
+   * Prefix of a group's keys in the log engine. The next constant is the length of its state key.
+   */
   private static final byte LOG_KEY_SPACE = 1;
 
   private static final int LOG_STATE_KEY_BYTES = 10;
@@ -40,7 +43,7 @@ final class BitRot {
     this.stores = stores;
   }
 
-  /** Lets something rot, and tells what; empty if nothing may rot now. */
+  /** Flips one bit and returns a description of its location, or empty if that is not safe now. */
   Optional<String> turnOne(RandomGenerator random) {
     List<SimulatedStore> damaged = stores.stream().filter(BitRot::isDamaged).toList();
     if (damaged.size() > 1) {
@@ -59,7 +62,7 @@ final class BitRot {
     return random.nextBoolean() ? rotLog(store, region, random) : rotData(store, region, random);
   }
 
-  /** Whether something rots there, or replicas that were given up are still there. */
+  /** Returns whether the store has corrupt values or still holds replicas marked as corrupt. */
   static boolean isDamaged(SimulatedStore store) {
     Disks disks = store.disks().orElseThrow();
     return !disks.rotOfData().isEmpty()
@@ -100,7 +103,10 @@ final class BitRot {
         .anyMatch(peer -> peer.getStoreId() == store.storeId() && peer.getId() == here.getPeerId());
   }
 
-  /** Whether the peer is on that store as everywhere, and its log says nothing of another one. */
+  /**
+   * Returns whether the store holds the peer with the latest membership and has no unapplied
+   * membership change in its log.
+   */
   private static boolean isSettled(SimulatedStore store, Peer peer, Region newest) {
     if (store.storeId() != peer.getStoreId()) {
       return false;
@@ -126,7 +132,7 @@ final class BitRot {
     return anyKey(store.data(), family, range, random)
         .map(
             key -> {
-              // Data has no other checksum than the engine's.
+              // Data is protected only by the engine's checksum.
               store.disks().orElseThrow().rotOfData().turn(family, key, bit(random), true);
               return "%s: region %d: %s".formatted(store.node().name(), region.getId(), family);
             });
@@ -140,7 +146,7 @@ final class BitRot {
     return anyKey(disks.logNow(), family, group, random)
         .map(
             key -> {
-              // Where the engine cannot read how a group stands, it cannot list the groups.
+              // The engine cannot list the groups if a group's state record is unreadable.
               boolean noticed = key.length > LOG_STATE_KEY_BYTES && random.nextBoolean();
               disks.rotOfLog().turn(family, key, bit(random), noticed);
               return "%s: region %d: log".formatted(store.node().name(), region.getId());

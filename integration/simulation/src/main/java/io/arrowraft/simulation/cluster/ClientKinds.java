@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Ways in which the clients of one cluster commit and read: the first client as the first of each
- * list says, and so on, in turn. Clients of all kinds meet on the same keys.
+ * Commit modes, read preferences and lost-response policies of a cluster's clients. The entries of
+ * each list are assigned to clients round-robin. All clients access the same keys.
  */
 public record ClientKinds(
     List<CommitModes> commits, List<ReadPreference> reads, List<LostResponsePolicy> lostResponses) {
@@ -23,7 +23,8 @@ public record ClientKinds(
   }
 
   /**
-   * All the same: reading from leaders, in two phases always or in fewer where that is possible.
+   * Returns identical settings for all clients: leader reads, and either two-phase commit only or,
+   * if {@code early}, one-phase and async commit where possible.
    */
   public static ClientKinds alike(boolean early) {
     return new ClientKinds(
@@ -32,7 +33,7 @@ public record ClientKinds(
         List.of(LostResponsePolicy.REPEAT));
   }
 
-  /** What a seed draws: in one cluster all read from leaders, in another one hardly anybody. */
+  /** Chooses random settings. Some seeds use only leader reads; others use mostly replica reads. */
   static ClientKinds drawn(RandomGenerator random) {
     boolean early = random.nextInt(100) < 60;
     boolean fromReplicas = random.nextInt(100) < 50;

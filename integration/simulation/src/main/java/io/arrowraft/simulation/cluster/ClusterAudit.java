@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Audit of a cluster at rest, by an operator's questions: do the regions cover all keys once, has
- * each its replicas, do the replicas hold the same?
+ * Audits an idle cluster through the administrative APIs. Checks that the regions cover the key
+ * space exactly once, that each is fully replicated, and that its replicas hold the same data.
  */
 public final class ClusterAudit {
   private static final RpcMethod<RegionHashRequest, RegionHashResponse> REGION_HASH =
@@ -40,20 +40,22 @@ public final class ClusterAudit {
     this.replicas = replicas;
   }
 
-  /** Replicas that differ although they have applied the same: nothing mends that. */
+  /**
+   * Returns the replicas that differ at the same applied index, which is a permanent inconsistency.
+   */
   public List<Violation> violations() {
     return List.copyOf(violations);
   }
 
-  /** How many regions the last look found. */
+  /** Returns the number of regions found by the last audit. */
   public int regions() {
     return regionsSeen;
   }
 
   /**
-   * Looks once.
+   * Runs the audit once.
    *
-   * @return fails with what is not in order yet
+   * @return a future that fails with the reason if the cluster has not converged yet
    */
   public CompletableFuture<Void> look() {
     return placement

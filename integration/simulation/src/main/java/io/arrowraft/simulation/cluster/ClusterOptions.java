@@ -11,14 +11,14 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
- * Settings of a simulated cluster: how large it is and how its clients behave.
+ * Size and client settings of a simulated cluster.
  *
- * @param members of the placement driver
- * @param requestTimeout of one attempt of a client
- * @param operationTimeout of a client's operation with its retries
- * @param lockTtl how long the locks of a client that died stay
- * @param kinds how clients commit and read
- * @param clientRpc put between each client and the network; the identity but for planted faults
+ * @param members number of placement driver members
+ * @param requestTimeout timeout of a single client request
+ * @param operationTimeout timeout of a client operation, including retries
+ * @param lockTtl how long the locks of a crashed client remain valid
+ * @param kinds commit and read modes of the clients
+ * @param clientRpc wraps each client's RPC client; the identity unless a test injects a bug
  */
 @RecordBuilder
 public record ClusterOptions(
@@ -32,10 +32,10 @@ public record ClusterOptions(
     ClientKinds kinds,
     UnaryOperator<RpcClient> clientRpc)
     implements ClusterOptionsBuilder.With {
-  /** Copies of each region. */
+  /** Number of replicas per region. */
   static final int REPLICAS = 3;
 
-  /** Three stores and three clients with times that suit short runs. */
+  /** Returns options for three stores and three clients, with timeouts suited to short runs. */
   public static ClusterOptions defaults() {
     return new ClusterOptions(
         1,
@@ -49,7 +49,7 @@ public record ClusterOptions(
         UnaryOperator.identity());
   }
 
-  /** What a seed draws: mostly three to five stores, two to four clients. */
+  /** Chooses random options: usually three to five stores, and two to four clients. */
   public static ClusterOptions drawn(RandomGenerator random) {
     return new ClusterOptions(
         drawn(random, List.of(1, 1, 1, 3, 3, 3, 3, 3, 3, 5)),

@@ -9,9 +9,9 @@ import io.arrowraft.storage.memory.MemoryEngine;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** A disk that outlives the processes that use it, and what is wrong with it. */
+/** A simulated disk and its injected faults. It persists across process restarts. */
 final class Disk {
-  /** Begins the message of every failure that was asked for. */
+  /** Message prefix that identifies injected failures. */
   private static final String ORDERED = "ordered failure: ";
 
   private final SimulatedWorld world;
@@ -31,7 +31,7 @@ final class Disk {
     this.random = world.newGenerator("disk/" + node.name() + "/" + name);
   }
 
-  /** The engine of a new process. */
+  /** Opens the engine for a new process. */
   Engine open() {
     return new DiskEngine(this);
   }
@@ -40,19 +40,19 @@ final class Disk {
     return engine;
   }
 
-  /** Deletes a sorted file, after whatever the caller has waited for before. */
+  /** Deletes a sorted file once the caller's earlier simulated disk waits have elapsed. */
   void delete(String file) {
     MemoryEngine present = engine;
     world.whenDue(
         () -> {
-          // Else a crash came before, and the file is still there.
+          // If the engine was replaced, a crash came first and the file survives.
           if (present == engine) {
             engine.sortedFiles().delete(file);
           }
         });
   }
 
-  /** What of it has rotted. */
+  /** Returns the corruption injected into this disk. */
   Rot rot() {
     return rot;
   }
@@ -67,29 +67,29 @@ final class Disk {
     }
   }
 
-  /** Forgets everything: another disk in the place of this one. */
+  /** Discards all contents, as if the disk had been replaced. */
   void wipe() {
     engine.close();
     engine = new MemoryEngine();
     rot.onCrash(engine);
   }
 
-  /** Syncs that begin before {@code nanos} end then. */
+  /** Delays the completion of syncs until time {@code nanos}. */
   void stallUntil(long nanos) {
     stalledUntilNanos = Math.max(stalledUntilNanos, nanos);
   }
 
-  /** Makes the engine look as if its background work were behind; a new process sees none. */
+  /** Simulates a flush and compaction backlog in the engine. A restart clears it. */
   void press(EnginePressure pressure) {
     engine.simulatePressure(pressure);
   }
 
-  /** Lets syncs fail, until told otherwise. */
+  /** Sets whether syncs fail. */
   void setFailsSyncs(boolean fails) {
     failsSyncs = fails;
   }
 
-  /** Lets writes fail for want of room, until told otherwise. */
+  /** Sets whether writes fail with a disk-full error. */
   void setFull(boolean isFull) {
     full = isFull;
   }
@@ -101,7 +101,7 @@ final class Disk {
     }
   }
 
-  /** Whether a failure is one that this or another disk was told to have. */
+  /** Returns whether the failure was injected by a simulated disk. */
   static boolean ordered(Throwable cause) {
     for (Throwable each = cause; each != null; each = each.getCause()) {
       if (each instanceof EngineException && String.valueOf(each.getMessage()).contains(ORDERED)) {
@@ -112,8 +112,8 @@ final class Disk {
   }
 
   /**
-   * Makes durable what has been written so far, which takes time: what a crash finds meanwhile is
-   * not durable, and what is written meanwhile does not become so.
+   * Makes all earlier writes durable after a simulated delay. A crash during the delay can still
+   * lose them, and writes issued during the delay are not covered.
    */
   void sync() {
     if (failsSyncs) {
@@ -134,7 +134,7 @@ final class Disk {
     world.at(
         Duration.ZERO,
         () -> {
-          // A crash has put another engine in its place: then this sync never ended.
+          // If a crash replaced the engine, this sync never completed.
           if (synced == engine) {
             engine.syncTo(batches);
             world.countSync();

@@ -13,8 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Engine of one process on a {@link Disk}: a memory engine whose syncs take time and may fail, and
- * whose values may rot.
+ * A process's engine on a {@link Disk}: an in-memory engine with simulated sync latency, sync
+ * failures and corruption.
  */
 final class DiskEngine implements Engine {
   private final Disk disk;
@@ -73,7 +73,7 @@ final class DiskEngine implements Engine {
 
   @Override
   public EngineIterator iterator(ColumnFamily family, IterateOptions options) {
-    // Closed views of a memory engine leave their iterators usable.
+    // Iterators of an in-memory engine remain usable after their snapshot is closed.
     return disk.rot().isEmpty()
         ? disk.engine().iterator(family, options)
         : snapshot().iterator(family, options);

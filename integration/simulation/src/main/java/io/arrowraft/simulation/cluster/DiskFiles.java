@@ -4,8 +4,7 @@ import io.arrowraft.storage.engine.SortedFiles;
 import java.util.List;
 
 /**
- * The sorted files of a {@link Disk}. One that is deleted goes when the wait for the disk before
- * that has ended.
+ * The sorted files of a {@link Disk}. A deletion takes effect after preceding disk waits complete.
  */
 record DiskFiles(Disk disk) implements SortedFiles {
   private SortedFiles files() {

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The two disks of a machine that keeps data: that of the state and that of the logs. */
+/** The data disk and the Raft log disk of a simulated machine. */
 public final class Disks {
   private static final long CAPACITY_BYTES = 1L << 40;
 
@@ -44,12 +44,12 @@ public final class Disks {
     return new RaftLogEngine(log.open(), writer, faults);
   }
 
-  /** What was written to the data disk, durable or not, whatever rots there. */
+  /** Returns the contents of the data disk, including unsynced writes and without corruption. */
   Engine dataNow() {
     return data.engine();
   }
 
-  /** What was written to the log disk, durable or not, whatever rots there. */
+  /** Returns the contents of the log disk, including unsynced writes and without corruption. */
   Engine logNow() {
     return log.engine();
   }
@@ -62,7 +62,10 @@ public final class Disks {
     return log.rot();
   }
 
-  /** Each disk keeps what was synced, and of the rest what its own dice leave. */
+  /**
+   * Simulates a crash. On power loss, each disk keeps its synced writes and an independently chosen
+   * random part of the rest.
+   */
   void crash(boolean losesPower) {
     data.crash(losesPower);
     log.crash(losesPower);
@@ -73,46 +76,46 @@ public final class Disks {
     }
   }
 
-  /** Puts empty disks in the place of both. */
+  /** Replaces both disks with empty ones. */
   void wipe() {
     data.wipe();
     log.wipe();
     chunks = new MemoryChunkFiles();
   }
 
-  /** Holds up the syncs of one disk. */
+  /** Stalls the syncs of one disk. */
   public void stall(boolean ofLog, Duration duration) {
     (ofLog ? log : data).stallUntil(world.nowNanos() + duration.toNanos());
   }
 
-  /** Lets the syncs of one disk fail. */
+  /** Makes the syncs of one disk fail. */
   public void failSyncs(boolean ofLog) {
     (ofLog ? log : data).setFailsSyncs(true);
   }
 
-  /** How much room there is, on both disks as parts of one device. */
+  /** Returns the capacity and free space. Both disks are treated as one device. */
   DiskSpace.Room room() {
     return new DiskSpace.Room(CAPACITY_BYTES, roomBytes);
   }
 
-  /** Leaves so much room, which may be less than a store wants to keep. */
+  /** Sets the reported free space, which may be below the store's reserve. */
   public void leaveRoom(long bytes) {
     roomBytes = bytes;
   }
 
-  /** Fills both disks, as parts of one device. */
+  /** Fills both disks, which are treated as one device. */
   public void fill() {
     data.setFull(true);
     log.setFull(true);
     chunks.setFailing(true);
   }
 
-  /** Lets the data engine's background work be behind by so many files and buffers. */
+  /** Simulates a backlog of level 0 files and full write buffers in the data engine. */
   public void press(int level0Files, int fullBuffers) {
     data.press(new EnginePressure(level0Files, fullBuffers, 0, false));
   }
 
-  /** Ends every fault but a stall that has begun, which ends by itself. */
+  /** Clears all faults except a stall in progress, which expires by itself. */
   public void repair() {
     roomBytes = CAPACITY_BYTES;
     chunks.setFailing(false);

@@ -18,11 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
 
-/** Tells a history what the groups of one process write to their logs, and passes it on. */
+/** A {@link LogStore} wrapper that records the log writes of one process in a history. */
 final class ObservedLog implements LogStore {
   private record Slot(long term, long hash, boolean changesMembers) {}
 
-  /** Up to where the state machine of a group holds what its log need not hold any more. */
+  /**
+   * Last entry applied by a group's state machine. The log does not need to retain entries up to
+   * it.
+   */
   record Applied(long index, long term) {}
 
   private static final class Mirror {
@@ -32,7 +35,7 @@ final class ObservedLog implements LogStore {
     private long durableIndex;
     private HardState durablePromises = HardState.INITIAL;
 
-    /** Nothing has been written since the process began. */
+    /** True until the first write after the process started. */
     private boolean asFound;
   }
 
@@ -45,12 +48,14 @@ final class ObservedLog implements LogStore {
   private final Map<Long, Mirror> mirrors = new TreeMap<>();
 
   /**
-   * @param written what the log holds, whatever is wrong with the disk: taken over first
-   * @param log opened
-   * @param replica who writes
-   * @param prefix of the groups' names: groups of the placement driver are not regions
-   * @param applied what the state machine of a group holds now
-   * @param due runs what follows a wait for the disk when that is over
+   * Wraps a log store.
+   *
+   * @param written the log contents without injected faults, used to initialize the mirrors
+   * @param log the opened log store
+   * @param replica name of the writer
+   * @param prefix prefix of group names, which distinguishes placement driver groups from regions
+   * @param applied returns the current applied position of a group's state machine
+   * @param due runs a task once the preceding simulated disk wait has elapsed
    */
   ObservedLog(
       LogStore written,
@@ -88,9 +93,9 @@ final class ObservedLog implements LogStore {
   }
 
   /**
-   * What is known of a group's log; null if it has none. A snapshot whose installation was cut off
-   * is in the state machine, at the latest when that has recovered, and not in the log: the group
-   * goes on as if the log began after it.
+   * Returns the mirror of a group's log, or null if the group has no log. If a crash interrupted a
+   * snapshot installation, the recovered state machine contains the snapshot but the log does not
+   * reflect it. The log is then treated as starting after the snapshot.
    */
   private Mirror mirror(long group) {
     Mirror mirror = mirrors.get(group);
@@ -111,16 +116,16 @@ final class ObservedLog implements LogStore {
     }
   }
 
-  /** Whether everything up to the index is durable here, or the group has no log here. */
+  /** Returns whether all entries up to the index are durable here, or the group has no log here. */
   boolean isDurable(long group, long index) {
     Mirror mirror = mirror(group);
-    // What a group begins with is durable in its state machine.
+    // A group's initial state is durable in its state machine.
     return mirror == null
         || index <= mirror.durableIndex
         || index <= GroupLogState.BOOTSTRAP.lastIndex();
   }
 
-  /** Whether it is durable here that the peer has this replica's vote, or that the term is over. */
+  /** Returns whether this replica has persisted its vote for the peer, or a later term. */
   boolean isVoteDurable(long group, long term, long peer) {
     Mirror mirror = mirrors.get(group);
     if (mirror == null) {
@@ -130,20 +135,22 @@ final class ObservedLog implements LogStore {
     return durable.term() > term || (durable.term() == term && durable.vote() == peer);
   }
 
-  /** Whether the entry is in this log, and not compacted. */
+  /** Returns whether this log contains the entry and has not compacted it. */
   boolean holds(long group, long index) {
     Mirror mirror = mirrors.get(group);
     return mirror != null && mirror.entries.containsKey(index);
   }
 
-  /** Whether the log may change the members of the group after the index. */
+  /** Returns whether the log has a membership change after the index. */
   boolean changesMembersAfter(long group, long index) {
     Mirror mirror = mirrors.get(group);
     return mirror != null
         && mirror.entries.tailMap(index, false).values().stream().anyMatch(Slot::changesMembers);
   }
 
-  /** Whether the entry that another log holds is durable here, or behind what is compacted. */
+  /**
+   * Returns whether the other log's entry at the index is durable or already compacted in this log.
+   */
   boolean hasDurable(long group, long index, ObservedLog other) {
     Mirror mirror = mirror(group);
     if (mirror == null) {
@@ -154,7 +161,7 @@ final class ObservedLog implements LogStore {
             && other.mirrors.get(group).entries.get(index).equals(mirror.entries.get(index)));
   }
 
-  /** What is known of a group's log, for the text of a violation. */
+  /** Describes a group's log for a violation message. */
   String describe(long group) {
     Mirror mirror = mirror(group);
     return mirror == null
@@ -208,7 +215,8 @@ final class ObservedLog implements LogStore {
       mirror.entries.subMap(write.deleteFrom(), write.deleteTo()).clear();
     }
     mirror.truncated = write.state().truncatedIndex();
-    // Not deleted if the log begins anew after a snapshot whose installation was cut off.
+    // These entries are not explicitly deleted if the log is reset after an interrupted snapshot
+    // installation.
     mirror.entries.headMap(mirror.truncated, true).clear();
     if (!write.entries().isEmpty()) {
       long first = write.entries().get(0).index();

@@ -24,18 +24,20 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Reads the messages of replicas: what they promise must be durable where it is promised, and what
- * a leader calls committed must be durable at a majority.
+ * Inspects Raft messages to verify durability: votes and acknowledged entries must be durable on
+ * the sender, and entries that a leader reports as committed must be durable on a majority.
  */
 final class PromiseWatch implements MessageTap {
-  /** A leader may have counted by the membership before the one that is on its disk. */
+  /** Grace period in which a leader may still count a quorum with the previous membership. */
   private static final Duration MEMBERSHIP_SETTLES = Duration.ofSeconds(3);
 
   /**
-   * @param process of the leader: one that has lost its power may have to apply the change again,
-   *     and counts by the membership before until it has
-   * @param appliedIndex up to where entries were counted by an earlier membership, perhaps: the
-   *     change itself was
+   * A membership version as observed on a leader.
+   *
+   * @param process identifies the leader's process. After a power loss the leader may have to
+   *     reapply the change, and uses the previous membership until then.
+   * @param appliedIndex entries up to this index, including the change itself, may have been
+   *     committed under an earlier membership
    */
   private record Epoch(ObservedLog process, long confVersion, long sinceNanos, long appliedIndex) {}
 
@@ -57,7 +59,7 @@ final class PromiseWatch implements MessageTap {
     add(store.node().name(), store::log);
   }
 
-  /** Looks after a node that is no store. */
+  /** Watches a node that is not a store. */
   void add(String node, Supplier<ObservedLog> log) {
     logs.put(node, log);
   }
@@ -109,12 +111,12 @@ final class PromiseWatch implements MessageTap {
         }
       }
       default -> {
-        // Promises nothing about a log.
+        // Other messages carry no durability guarantee.
       }
     }
   }
 
-  /** What leaves after its replica did was true when it was promised. */
+  /** Reports a violation, unless the replica was destroyed after it created the message. */
   private void promiseBroken(String node, long group, Message promise, String what) {
     SimulatedStore store = stores.get(node);
     if (store == null || !store.hasLeft(group, promise.getFrom())) {
@@ -144,8 +146,8 @@ final class PromiseWatch implements MessageTap {
       }
       voters++;
       SimulatedStore holder = storesById.get(peer.getStoreId());
-      // A voter may have acknowledged the entry and then left, before its leader has applied the
-      // removal: its log is gone, and the entry is committed nevertheless.
+      // A voter may acknowledge the entry and be destroyed before the leader applies its removal.
+      // Its log is then gone, but the entry is still committed.
       if (holder == null || holder.hasLeft(group, peer.getId())) {
         return;
       }
@@ -162,13 +164,13 @@ final class PromiseWatch implements MessageTap {
   }
 
   /**
-   * The region as its leader has it on disk, if its peers have not changed for a while, and before
-   * the entry.
+   * Returns the region from the leader's disk if its membership has been stable for the grace
+   * period and predates the entry.
    */
   private Optional<Region> settledRegion(SimulatedStore leader, long group, long index) {
     Engine disk = leader.disks().orElseThrow().dataNow();
     Optional<RegionState> state = RegionRecords.regionState(disk, group);
-    // A region that merges loses the logs of its replicas one after the other.
+    // During a merge, the replicas' logs are deleted one by one.
     if (state.isEmpty() || state.get().getPhase() != RegionPhase.NORMAL) {
       return Optional.empty();
     }

@@ -9,19 +9,21 @@ import io.arrowraft.storage.engine.WriteBatch;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Tells a history what one process of a store applies, and where it leads. */
+/** Records the applied entries and leadership events of one store process in a history. */
 final class RegionWatch implements RegionObserver {
   private final String replica;
   private final ObservedLog log;
   private final ReplicationHistory history;
   private final Map<Long, Long> appliedOf = new TreeMap<>();
 
-  /** Regions that have applied what is not in their log, as only the source of a merge may do. */
+  /** Regions that applied an entry missing from their log. Only a merge source may do this. */
   private final Map<Long, String> aheadOfLog = new TreeMap<>();
 
   /**
-   * @param log of the same process: what is applied must be durable there, or a restart could find
-   *     the log behind the state
+   * Creates an observer.
+   *
+   * @param log the log of the same process. Applied entries must be durable in it, or the log could
+   *     be behind the state machine after a restart.
    */
   RegionWatch(String replica, ObservedLog log, ReplicationHistory history) {
     this.replica = replica;
@@ -62,7 +64,10 @@ final class RegionWatch implements RegionObserver {
     }
   }
 
-  /** What a merge carries is applied last of all, so nothing follows it but the merge. */
+  /**
+   * Reports a violation if the region applied entries missing from its log. Entries carried by a
+   * merge are applied last, so only the merge may follow them.
+   */
   private void mustHaveLog(long regionId) {
     String ahead = aheadOfLog.remove(regionId);
     if (ahead != null) {

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Release that a machine runs, as far as others can tell. */
+/** The software release that a machine runs, simulated by its behavior on the network. */
 public enum Release {
-  /** The one before this: its nodes name no cluster in their calls. */
+  /** The previous release, whose nodes do not send a cluster id with their RPCs. */
   LAST {
     @Override
     RpcClient client(RpcClient network) {
@@ -42,10 +42,10 @@ public enum Release {
     }
   };
 
-  /** What this release's nodes call others with. */
+  /** Returns the RPC client used by nodes of this release. */
   abstract RpcClient client(RpcClient network);
 
-  /** Where this release's nodes serve. */
+  /** Returns the RPC servers used by nodes of this release. */
   abstract RpcServers servers(RpcServers network);
 
   private static RpcService withoutVersion(RpcService service) {
@@ -64,8 +64,8 @@ public enum Release {
     }
   }
 
-  /** A message as a node of the last release would have made it, or understood it. */
-  @SuppressWarnings("unchecked") // The same type again.
+  /** Converts a message to the form that the previous release would send or understand. */
+  @SuppressWarnings("unchecked") // The result has the argument's type.
   private static <T> T aged(T message) {
     String version = ProtocolVersion.FIRST.toString();
     if (message instanceof PingResponse ping) {

@@ -6,16 +6,16 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Whoever watches over processes, and starts again what has stopped by itself. */
+/** Simulates a process supervisor that restarts stopped processes. */
 final class Restarts {
   private static final Duration AFTER = Duration.ofMillis(700);
 
-  /** A process that has not stopped by itself is ended. */
+  /** Timeout for a graceful shutdown, after which the process is killed. */
   private static final Duration STOP_MAX = Duration.ofSeconds(10);
 
   private Restarts() {}
 
-  /** Starts a process again once it has stopped, at the latest when its time to stop is up. */
+  /** Restarts a process after it has stopped or its shutdown has timed out. */
   static void startAgainAfter(
       CompletableFuture<Void> stopped, SimulatedWorld world, SimulatedMachine machine) {
     Runnable end = once(() -> endAndStartAgain(world, machine, false), machine.node());
@@ -23,7 +23,7 @@ final class Restarts {
     world.at(STOP_MAX, end);
   }
 
-  /** Not if the process has died meanwhile, or has been ended. */
+  /** Wraps the action so that it is skipped if the process has already stopped. */
   private static Runnable once(Runnable end, SimulatedNode node) {
     BooleanSupplier lives = node.presentLife();
     return () -> {
@@ -33,7 +33,7 @@ final class Restarts {
     };
   }
 
-  /** Ends a process that its fault handler wants ended, and starts another one later. */
+  /** Kills a process after a fatal fault and restarts it after a delay. */
   static void stopAndStartAgain(SimulatedWorld world, SimulatedMachine machine) {
     endAndStartAgain(world, machine, true);
   }

@@ -11,14 +11,16 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Bits that have turned over in what a disk holds: in the stored values of keys, until those are
- * overwritten or removed. An overwriting that a crash takes back leaves the old value sound.
+ * Tracks bit flips in the stored values on a disk. A flip lasts until its key is overwritten or
+ * deleted. If a crash loses the overwrite, the old value comes back intact.
  */
 final class Rot {
   /**
-   * @param bit of the value, counted beyond its end perhaps
-   * @param noticed whether the engine's checksum of the block tells; else the wrong bit comes
-   *     through, and whoever reads has to notice
+   * One flipped bit.
+   *
+   * @param bit bit position, taken modulo the size of the value
+   * @param noticed whether the engine's block checksum detects the flip; otherwise the corrupt
+   *     value is returned and the caller must detect it
    */
   private record Turned(int bit, boolean noticed) {}
 
@@ -30,7 +32,7 @@ final class Rot {
     return turned.isEmpty();
   }
 
-  /** Whether any bit has ever turned here. */
+  /** Returns whether this disk has ever had a bit flip. */
   boolean everTurned() {
     return everTurned;
   }
@@ -46,7 +48,9 @@ final class Rot {
     return turned.containsKey(family) && turned.get(family).containsKey(key);
   }
 
-  /** What a reader of the key gets; a {@code value} of null, which is not there, cannot rot. */
+  /**
+   * Returns the value as a reader sees it, with any corruption applied. A null value stays null.
+   */
   byte[] read(ColumnFamily family, byte[] key, byte[] value) {
     if (value == null || !isAt(family, key)) {
       return value;
@@ -62,9 +66,10 @@ final class Rot {
   }
 
   /**
-   * Whether an iterator that comes upon the key finds its block in order.
+   * Throws a checksum error if an iterator reaches a key with detectable corruption.
    *
-   * @param start of the iterator's bounds: it does not know where in them the damage is
+   * @param start the iterator's lower bound; the error reports the iterator's whole range because
+   *     the exact location is unknown to it
    */
   void comeUpon(ColumnFamily family, byte[] key, byte[] start, byte[] end) {
     if (isAt(family, key) && turned.get(family).get(key).noticed()) {
@@ -83,7 +88,7 @@ final class Rot {
     return value;
   }
 
-  /** What is written anew is sound. */
+  /** Clears the corruption of overwritten and deleted keys. */
   void onWrite(WriteBatch batch) {
     if (turned.isEmpty()) {
       return;
@@ -105,7 +110,7 @@ final class Rot {
     turned.values().removeIf(Map::isEmpty);
   }
 
-  /** Of what a crash has taken away nothing can be rotten. */
+  /** Clears the corruption of keys that were lost in a crash. */
   void onCrash(EngineReader left) {
     turned.forEach((family, keys) -> keys.keySet().removeIf(key -> left.get(family, key) == null));
     turned.values().removeIf(Map::isEmpty);

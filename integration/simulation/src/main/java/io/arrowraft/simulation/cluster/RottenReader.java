@@ -7,7 +7,7 @@ import io.arrowraft.storage.engine.IterateOptions;
 import io.arrowraft.storage.memory.InspectedIterator;
 import java.nio.ByteBuffer;
 
-/** A view of an engine through the rot on its disk. */
+/** An engine snapshot that applies the disk's injected corruption to reads. */
 record RottenReader(EngineSnapshot view, Rot rot) implements EngineSnapshot {
   @Override
   public byte[] get(ColumnFamily family, byte[] key) {
@@ -39,7 +39,7 @@ record RottenReader(EngineSnapshot view, Rot rot) implements EngineSnapshot {
     return source.length;
   }
 
-  /** Reads values where it stands, and finds damage on its way. */
+  /** An iterator that returns corrupt values and fails on detectable corruption as it moves. */
   private static final class RottenIterator extends InspectedIterator {
     private final Rot rot;
     private final ColumnFamily family;

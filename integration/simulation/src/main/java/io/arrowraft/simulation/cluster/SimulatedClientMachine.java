@@ -51,17 +51,17 @@ public final class SimulatedClientMachine implements SimulatedMachine {
     return client;
   }
 
-  /** Whether {@code asked} is the client of the process that runs here now. */
+  /** Returns whether {@code asked} is the client of the currently running process. */
   boolean runs(ArrowraftClient asked) {
     return node.isUp() && client == asked;
   }
 
-  /** Whether its process runs and is not about to end. */
+  /** Returns whether the process is running and not shutting down. */
   public boolean isReady() {
     return node.isUp() && !closing;
   }
 
-  /** Begins to work, now and after every restart: one session for each workload. */
+  /** Starts one session per workload, now and after every restart. */
   public void work(List<Workload> newWorkloads, Tides newTides, OperationLog newLog) {
     workloads.clear();
     workloads.addAll(newWorkloads);
@@ -70,7 +70,7 @@ public final class SimulatedClientMachine implements SimulatedMachine {
     startSessions();
   }
 
-  /** No operation begins from now on, after a restart neither. */
+  /** Stops starting new operations, including after a restart. */
   public void stopWork() {
     workloads.clear();
     sessions.forEach(Session::stop);
@@ -90,7 +90,9 @@ public final class SimulatedClientMachine implements SimulatedMachine {
     sessions.clear();
   }
 
-  /** What runs has until the client's time to close is over. */
+  /**
+   * Closes the client and restarts it. Running operations have until the close timeout to finish.
+   */
   @Override
   public void restartInOrder() {
     closing = true;

@@ -15,11 +15,11 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
-/** A placement driver, stores and clients in one world. */
+/** A simulated cluster: a placement driver, stores and clients in one simulated world. */
 public final class SimulatedCluster {
   private static final Duration WATCH = Duration.ofMillis(200);
 
-  /** Where stores stand, and clients that read what is near. */
+  /** Number of zones for stores and for clients that read from the nearest replica. */
   static final int ZONES = 3;
 
   private final SimulatedWorld world;
@@ -30,16 +30,16 @@ public final class SimulatedCluster {
   private final List<SimulatedClientMachine> clients = new ArrayList<>();
   private final BitRot rot = new BitRot(stores);
 
-  /** A cluster that starts now. */
+  /** Creates and starts a cluster. */
   public SimulatedCluster(SimulatedWorld world, ClusterOptions options) {
     this(world, options, "", Release.THIS);
   }
 
   /**
-   * One of several clusters of a world.
+   * Creates one of several clusters in the same world.
    *
-   * @param prefix of the names of its machines
-   * @param release that they run at first
+   * @param prefix prefix of the machine names
+   * @param release the release that the machines run initially
    */
   public SimulatedCluster(
       SimulatedWorld world, ClusterOptions options, String prefix, Release release) {
@@ -84,12 +84,12 @@ public final class SimulatedCluster {
     return world;
   }
 
-  /** The members of the placement driver. */
+  /** Returns the placement driver members. */
   public List<SimulatedMachine> placement() {
     return List.copyOf(placement);
   }
 
-  /** The same for those who replace them. */
+  /** Returns the placement driver members, for the workload that replaces them. */
   public List<MemberWorkload.Machine> members() {
     return List.copyOf(placement);
   }
@@ -102,38 +102,41 @@ public final class SimulatedCluster {
     return List.copyOf(clients);
   }
 
-  /** Whether the process of a client still runs. */
+  /** Returns whether the client's process is still running. */
   public boolean lives(ArrowraftClient client) {
     return clients.stream().anyMatch(machine -> machine.runs(client));
   }
 
-  /** What the replicas did so far. */
+  /** Returns the replication history recorded so far. */
   public ReplicationHistory replication() {
     return replication;
   }
 
-  /** Looks at the ranges of all replicas, now and from now on. */
+  /** Checks the key ranges of all replicas, now and periodically. */
   public void watchRanges() {
     stores.forEach(SimulatedStore::tellRanges);
     world.at(WATCH, this::watchRanges);
   }
 
-  /** Has each store keep copies of its replicas by their change streams; before the world runs. */
+  /**
+   * Makes each store maintain copies of its replicas from their change streams. Call this before
+   * running the simulation.
+   */
   public void consumeStreams() {
     stores.forEach(SimulatedStore::consumeStreams);
   }
 
-  /** Whether nothing is due of those streams. */
+  /** Returns whether all change stream consumers have caught up. */
   public boolean streamsHaveSettled() {
     return stores.stream().allMatch(SimulatedStore::streamsHaveSettled);
   }
 
-  /** Turns a bit of what one of the stores holds; tells of which, unless none may rot now. */
+  /** Flips a bit on one store and returns its location, or empty if that is not safe now. */
   public Optional<String> turnABit(RandomGenerator random) {
     return rot.turnOne(random);
   }
 
-  /** The way to all services from the first client's machine, as tools of this cluster go it. */
+  /** Returns an RPC client on the first client machine, configured as for the cluster's tools. */
   public RpcClient rpc() {
     return clientRpc.apply(toolRpc());
   }
@@ -148,30 +151,30 @@ public final class SimulatedCluster {
         .orElse(network);
   }
 
-  /** Where programs wait that pull the results of plans. */
+  /** Returns an executor for blocking code that reads the results of coprocessor plans. */
   public CoprocessorWorkload.Readers readers() {
     return new WaitingReaders(world, this::lives);
   }
 
-  /** Where an operator sits: the first client's machine. */
+  /** Returns an administrative client that runs on the first client machine. */
   public OperatorDesk desk() {
     return new OperatorDesk(
         this::rpc, placementAddresses(), request -> stores.forEach(store -> store.ask(request)));
   }
 
-  /** Where the members of the placement driver are reached. */
+  /** Returns the addresses of the placement driver members. */
   public List<String> placementAddresses() {
     return placement.stream().map(member -> SimulatedPlacement.address(member.name())).toList();
   }
 
-  /** What an operator on the first client's machine can see. */
+  /** Returns an audit that runs from the first client machine. */
   public ClusterAudit audit() {
     SimulatedClientMachine desk = clients.get(0);
     return new ClusterAudit(
         desk.client().placement(), toolRpc(), Math.min(ClusterOptions.REPLICAS, stores.size()));
   }
 
-  /** All machines, always in the same order. */
+  /** Returns all machines in a stable order. */
   public List<SimulatedMachine> machines() {
     List<SimulatedMachine> machines = new ArrayList<>();
     machines.addAll(placement);

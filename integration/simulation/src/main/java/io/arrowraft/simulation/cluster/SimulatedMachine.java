@@ -7,26 +7,23 @@ import java.util.Optional;
 public interface SimulatedMachine {
   SimulatedNode node();
 
-  /** Starts the process, on what its disks hold. */
+  /** Starts the process from the current contents of the disks. */
   void start();
 
   /**
-   * Ends the process at once.
+   * Kills the process immediately.
    *
-   * @param losesPower whether what was not synced is lost in part
+   * @param losesPower whether some unsynced writes are lost
    */
   void crash(boolean losesPower);
 
-  /**
-   * Lets the process hand over what others wait for and stop by itself, and starts it again. One
-   * that keeps nothing is left alone.
-   */
+  /** Shuts the process down gracefully and restarts it. Does nothing by default. */
   default void restartInOrder() {}
 
-  /** Its process runs this release from its next start on. */
+  /** Switches to the current release at the next start. */
   default void upgrade() {}
 
-  /** The machine's disks; empty if it keeps nothing. */
+  /** Returns the machine's disks, or empty if it is stateless. */
   default Optional<Disks> disks() {
     return Optional.empty();
   }

@@ -24,7 +24,7 @@ final class SimulatedPlacement implements SimulatedMachine, MemberWorkload.Machi
   private static final int PORT = 2379;
   private static final int QUESTIONS_MAX = 64;
 
-  /** When whoever watches over the process starts it again after it could not start. */
+  /** Delay before the process is restarted after a failed start. */
   private static final Duration START_AGAIN_AFTER = Duration.ofMillis(500);
 
   private final SimulatedWorld world;
@@ -37,14 +37,16 @@ final class SimulatedPlacement implements SimulatedMachine, MemberWorkload.Machi
   private ObservedLog log;
   private PlacementDriver driver;
 
-  /** Began with another disk than the group: it joins the others. */
+  /** True if the disks were replaced, so that the member must join the existing group. */
   private boolean joins;
 
-  /** Its member is to go: the group may refuse it until a newcomer has taken its place. */
+  /** True if the member is being removed. The group may reject it until it has been replaced. */
   private boolean dismissed;
 
   /**
-   * @param members names of all members, this one among them
+   * Creates and starts a member.
+   *
+   * @param members names of all members, including this one
    */
   SimulatedPlacement(
       SimulatedWorld world,
@@ -73,7 +75,7 @@ final class SimulatedPlacement implements SimulatedMachine, MemberWorkload.Machi
     return member + ":" + PORT;
   }
 
-  /** What the process that runs or ran last has written to its log. */
+  /** Returns the log of the current or most recent process. */
   ObservedLog log() {
     return log;
   }
@@ -177,7 +179,7 @@ final class SimulatedPlacement implements SimulatedMachine, MemberWorkload.Machi
             .with(ClusterSettings.MAX_STORE_DOWN_TIME, tuning.downAfter()));
   }
 
-  /** How far the state on this member's disk has come, which its log may lag behind. */
+  /** Returns the applied position on this member's disk, which may be ahead of its log. */
   private Optional<ObservedLog.Applied> applied() {
     return StateRecordStore.mark(disks.dataNow())
         .map(StateRecordStore.Mark::position)
@@ -197,7 +199,7 @@ final class SimulatedPlacement implements SimulatedMachine, MemberWorkload.Machi
             release.servers(world.network().servers(node)),
             release.client(world.network().client(node)),
             new ReplicatedState.Storage(log, disks.openData()));
-    // Nobody listens for HTTP here, but members pass on what is asked over it.
+    // There is no HTTP listener here, but members still handle forwarded HTTP requests.
     driver.http(
         Telemetry.unexposed(environment.meters()),
         environment.loops().newPool("http", 1, QUESTIONS_MAX)::execute);

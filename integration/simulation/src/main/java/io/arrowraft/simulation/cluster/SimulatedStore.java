@@ -46,18 +46,18 @@ import java.util.TreeMap;
 final class SimulatedStore implements SimulatedMachine {
   private static final int PORT = 20160;
 
-  /** When whoever watches over the process starts it again after it could not start. */
+  /** Delay before the process is restarted after a failed start. */
   private static final Duration START_AGAIN_AFTER = Duration.ofMillis(500);
 
-  /** How long a store that stops waits for others to lead its regions. */
+  /** How long a stopping store waits for its leaderships to be transferred. */
   private static final Duration LEAVE_PATIENCE = Duration.ofSeconds(2);
 
   private static final int QUESTIONS_MAX = 64;
 
-  /** When a replica that knows no leader asks whether it still belongs to its region. */
+  /** Time without a leader after which a replica checks whether it still belongs to its region. */
   private static final Duration STALE_AFTER = Duration.ofSeconds(5);
 
-  /** So small that a region takes several. */
+  /** Small enough that scanning a region takes several pages. */
   private static final GarbageScan.Limits GARBAGE_PAGE = new GarbageScan.Limits(16, 64);
 
   private final SimulatedWorld world;
@@ -131,7 +131,7 @@ final class SimulatedStore implements SimulatedMachine {
     return Optional.of(disks);
   }
 
-  /** Asks at the process's status address. Whoever asks there is on the same machine. */
+  /** Sends a request to the process's status handler locally, bypassing the network. */
   void ask(HttpRequest request) {
     if (node.isUp()) {
       status
@@ -174,7 +174,7 @@ final class SimulatedStore implements SimulatedMachine {
         environment.loops().newPool("status", 1, QUESTIONS_MAX)::execute);
   }
 
-  /** Each process that starts to serve from now on has a consumer of its change streams. */
+  /** Attaches a change stream consumer to each process that starts serving from now on. */
   void consumeStreams() {
     copies = Optional.of(new SavedCopies());
   }
@@ -183,27 +183,30 @@ final class SimulatedStore implements SimulatedMachine {
     return consumer.map(StreamConsumer::hasSettled).orElse(true);
   }
 
-  /** Where it listens. */
+  /** Returns the listen address. */
   String address() {
     return node.name() + ":" + PORT;
   }
 
-  /** What was written to the data disk, whatever rots there. */
+  /** Returns the contents of the data disk, without injected corruption. */
   Engine data() {
     return disks.dataNow();
   }
 
-  /** The id that the store was given; 0 if none yet. */
+  /** Returns the store id, or 0 if none has been assigned yet. */
   long storeId() {
     return RegionRecords.ident(data()).map(StoreIdent::getStoreId).orElse(0L);
   }
 
-  /** The cluster's id; 0 while the store has not joined one. */
+  /** Returns the cluster id, or 0 if the store has not joined a cluster. */
   long clusterId() {
     return RegionRecords.ident(data()).map(StoreIdent::getClusterId).orElse(0L);
   }
 
-  /** Whether a replica is gone that was here: ids grow, and that of the last one stays. */
+  /**
+   * Returns whether the replica was removed from this store. Peer ids increase, and the store
+   * retains the id of its latest replica.
+   */
   boolean hasLeft(long regionId, long peerId) {
     return RegionRecords.regionState(data(), regionId)
         .filter(
@@ -213,19 +216,19 @@ final class SimulatedStore implements SimulatedMachine {
         .isPresent();
   }
 
-  /** Why the replica was given up; empty if it was not, or is gone. */
+  /** Returns why the replica was marked as corrupt, or empty if it is healthy or destroyed. */
   Optional<String> damageOf(RegionState state) {
     return state.getPhase() == RegionPhase.TOMBSTONE
         ? Optional.empty()
         : RegionRecords.damageOf(data(), state.getRegion().getId(), state.getPeerId());
   }
 
-  /** What the process that runs or ran last has written to its logs. */
+  /** Returns the Raft logs of the current or most recent process. */
   ObservedLog log() {
     return log;
   }
 
-  /** Tells the history which ranges the store's replicas cover, by what is on its disk now. */
+  /** Records the key ranges of the replicas on the store's disk in the history. */
   void tellRanges() {
     if (!node.isUp()) {
       return;
@@ -250,7 +253,8 @@ final class SimulatedStore implements SimulatedMachine {
   }
 
   /**
-   * A replica may lack a staged file, or what a snapshot has taken; else it is as good as its disk.
+   * Reports a violation for a replica marked as corrupt on an intact disk. The only valid causes
+   * are a missing staged file and data taken over by a snapshot.
    */
   private void givenUp(long region, String reason) {
     if (!reason.contains("to be ingested") && !reason.contains("what it needs is part of")) {
@@ -355,7 +359,7 @@ final class SimulatedStore implements SimulatedMachine {
             });
   }
 
-  /** The store has been emptied and must not come back: its machine becomes another one. */
+  /** Wipes the disks of a drained and removed store and restarts the machine as a new store. */
   private void leave(int lastStart) {
     world.at(
         START_AGAIN_AFTER,

@@ -6,15 +6,15 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Limits that decide how soon stores split, compact and replace: with those of production a short
- * run would see none of that.
+ * Thresholds for splits, log compaction and replica replacement. With production values, none of
+ * these would occur in a short run.
  *
- * @param splitBytes the size that regions are cut to
+ * @param splitBytes target region size for splits
  * @param logCheckInterval how often logs are compacted
- * @param logEntriesKept applied entries that stay in a log
- * @param logEntriesMax a follower that lags further gets a snapshot
- * @param heartbeat how often a store reports itself
- * @param downAfter silence after which a store's replicas are replaced on another one
+ * @param logEntriesKept number of applied entries retained in a log
+ * @param logEntriesMax follower lag, in entries, beyond which a snapshot is sent
+ * @param heartbeat store heartbeat interval
+ * @param downAfter time without heartbeats after which a store's replicas are re-created elsewhere
  */
 public record StoreTuning(
     long splitBytes,
@@ -24,24 +24,33 @@ public record StoreTuning(
     Duration heartbeat,
     Duration downAfter) {
 
-  /** Splits by size and snapshots happen in short runs; stores are not given up. */
+  /**
+   * Returns values that cause size-based splits and snapshots in short runs but never declare a
+   * store down.
+   */
   public static StoreTuning defaults() {
     return new StoreTuning(
         16 << 10, Duration.ofSeconds(1), 16, 200, Duration.ofSeconds(1), Duration.ofMinutes(30));
   }
 
-  /** Ticks without use after which a region falls asleep: as varied as the compaction of logs. */
+  /**
+   * Returns the number of idle ticks before a region hibernates. Varies with the log check
+   * interval.
+   */
   int restTicks() {
     return (int) Math.max(2, logCheckInterval.toMillis() / 100);
   }
 
-  /** A region is split if it stays busier than this: as varied as the size. */
+  /** Returns the thresholds for load-based splits. They vary with the split size. */
   LoadSplitConfig loadSplit() {
     return new LoadSplitConfig(
         16 + splitBytes / 512, 1L << 20, Duration.ofSeconds(2), Duration.ofSeconds(1));
   }
 
-  /** Chunks of a few rows, and budgets that are often too small: as varied as the other limits. */
+  /**
+   * Returns settings with very small chunks and often insufficient budgets. They vary with the
+   * other limits.
+   */
   ColumnarConfig columnar() {
     return new ColumnarConfig(
         6 + (int) logEntriesKept,
@@ -52,17 +61,17 @@ public record StoreTuning(
         heartbeat);
   }
 
-  /** How often a store asks how far it may collect garbage. */
+  /** Returns how often a store polls the GC safe point. */
   Duration garbageInterval() {
     return logCheckInterval;
   }
 
-  /** How often a store compares the replicas of one of its regions. */
+  /** Returns how often a store runs a consistency check on one of its regions. */
   Duration consistencyInterval() {
     return logCheckInterval.multipliedBy(2);
   }
 
-  /** What a seed draws. */
+  /** Chooses random values. */
   public static StoreTuning drawn(RandomGenerator random) {
     long kept = random.nextInt(0, 64);
     return new StoreTuning(

@@ -22,9 +22,10 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 
 /**
- * A thread of its own for programs that wait: while one does, everything else in the world goes on.
- * There is one such thread, so one program runs at a time. A program ends with the process of its
- * client, or does not begin: others would wait for as long as it waits in vain.
+ * Simulates a thread for blocking application code: the simulation continues while the code waits.
+ *
+ * <p>There is only one such thread, so tasks run one at a time. A task fails, or does not start, if
+ * its client's process has stopped; otherwise it would block the queued tasks until it timed out.
  */
 final class WaitingReaders implements CoprocessorWorkload.Readers, Waiting, TimeSource {
   private final SimulatedWorld world;
@@ -34,7 +35,9 @@ final class WaitingReaders implements CoprocessorWorkload.Readers, Waiting, Time
   private Optional<ArrowraftClient> running = Optional.empty();
 
   /**
-   * @param lives whether the process of a client still runs
+   * Creates the simulated thread.
+   *
+   * @param lives tests whether a client's process is still running
    */
   WaitingReaders(SimulatedWorld world, Predicate<ArrowraftClient> lives) {
     this.world = world;
@@ -56,12 +59,12 @@ final class WaitingReaders implements CoprocessorWorkload.Readers, Waiting, Time
           }
           running = Optional.empty();
         });
-    // Never within somebody's task, whose loop would stand still meanwhile.
+    // Never run inside the caller's task, which would block its event loop.
     runNextLater();
     return result;
   }
 
-  /** One to an event: between two, whoever runs the world may look up. */
+  /** Runs one task per event, so that the simulation can check its stop condition between tasks. */
   private void runNextLater() {
     world.at(
         Duration.ZERO,

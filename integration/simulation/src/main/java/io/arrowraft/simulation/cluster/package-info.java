@@ -1,15 +1,15 @@
 /**
- * A cluster of production classes in a simulated world: the third wiring beside the processes and
- * the embedded cluster.
+ * Runs a cluster of production classes in a simulated world. This is the third way to assemble a
+ * cluster, in addition to separate processes and the embedded cluster.
  *
  * <ol>
- *   <li>A machine wires production classes to the world's ports and to memory engines, and replaces
- *       nothing else of them.
- *   <li>What survives a crash is what the machine's engines kept; each engine loses unsynced writes
+ *   <li>A machine connects production classes to the simulated ports and to in-memory engines, and
+ *       replaces nothing else.
+ *   <li>Only the contents of a machine's engines survive a crash. Each engine loses unsynced writes
  *       independently of the other.
- *   <li>A machine that is down has no objects of its former process left: it is wired anew.
+ *   <li>No object of a crashed process is reused: a restart creates all components from scratch.
  * </ol>
  *
- * <p>Threading: confined to the thread that runs the world.
+ * <p>Threading: confined to the simulation thread.
  */
 package io.arrowraft.simulation.cluster;

@@ -1,65 +1,69 @@
 package io.arrowraft.simulation.fault;
 
-/** Kind of fault, beside the messages that a network loses by itself. */
+/** The kinds of injected faults, in addition to the network's random message loss. */
 public enum FaultKind {
-  /** A store loses power, with what it had not synced. */
+  /** A store loses power and may lose unsynced writes. */
   CRASH_STORE,
   /** A store's process is killed; its disks keep everything. */
   KILL_STORE,
-  /** All stores lose power at once. */
+  /** All stores lose power simultaneously. */
   CRASH_ALL_STORES,
-  /** Stores and the placement driver lose power at once. */
+  /** All stores and placement driver members lose power simultaneously. */
   CRASH_EVERYTHING,
   /** A member of the placement driver loses power. */
   CRASH_PLACEMENT,
-  /** A client dies in the middle of its operations. */
+  /** A client crashes with operations in progress. */
   CRASH_CLIENT,
-  /** A client is closed while it works, and another one takes its place. */
+  /** A client is closed with operations in progress and replaced by a new one. */
   RESTART_CLIENT,
-  /** A store is stopped in order, after it has handed its leaderships over, and started again. */
+  /** A store transfers its leaderships, shuts down gracefully and restarts. */
   RESTART_STORE,
-  /** A member of the placement driver is stopped in order and started again. */
+  /** A placement driver member shuts down gracefully and restarts. */
   RESTART_PLACEMENT,
-  /** A client stops running for a while, some for longer than their locks and definitions hold. */
+  /** A client pauses, sometimes for longer than its locks and cached schemas remain valid. */
   PAUSE_CLIENT,
-  /** A store stops running for a while, some for longer than a lease. */
+  /** A store pauses, sometimes for longer than a leader lease. */
   PAUSE_STORE,
-  /** A member of the placement driver stops running for a while. */
+  /** A placement driver member pauses. */
   PAUSE_PLACEMENT,
-  /** One loop or pool of a store or of the placement driver waits for long, as for a disk. */
+  /**
+   * One event loop or thread pool of a store or placement driver member blocks, as if on disk I/O.
+   */
   STALL_WORKER,
-  /** The syncs of one disk take 1 to 60 seconds, mostly few. */
+  /** Syncs on one disk stall for 1 to 60 seconds, usually only a few. */
   STALL_DISK,
-  /** The syncs of one disk fail; the process has to stop, and is started again. */
+  /** Syncs on one disk fail; the process must stop and is restarted. */
   FAIL_SYNCS,
-  /** A machine has no room left; the process has to stop, and is started again and again. */
+  /** A machine's disks are full; the process must stop and is restarted repeatedly. */
   FILL_DISKS,
-  /** A store has little room left, or so little that it takes no new data and leads nothing. */
+  /**
+   * A store is low on disk space, possibly so low that it rejects new data and leads no regions.
+   */
   LACK_ROOM,
-  /** A store's engine is behind with its background work, so that writes are slowed or refused. */
+  /** A store's engine has a flush and compaction backlog, so writes are throttled or rejected. */
   PRESS_ENGINE,
-  /** Bits turn over in a replica's data or log, all of them on one store at a time. */
+  /** Bits flip in a replica's data or log, on only one store at a time. */
   TURN_BITS,
-  /** What one machine sends to another one is lost. */
+  /** Messages from one machine to another are dropped. */
   CUT_LINK,
-  /** A store and the other stores lose each other; clients reach them all. */
+  /** A store is partitioned from the other stores; clients can still reach all of them. */
   SEPARATE_STORE,
-  /** A store and all other machines lose each other. */
+  /** A store is partitioned from all other machines. */
   ISOLATE_STORE,
-  /** The stores and the placement driver lose each other. */
+  /** The stores are partitioned from the placement driver. */
   ISOLATE_PLACEMENT,
-  /** A member of the placement driver and the other members lose each other. */
+  /** A placement driver member is partitioned from the other members. */
   SEPARATE_PLACEMENT,
-  /** The stores, and with one part the placement driver, are cut in two. */
+  /** The stores and placement driver members are partitioned into two random groups. */
   HALVE,
-  /** Each store reaches its two neighbours alone. */
+  /** Each store can reach only its two neighbors among the stores. */
   RING,
-  /** A store is heard by nobody, or hears nobody. */
+  /** A store can only send or only receive. */
   ONE_WAY,
   /** A wall clock jumps. */
   SKEW_WALL,
-  /** A wall clock jumps to and fro. */
+  /** A wall clock jumps back and forth repeatedly. */
   STROBE_WALL,
-  /** A monotonic clock runs too fast or too slowly, within what leases allow for. */
+  /** A monotonic clock runs fast or slow, within the drift that leases tolerate. */
   DRIFT_CLOCK
 }

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Settings of the faults of a run.
+ * Fault injection settings of a run.
  *
- * @param kinds in the order of the enumeration
- * @param intervalMax the longest time between the beginnings of two faults
- * @param downMax how long a machine stays down, at most
- * @param pauseMax how long a machine stops running, at most
- * @param cutMax how long a link stays cut, at most
+ * @param kinds enabled fault kinds, in enum order
+ * @param intervalMax maximum time between the starts of two faults
+ * @param downMax maximum time that a machine stays down
+ * @param pauseMax maximum duration of a pause
+ * @param cutMax maximum duration of a network partition
  */
 public record FaultOptions(
     List<FaultKind> kinds,
@@ -26,12 +26,12 @@ public record FaultOptions(
 
   private static final int CONCENTRATED_KINDS = 4;
 
-  /** Nothing goes wrong. */
+  /** Returns options that inject no faults. */
   public static FaultOptions none() {
     return of(List.of());
   }
 
-  /** The kinds given, at a middling rate. */
+  /** Returns options that inject the given kinds at a moderate rate. */
   public static FaultOptions of(List<FaultKind> kinds) {
     return new FaultOptions(
         kinds,
@@ -42,8 +42,8 @@ public record FaultOptions(
   }
 
   /**
-   * What a seed draws: few of the kinds or many, at a rate of its own; or a few kinds only, one
-   * fault close upon the other.
+   * Chooses random options: either a random subset of the kinds at a random rate, or only a few
+   * kinds in rapid succession.
    */
   public static FaultOptions drawn(RandomGenerator random) {
     boolean concentrated = random.nextInt(100) < 40;
@@ -79,7 +79,7 @@ public record FaultOptions(
         between(random, 500, 6_000));
   }
 
-  /** About how long it takes until so many faults have happened. */
+  /** Estimates the time needed to inject {@code count} faults. */
   public Duration expected(int count) {
     return intervalMax.multipliedBy(count).dividedBy(2);
   }

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Lets one fault after another happen to a cluster. */
+/** Injects a sequence of random faults into a cluster. */
 public final class FaultSchedule {
-  /** Two clocks may differ by twice this; leases allow for a fifth. */
+  /** Maximum drift per clock. Two clocks can differ by twice this; leases tolerate 20%. */
   private static final double DRIFT_MAX = 0.03;
 
   private static final int WALL_SKEW_MAX_MILLIS = 3_000;
@@ -22,18 +22,18 @@ public final class FaultSchedule {
   private static final Duration STALL_MIN = Duration.ofSeconds(1);
   private static final Duration STALL_MAX = Duration.ofSeconds(60);
 
-  /** Writes are slowed down from the half on, and refused shortly before. */
+  /** Writes are throttled from half of this value and rejected shortly before it is reached. */
   private static final int LEVEL0_FILES_MAX = 40;
 
   private static final int FULL_BUFFERS_MAX = 6;
 
-  /** Stores keep the last 2 GiB for what frees space. */
+  /** Stores reserve the last 2 GiB for operations that free space. */
   private static final long ROOM_MAX_BYTES = 3L << 30;
 
-  /** Stalls are mostly short: a long one leaves the machine out of everything else. */
+  /** Most stalls are short, because a long one excludes the machine from all other activity. */
   private static final int LONG_STALL_PERCENT = 8;
 
-  /** Faults become rarer by as much again in each such time, so that something can happen. */
+  /** After each such period the fault interval grows by its initial value, to allow progress. */
   private static final Duration WEARY_AFTER = Duration.ofSeconds(20);
 
   private final SimulatedCluster cluster;
@@ -59,7 +59,7 @@ public final class FaultSchedule {
     }
   }
 
-  /** Ends every fault: starts what is down, mends links and clocks. */
+  /** Clears all faults: restarts stopped machines and repairs the network, clocks and disks. */
   public void stop() {
     stopped = true;
     world.network().heal();
@@ -72,17 +72,17 @@ public final class FaultSchedule {
     }
   }
 
-  /** When the last stall of a disk is over, which nothing can shorten. */
+  /** Returns the time until the last disk stall ends. Stalls cannot be cancelled. */
   public Duration untilStallsEnd() {
     return Duration.ofNanos(Math.max(0, stallsEndNanos - world.nowNanos()));
   }
 
-  /** What happened, in order. */
+  /** Returns descriptions of the injected faults, in order. */
   public List<String> happened() {
     return List.copyOf(happened);
   }
 
-  /** How many faults have happened. */
+  /** Returns the number of injected faults. */
   public int count() {
     return happened.size();
   }
@@ -231,7 +231,7 @@ public final class FaultSchedule {
     healLater();
   }
 
-  /** Often that of the placement driver, where it matters most. */
+  /** Picks a machine for a clock fault, favoring the placement driver, where it matters most. */
   private SimulatedMachine anyClock() {
     List<SimulatedMachine> all = cluster.machines();
     return random.nextBoolean() ? anyMember() : all.get(any(all));
@@ -293,7 +293,7 @@ public final class FaultSchedule {
     world.network().cut(from.node(), to.node());
   }
 
-  /** One mend for all cuts: overlapping ones end together. */
+  /** Schedules healing of the whole network, so overlapping partitions end together. */
   private void healLater() {
     SimulatedNetwork network = world.network();
     later(options.cutMax(), network::heal);

@@ -1,14 +1,14 @@
 /**
- * What goes wrong in a simulated cluster, and when.
+ * Fault injection for a simulated cluster.
  *
  * <ol>
- *   <li>Each seed draws which kinds of fault there are at all, how often and how bad: runs in which
- *       everything happens at once find less than runs that differ.
- *   <li>A fault ends by itself; {@link FaultSchedule#stop} ends all of them, for the liveness
+ *   <li>The seed determines which fault kinds are enabled, their rate and their severity. Varied
+ *       runs find more bugs than runs with every fault enabled.
+ *   <li>Each fault ends by itself; {@link FaultSchedule#stop} clears all faults for the liveness
  *       phase.
- *   <li>Faults reach the cluster as its machines and its network only.
+ *   <li>Faults affect the cluster only through its machines and its network.
  * </ol>
  *
- * <p>Threading: confined to the thread that runs the world.
+ * <p>Threading: confined to the simulation thread.
  */
 package io.arrowraft.simulation.fault;

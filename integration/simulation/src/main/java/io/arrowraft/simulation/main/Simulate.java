@@ -6,14 +6,19 @@ import io.arrowraft.simulation.run.SimulationReport;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Prints a line for each seed, and everything about the bad ones; exit code 1 if there was one. */
+/**
+ * Runs a range of seeds. Prints one line per passing seed and full details for failing seeds, and
+ * exits with code 1 if any seed failed.
+ */
 public final class Simulate {
   private Simulate() {}
 
   /**
-   * @param arguments the first seed, how many (default 1), and perhaps {@code until-bad}: end with
-   *     the first bad one, and sum up in the last line; then perhaps names of workloads, separated
-   *     by commas, that run instead of those that a seed draws
+   * Runs the simulations.
+   *
+   * @param arguments the first seed; the number of seeds (default 1); optionally {@code until-bad},
+   *     which stops at the first failure and prints a final summary line; and optionally
+   *     comma-separated workload names that override the seed's choice
    */
   public static void main(String[] arguments) {
     boolean untilBad = arguments.length > 2 && arguments[2].equals("until-bad");

@@ -1,6 +1,6 @@
 /**
- * Runs seeds from a command line, outside of the tests: {@code Simulate FIRST_SEED COUNT}.
+ * Runs simulations from the command line: {@code Simulate FIRST_SEED COUNT}.
  *
- * <p>Threading: one run after another on the main thread.
+ * <p>Threading: runs execute sequentially on the main thread.
  */
 package io.arrowraft.simulation.main;

@@ -12,8 +12,9 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /**
- * Options as text: a run that found something is kept by them, since what its seed draws changes
- * with the simulator. Faults planted in clients have no text and are left out.
+ * Serializes simulation options as JSON. A failing run is saved with its options, because the
+ * options derived from a seed change as the simulator evolves. Bugs injected into clients cannot be
+ * serialized and are omitted.
  */
 final class OptionsJson {
   private static final ObjectMapper MAPPER =
@@ -35,7 +36,9 @@ final class OptionsJson {
   }
 
   /**
-   * @throws IllegalArgumentException if {@code json} is something else
+   * Parses simulation options.
+   *
+   * @throws IllegalArgumentException if {@code json} does not contain valid options
    */
   static SimulationOptions read(String json) {
     try {

@@ -53,15 +53,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** One run. */
+/** One simulation run for a seed. */
 public final class Simulation {
-  /** A calm cluster must serve its first writes within this. */
+  /** Time within which a fault-free cluster must serve its first writes. */
   private static final Duration START_MAX = Duration.ofSeconds(60);
 
-  /** How much longer the faults may go on until enough has happened. */
+  /** Maximum extension of the safety phase to reach the required operation and fault counts. */
   private static final Duration SAFETY_EXTENSION_MAX = Duration.ofMinutes(8);
 
-  /** A run of so many times the operations that it needs has had its time. */
+  /** The safety phase can end early after this multiple of the required operations. */
   private static final int PLENTY = 2;
 
   private static final Duration RETRY = Duration.ofMillis(200);
@@ -75,7 +75,7 @@ public final class Simulation {
   private static final int ACCOUNTS_EACH = 4;
   private static final int SPLITS_MAX = 10;
 
-  /** Of old versions, where garbage is collected at all. */
+  /** Minimum GC life time of old versions, in runs with garbage collection. */
   private static final Duration LIFE_TIME_MIN = Duration.ofSeconds(1);
 
   private static final int LIFE_TIME_RANGE_MILLIS = 5_000;
@@ -145,12 +145,12 @@ public final class Simulation {
     return LIFE_TIME_MIN.plusMillis(world.newGenerator("garbage").nextInt(LIFE_TIME_RANGE_MILLIS));
   }
 
-  /** Runs what {@code seed} draws. */
+  /** Runs a simulation with options derived from {@code seed}. */
   public static SimulationReport of(long seed) {
     return of(seed, SimulationOptions.drawn(seed));
   }
 
-  /** Runs a seed with options that it has not drawn. */
+  /** Runs a simulation with explicit options. */
   public static SimulationReport of(long seed, SimulationOptions options) {
     return new Simulation(seed, options).run();
   }
@@ -225,7 +225,7 @@ public final class Simulation {
 
   private void livenessPhase() {
     faults.stop();
-    // What is under way goes on; more of it would say nothing new while disks still stall.
+    // Let running operations finish. Starting new ones while disks still stall adds no coverage.
     cluster.clients().forEach(SimulatedClientMachine::stopWork);
     world.runUntil(this::isBroken, faults.untilStallsEnd());
     if (!within(options.recovery(), this::isQuiet, "operations of before")) {
@@ -233,7 +233,7 @@ public final class Simulation {
           .forEach(line -> violations.add(new Violation("liveness", "not ended: " + line)));
       return;
     }
-    // Leaders that an operator's scheduler moves all the time are a fault that ends as the others.
+    // A scheduler that constantly moves leaders is effectively a fault, so stop it as well.
     workloads.forEach(this::settle);
     for (Workload workload : workloads) {
       for (int i = 0; i < PROOFS_OF_LIFE; i++) {
@@ -298,7 +298,7 @@ public final class Simulation {
     }
   }
 
-  /** Whether {@code condition} came true in time; if not, that is a violation of liveness. */
+  /** Returns whether {@code condition} became true in time. Records a liveness violation if not. */
   private boolean within(Duration limit, BooleanSupplier condition, String what) {
     boolean inTime = world.runUntil(() -> condition.getAsBoolean() || isBroken(), limit);
     if (!inTime) {
@@ -307,7 +307,7 @@ public final class Simulation {
     return inTime && !isBroken();
   }
 
-  /** Begins an operation, and begins it again each time it fails; the last attempt counts. */
+  /** Retries an operation until it succeeds. Returns the growing list of attempts. */
   private List<CompletableFuture<Void>> untilGood(Supplier<CompletableFuture<Void>> operation) {
     List<CompletableFuture<Void>> attempts = new ArrayList<>();
     attempt(operation, attempts);

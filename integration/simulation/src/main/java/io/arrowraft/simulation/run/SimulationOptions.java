@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Settings of a run.
+ * Settings of a simulation run.
  *
- * @param safety how long faults happen, at least; it goes on until there were enough operations and
- *     faults
- * @param operationsMin operations of clients before the faults end
- * @param faultsMin faults before they end
- * @param recovery within what time a healed cluster must have ended what was under way, and again
- *     within what time new work must succeed
- * @param pace of the sessions
- * @param workloads names of those that run
- * @param pairGuard whether the pair workload keeps to its rule
+ * @param safety minimum duration of fault injection; extended until there have been enough
+ *     operations and faults
+ * @param operationsMin minimum number of client operations before the faults stop
+ * @param faultsMin minimum number of faults
+ * @param recovery time limit for the healed cluster to complete pending operations, and again for
+ *     new operations to succeed
+ * @param pace operation rate of the sessions
+ * @param workloads names of the workloads to run
+ * @param pairGuard how the write skew workload protects its invariant
  */
 @RecordBuilder
 public record SimulationOptions(
@@ -38,7 +38,7 @@ public record SimulationOptions(
     WriteSkewWorkload.Guard pairGuard,
     List<String> workloads)
     implements SimulationOptionsBuilder.With {
-  /** All there are, by name. */
+  /** Names of the workloads that a seed chooses from. */
   static final List<String> WORKLOADS =
       List.of(
           "timestamps",
@@ -73,13 +73,15 @@ public record SimulationOptions(
           "desk",
           "members");
 
-  /** A third of the seeds draw it, from a separate generator so that their other options stay. */
+  /**
+   * Enabled for a third of the seeds, by a separate generator that leaves other options unchanged.
+   */
   private static final String DISTRIBUTED = "distributed";
 
-  /** Not of clients but of stores. Half of the seeds draw it, by dice of its own. */
+  /** Runs on stores, not clients. Enabled for half of the seeds, by a separate generator. */
   static final String STREAMS = "streams";
 
-  /** A third of the seeds draw it, by dice of its own. */
+  /** Enabled for a third of the seeds, by a separate generator. */
   private static final String COLUMNS = "columns";
 
   private static final int WORKLOAD_PERCENT = 30;
@@ -87,7 +89,7 @@ public record SimulationOptions(
 
   private static final Duration RECOVERY = Duration.ofSeconds(40);
 
-  /** Of a seed's run: less would prove little. */
+  /** Minimum number of operations for a run to be meaningful. */
   public static final int OPERATIONS_MIN = 1_000;
 
   public static final int FAULTS_MIN = 20;
@@ -112,7 +114,7 @@ public record SimulationOptions(
     }
   }
 
-  /** A calm network and no faults. */
+  /** Returns options with a reliable network and no faults. */
   public static SimulationOptions calm() {
     return new SimulationOptions(
         WorldOptions.calm(),
@@ -127,7 +129,7 @@ public record SimulationOptions(
         WORKLOADS);
   }
 
-  /** What a seed draws. */
+  /** Derives random options from a seed. */
   public static SimulationOptions drawn(long seed) {
     RandomGenerator random = SimulatedWorld.generator(seed, "options");
     WorldOptions world = drawnWorld(random);
@@ -158,7 +160,7 @@ public record SimulationOptions(
         workloads);
   }
 
-  /** So many operations that those which fail do not make the run longer, and not many more. */
+  /** Chooses a pace with just enough spare operations that failures do not prolong the run. */
   private static Pace drawnPace(RandomGenerator random, Duration expected) {
     int operations = random.nextInt(1_300, 3_500);
     Duration tide = Duration.ofMillis(random.nextInt(700, 6_000));
@@ -167,7 +169,7 @@ public record SimulationOptions(
         Duration.ofMillis(random.nextInt(40, 400)), tide, (int) Math.ceil(operations / tides));
   }
 
-  /** The same with another pause between operations, and without an ebb. */
+  /** Returns a copy with a steady pace and the given maximum pause between operations. */
   public SimulationOptions withPauseMax(Duration longest) {
     return withPace(Pace.steady(longest));
   }

@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Result of a run.
+ * Result of a simulation run.
  *
- * @param traceHash of everything that happened
- * @param events run: messages, tasks, timers
- * @param work of them: messages delivered, timers that were not idle, syncs of disks
- * @param simulatedNanos how long it took in the world
- * @param operations of clients that ended
- * @param acknowledged of them
- * @param regions at the end
+ * @param traceHash hash of all events
+ * @param events number of messages, tasks and timers executed
+ * @param work number of delivered messages, non-idle timers and disk syncs
+ * @param simulatedNanos duration in simulated time
+ * @param operations number of completed client operations
+ * @param acknowledged number of successful client operations
+ * @param regions number of regions at the end
  * @param summary outcomes by workload
  * @param failures kinds of failure that clients saw, with counts
- * @param faults that happened, in order
- * @param violations promises that were broken; empty for a good run
+ * @param faults injected faults, in order
+ * @param violations violated guarantees; empty if the run passed
  */
 public record SimulationReport(
     long seed,
@@ -42,14 +42,14 @@ public record SimulationReport(
     return violations.isEmpty();
   }
 
-  /** The command that does the same again. */
+  /** Returns the command that replays this run. */
   public String replayCommand() {
     return "mvn -pl integration/simulation -am test -Dtest=SimulationTest"
         + " -Dsurefire.failIfNoSpecifiedTests=false -Dsimulation.seed="
         + seed;
   }
 
-  /** One line for a log of many runs. */
+  /** Returns a one-line summary. */
   public String line() {
     return ("seed %d: %s, trace %s, %d events in %.1f s, %d operations (%d acknowledged),"
             + " %d faults, %d regions")
@@ -65,7 +65,7 @@ public record SimulationReport(
             regions);
   }
 
-  /** Everything. */
+  /** Returns the full report. */
   public String details() {
     StringBuilder text = new StringBuilder(line());
     text.append("\n  options: ").append(OptionsJson.write(options));

@@ -1,16 +1,16 @@
 /**
- * One run of one seed: a cluster, work, faults, and what came of it.
+ * Runs the simulation for one seed, with its cluster, workloads and faults, and reports the result.
  *
  * <ol>
- *   <li>A seed draws everything: options, faults, operations, delays.
- *   <li>A safety phase with faults, in which nothing has to succeed but nothing wrong may be seen;
- *       then a liveness phase without faults, in which every operation has to end, and new ones to
- *       succeed, within a bound of simulated time.
- *   <li>A report names the command that replays it.
+ *   <li>The seed determines everything: options, faults, operations and delays.
+ *   <li>In the safety phase, faults are injected; operations may fail but must not return wrong
+ *       results. In the following liveness phase, there are no faults; pending operations must
+ *       complete and new ones must succeed within a simulated time limit.
+ *   <li>A report includes the command that replays the run.
  * </ol>
  *
  * <p>Reading order: {@link SimulationOptions}, {@link Simulation}, {@link SimulationReport}.
  *
- * <p>Threading: a run is confined to the thread that calls it; runs share nothing.
+ * <p>Threading: a run is confined to the calling thread; runs share no state.
  */
 package io.arrowraft.simulation.run;

@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** Judge of what was made of a stream, by what is on the store's disk. */
+/** Verifies data derived from a change stream against the store's disk. */
 final class CopyAudit {
   private static final ChangeScan.Limits ONE_PAGE =
       new ChangeScan.Limits(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private CopyAudit() {}
 
-  /** The first row in which a copy is not the region at a timestamp. */
+  /** Describes the first row in which the copy differs from the region at a timestamp, if any. */
   static Optional<String> differenceOfRows(RowCopy copy, RegionSnapshot view, long timestamp) {
     Map<Bytes, Bytes> rows = copy.rowsAt(timestamp);
     for (MvccChange row :
@@ -34,7 +34,7 @@ final class CopyAudit {
         .map(key -> "the copy differs at %d: the region has no %s".formatted(timestamp, key));
   }
 
-  /** What the index finds in an interval, if a scan finds something else. */
+  /** Describes the changes that the index returns for an interval if they differ from a scan. */
   static Optional<String> differenceOfChanges(
       RecentChanges index, RegionSnapshot view, long after, long upTo) {
     ChangeScan.Wanted wanted = new ChangeScan.Wanted(after, upTo, true, false);

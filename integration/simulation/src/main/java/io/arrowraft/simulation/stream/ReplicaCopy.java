@@ -21,14 +21,14 @@ import java.util.Optional;
 
 /** The consumer of one replica's stream. Owned by the loop of its {@link StreamConsumer}. */
 final class ReplicaCopy {
-  /** All that it knows as of an entry. */
+  /** The state of the copy as of a log index. */
   record State(Region region, long index, RowCopy rows, long resolvedTs) {}
 
   private final StreamConsumer consumer;
   private final long regionId;
   private final ChangeStream stream;
 
-  /** Resolved timestamps that are compared once the copy has got as far as the disk. */
+  /** Resolved timestamps to verify once the copy has caught up with the disk. */
   private final List<Long> uncompared = new ArrayList<>();
 
   private Region region;
@@ -39,7 +39,9 @@ final class ReplicaCopy {
   private boolean ended;
 
   /**
-   * @param known as of the stream's position, if it has one
+   * Creates a consumer.
+   *
+   * @param known the state at the stream's position, if it has one
    */
   ReplicaCopy(StreamConsumer consumer, long regionId, ChangeStream stream, Optional<State> known) {
     this.consumer = consumer;
@@ -67,12 +69,12 @@ final class ReplicaCopy {
     return resolvedTs != 0;
   }
 
-  /** Empty while it waits for a snapshot. */
+  /** Returns the current state, or empty while waiting for a snapshot. */
   Optional<State> state() {
     return stream.position().map(position -> part(region, index));
   }
 
-  /** Takes all that the stream has. */
+  /** Consumes all available events. */
   void drain() {
     try {
       for (Optional<StreamEvent> next = stream.poll(); next.isPresent(); next = stream.poll()) {
@@ -164,7 +166,8 @@ final class ReplicaCopy {
           CopyAudit.differenceOfRows(rows, view, timestamp).ifPresent(this::violation);
         }
       }
-      // Later each time, or no index is built; but hardly, so that whatever it lacks is asked for.
+      // The start must advance each time or no index is built. Advance it minimally, so that the
+      // query covers anything that the index might be missing.
       askedAfter = Math.max(safePoint, askedAfter + 1);
       if (phase == RegionPhase.NORMAL && askedAfter < resolvedTs) {
         RecentChanges recent = consumer.store().services().recentChanges();

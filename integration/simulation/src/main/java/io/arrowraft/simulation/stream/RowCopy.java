@@ -19,14 +19,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The committed rows of a region with their history, made from a snapshot and mutations alone. It
- * collects no garbage. Owned by the consumer's loop.
+ * A copy of a region's committed rows with all their versions, built only from a snapshot and
+ * mutations. It is never garbage collected. Owned by the consumer's loop.
  */
 final class RowCopy {
-  /** Commits by their stored keys: of a row the newest first. */
+  /** Commit records by stored key, so the versions of a row are ordered newest first. */
   private final NavigableMap<Bytes, Write> commits = new TreeMap<>();
 
-  /** Long values, which come with the prewrite. */
+  /** Long values, which are written at prewrite. */
   private final NavigableMap<Bytes, Bytes> values = new TreeMap<>();
 
   static RowCopy of(EngineReader data, KeyRange range) {
@@ -43,7 +43,7 @@ final class RowCopy {
     return copy;
   }
 
-  /** Returns the stored key of the commit, if it is one that is new. */
+  /** Applies a mutation and returns its stored key if it is a new commit. */
   Optional<Bytes> apply(WriteBatch.Operation mutation) {
     if (mutation instanceof WriteBatch.Put put) {
       Bytes key = Bytes.wrap(put.key());
@@ -64,7 +64,7 @@ final class RowCopy {
     return Optional.empty();
   }
 
-  /** A copy of its own of what lies in a range. */
+  /** Returns an independent copy of the rows in a range. */
   RowCopy part(KeyRange range) {
     RowCopy part = new RowCopy();
     part.commits.putAll(within(commits, range));
@@ -77,7 +77,7 @@ final class RowCopy {
     values.putAll(other.values);
   }
 
-  /** Values by plain key; null for a long value that has not come. */
+  /** Returns the visible values by user key. A long value that was not received is null. */
   Map<Bytes, Bytes> rowsAt(long timestamp) {
     Map<Bytes, Bytes> rows = new TreeMap<>();
     byte[] decided = null;

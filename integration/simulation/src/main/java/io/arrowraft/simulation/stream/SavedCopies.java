@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The consumer's own disk: its copies as of its last checkpoints. Which of them counts after a
- * crash is for the store to say. Owned by the world's thread.
+ * Simulates the consumer's durable storage, which holds its copies as of recent checkpoints. After
+ * a crash, the checkpoint recorded by the store determines which copy is used. Owned by the
+ * simulation thread.
  */
 public final class SavedCopies {
   private static final int KEPT_PER_REGION = 4;

@@ -27,7 +27,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** The consumer in one process of a store: it follows all replicas there. Owned by its own loop. */
+/** Consumes the change streams of all replicas in one store process. Owned by a dedicated loop. */
 public final class StreamConsumer {
   private static final String NAME = "copy";
   private static final List<Integer> BUFFER_BYTES = List.of(0, 1 << 10, 16 << 10, 1 << 20);
@@ -35,7 +35,7 @@ public final class StreamConsumer {
   private static final int ROUND_MILLIS = 800;
   private static final int POLL_MILLIS = 30;
 
-  /** Long enough for regions to fall asleep, and for logs to be compacted. */
+  /** Long enough for regions to hibernate and for logs to be compacted. */
   private static final int LONG_PAUSE_MILLIS = 5_000;
 
   private static final int TURNS_PER_LONG_PAUSE = 20;
@@ -54,9 +54,9 @@ public final class StreamConsumer {
   private final Set<Long> woken = new TreeSet<>();
 
   /**
-   * Begins at once, and ends with the process.
+   * Starts the consumer, which runs until the process stops.
    *
-   * @param disk the store's data, whatever rots there
+   * @param disk the store's data, without injected corruption
    */
   public StreamConsumer(
       Environment environment,
@@ -77,7 +77,8 @@ public final class StreamConsumer {
   }
 
   /**
-   * Whether all regions led here are resolved, and the streams of all that have gone have ended.
+   * Returns whether the streams of all local leaders are resolved and the streams of all destroyed
+   * replicas have ended.
    */
   public boolean hasSettled() {
     return store.regions().regions().stream()
@@ -105,7 +106,7 @@ public final class StreamConsumer {
     violations.accept(what);
   }
 
-  /** Follows a region of which a state is known, unless it is followed already. */
+  /** Subscribes to a region from a known state, unless already subscribed. */
   void follow(StreamPosition from, ReplicaCopy.State known) {
     long regionId = from.regionId();
     if (!follows(regionId)) {
@@ -113,7 +114,7 @@ public final class StreamConsumer {
     }
   }
 
-  /** All that came of the source of a merge. */
+  /** Drains the stream of a merge source and returns its final state. */
   Optional<ReplicaCopy.State> lastStateOf(long regionId) {
     Optional<ReplicaCopy> source = Optional.ofNullable(copies.get(regionId));
     source.ifPresent(ReplicaCopy::drain);
@@ -142,7 +143,7 @@ public final class StreamConsumer {
             woken.remove(regionId);
             copies.get(regionId).drain();
             if (random.nextInt(POLLS_PER_RESOLVE) == 0) {
-              // Where something has just happened, commits are likely to be under way.
+              // A recently active region is likely to have commits in progress.
               resolve(List.of(copies.get(regionId)));
             }
           });
@@ -176,7 +177,7 @@ public final class StreamConsumer {
             });
   }
 
-  /** Without a timestamp nothing is resolved this time. */
+  /** Resolves the streams at a new timestamp. Skips this round if no timestamp is available. */
   private void resolve(List<ReplicaCopy> chosen) {
     pd.timestamp()
         .thenAccept(

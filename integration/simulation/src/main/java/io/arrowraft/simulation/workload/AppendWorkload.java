@@ -19,9 +19,9 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Lists that transactions read and append to, several at a time. Optimistic and pessimistic ones
- * meet on the same lists; the latter lock them in any order, so that they also wait for each other
- * in circles.
+ * Runs transactions that read and append to several lists each. Optimistic and pessimistic
+ * transactions share the same lists. Pessimistic ones lock them in random order, which causes
+ * deadlocks.
  */
 public final class AppendWorkload implements Workload {
   private static final int LISTS = 6;
@@ -34,7 +34,7 @@ public final class AppendWorkload implements Workload {
   private long nextElement;
   private long nextId;
 
-  /** A transaction on its way. */
+  /** A transaction in progress. */
   private final class Attempt {
     private final long id = nextId++;
     private final long invokedAt = clock.getAsLong();
@@ -46,7 +46,7 @@ public final class AppendWorkload implements Workload {
       running.put(id, this);
     }
 
-    /** Records a list as it was found; the new value if the step appends to it. */
+    /** Records the list that was read and returns its new value if the step appends to it. */
     Optional<Bytes> found(Step step, Optional<Bytes> value) {
       List<Long> elements = value.map(AppendWorkload::elements).orElse(List.of());
       accesses.add(new Access(step.list(), elements, step.element()));
@@ -59,12 +59,14 @@ public final class AppendWorkload implements Workload {
     }
   }
 
-  /** What a transaction does to one list: appends an element, or only reads. */
+  /** A transaction's operation on one list: an append or a read. */
   private record Step(int list, Optional<Long> element) {}
 
   /**
-   * @param clock the world's, for the order of operations
-   * @param elementsMax appends beyond it become readings, since lists must not grow for ever
+   * Creates the workload.
+   *
+   * @param clock simulated clock, used to order operations
+   * @param elementsMax maximum number of appends, which limits list growth; later ones become reads
    */
   public AppendWorkload(LongSupplier clock, int elementsMax) {
     this.clock = clock;
@@ -113,7 +115,7 @@ public final class AppendWorkload implements Workload {
 
   @Override
   public List<Violation> check() {
-    // Those that a client left behind when it died.
+    // Transactions of crashed clients have an unknown outcome.
     List.copyOf(running.values()).forEach(attempt -> attempt.ended(Outcome.UNKNOWN));
     return history.check();
   }
@@ -216,7 +218,7 @@ public final class AppendWorkload implements Workload {
     return Bytes.ofUtf8(text.append(element).toString());
   }
 
-  /** Far apart in the key space, so that splits part them. */
+  /** Spreads the keys over the key space, so that splits put them in different regions. */
   private static Bytes key(int list) {
     return Bytes.ofUtf8((char) ('a' + 4 * list) + "/append");
   }

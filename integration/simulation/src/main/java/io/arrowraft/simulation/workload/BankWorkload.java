@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Money moves between accounts, of which the empty ones are deleted; readers add up all of them,
- * now and again at an older time.
+ * Transfers money between accounts and deletes accounts that become empty. Readers sum all
+ * balances, sometimes at an older timestamp.
  */
 public final class BankWorkload implements Workload {
   private static final long FIRST_BALANCE = 100;
@@ -77,7 +77,7 @@ public final class BankWorkload implements Workload {
     return history.check();
   }
 
-  /** Runs again when it loses against others, and must then compute from what it reads anew. */
+  /** Transfers money optimistically. After a conflict, it retries with freshly read balances. */
   private static CompletableFuture<Void> transfer(
       ArrowraftClient client, int from, int to, long amount) {
     return client.retrying(
@@ -110,7 +110,7 @@ public final class BankWorkload implements Workload {
         .thenAccept(committed -> {});
   }
 
-  /** What to write: new balances, or nothing where an account is to be deleted. */
+  /** Returns the new balances. An empty value means that the account is deleted. */
   private static SortedMap<Bytes, Optional<Bytes>> moved(
       Map<Bytes, Bytes> balances, int from, int to, long amount) {
     long source = balances.containsKey(key(from)) ? Values.number(balances.get(key(from))) : 0;

@@ -12,9 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Raw keys that are written, overwritten and removed one by one, together and by range. A write
- * that a client sends again may take effect late, so all that is known of a value is under which
- * key it was written.
+ * Writes, overwrites and deletes raw keys individually, in batches and by range. A retried write
+ * may take effect late, so the workload only checks that each value belongs to its key.
  */
 public final class ChurnWorkload implements Workload {
   private static final int KEYS = 120;

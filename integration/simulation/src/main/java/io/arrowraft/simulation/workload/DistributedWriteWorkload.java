@@ -18,9 +18,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Money moves between the accounts of two shares of a distributed transaction. Attempts at a share
- * that write nonsense are lost before they finish, some with their writes still on the way, and
- * drivers give up. Half of the writes are {@link MovingRows} statements instead.
+ * Transfers money between accounts written by two tasks of a distributed transaction. Some task
+ * attempts write invalid balances and are abandoned, possibly with writes in flight, and some
+ * drivers never commit. Half of the writes are {@link MovingRows} statements instead.
  */
 public final class DistributedWriteWorkload implements Workload {
   private static final long FIRST_BALANCE = 100;
@@ -34,15 +34,17 @@ public final class DistributedWriteWorkload implements Workload {
   private final MovingRows rows = new MovingRows();
 
   /**
-   * What one operation does, drawn before it begins.
+   * The random parameters of one operation, chosen before it starts.
    *
-   * @param lost attempts at each share that do not finish
-   * @param late whether their writes may arrive after the next attempt has begun
+   * @param lost number of abandoned attempts per task
+   * @param late whether their writes may arrive after the next attempt has started
    */
   private record Plan(int from, int to, int amount, int lost, boolean late, boolean commits) {}
 
   /**
-   * @param accountsEach accounts of each of two shares
+   * Creates the workload.
+   *
+   * @param accountsEach number of accounts for each of the two tasks
    */
   public DistributedWriteWorkload(int accountsEach) {
     this.accountsEach = accountsEach;
@@ -91,7 +93,7 @@ public final class DistributedWriteWorkload implements Workload {
                   .whenComplete(
                       (done, failure) -> {
                         if (failure == null) {
-                          all.close(); // as if it had died, if it has not committed
+                          all.close(); // simulates a crash if not committed
                         } else {
                           all.rollback();
                         }

@@ -25,10 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Keys that are changed all the time while old versions live for seconds only, for all workloads.
- * Readers come back to times of the past, with a claim that holds the versions or without one: a
- * reading finds what was there then, or is refused. It may be refused only where nobody can claim
- * versions any more, so never under a claim that is in force.
+ * Updates keys continuously with a cluster-wide GC life time of a few seconds, and reads at old
+ * timestamps with or without a service safe point.
+ *
+ * <p>A read must return the data as of its timestamp or be rejected. It may be rejected only if a
+ * service safe point can no longer be set at that timestamp, and therefore never under an active
+ * one.
  */
 public final class GarbageWorkload implements Workload {
   private static final int KEYS = 12;
@@ -36,7 +38,7 @@ public final class GarbageWorkload implements Workload {
   private static final int VALUE_BYTES_MAX = 400;
   private static final int DONE = 200;
 
-  /** The shortest that there is; a claim whose client died goes after it. */
+  /** The minimum TTL of a service safe point, after which that of a crashed client expires. */
   private static final Duration CLAIM = Duration.ofSeconds(3);
 
   private final OperatorDesk desk;
@@ -49,12 +51,14 @@ public final class GarbageWorkload implements Workload {
   private long nextWriter = VersionHistory.ABSENT + 1;
   private long nextService;
 
-  /** A claim of a client that may have died since. */
+  /** A service safe point and its client, which may have crashed. */
   private record Held(ArrowraftClient client, GcBarrier claim) {}
 
   /**
-   * @param desk where the placement driver is told how long versions live
-   * @param lifeTime of old versions
+   * Creates the workload.
+   *
+   * @param desk administrative client used to set the GC life time
+   * @param lifeTime how long old versions are retained
    */
   public GarbageWorkload(OperatorDesk desk, Duration lifeTime) {
     this.desk = desk;
@@ -97,7 +101,7 @@ public final class GarbageWorkload implements Workload {
         : remembered.readAt(earlier.get(), timestamp -> readOld(client, timestamp));
   }
 
-  /** Also that garbage collection goes on after all faults. */
+  /** Reads all keys and checks that the GC safe point advances after the faults. */
   @Override
   public CompletableFuture<Void> readAll(ArrowraftClient client) {
     holds.forEach(held -> held.claim().close());
@@ -194,7 +198,10 @@ public final class GarbageWorkload implements Workload {
                     .whenComplete((timestamp, failure) -> transaction.rollback()));
   }
 
-  /** Claims the versions of the present, reads under the claim later, and lets go in the end. */
+  /**
+   * Sets a service safe point at the current timestamp, or reads at the client's existing one and
+   * possibly releases it.
+   */
   private CompletableFuture<Void> hold(ArrowraftClient client, boolean letsGo) {
     Optional<Held> held = holds.stream().filter(each -> each.client() == client).findFirst();
     if (held.isEmpty()) {
@@ -231,7 +238,10 @@ public final class GarbageWorkload implements Workload {
                         .thenCompose(seen -> CompletableFuture.failedFuture(Async.cause(failure))));
   }
 
-  /** What is refused may not be claimed either: a claim in force would be granted again. */
+  /**
+   * Checks that a service safe point cannot be set at the timestamp of a rejected read. The request
+   * would succeed if an active one still protected that timestamp.
+   */
   private CompletableFuture<Void> mustBeBeyondClaim(ArrowraftClient client, Timestamp timestamp) {
     return client
         .holdVersions(service(), timestamp, CLAIM)

@@ -5,8 +5,7 @@ import io.arrowraft.client.bulk.ImportOptions;
 import java.util.Optional;
 
 /**
- * Settings of this simulation's imports, which cut their pairs so that small ones have several
- * parts as well.
+ * Import options for the simulation, with limits so low that even small imports have several parts.
  */
 public final class Imported {
   private static final int MESSAGE_BYTES = 512;

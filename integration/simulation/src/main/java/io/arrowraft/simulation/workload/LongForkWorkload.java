@@ -17,24 +17,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Writers of single keys, each written once, and readers of groups of them: all at once, or key by
- * key in any order, now, or again at an older time.
+ * Writes each key once and reads groups of keys, to detect long forks. A group is read in one batch
+ * or key by key in random order, at the current or an older timestamp.
  */
 public final class LongForkWorkload implements Workload {
-  /** Far apart in the key space, so that splits part the members of a group. */
+  /** Key prefixes spread over the key space, so that a group spans several regions after splits. */
   private static final List<String> MEMBERS = List.of("a", "h", "q", "v");
 
-  /** Groups that are being written. */
+  /** Number of groups being written at a time. */
   private static final int OPEN = 2;
 
-  /** Groups that are still read. */
+  /** Number of most recent groups that are read. */
   private static final int READ = 4;
 
   private final int groupsMax;
   private final ForkHistory history = new ForkHistory();
   private final Remembered remembered = new Remembered();
 
-  /** By open group: the members that nobody has written. */
+  /** Groups that still have unwritten members. */
   private final List<Group> open = new ArrayList<>();
 
   private int groups;
@@ -42,7 +42,9 @@ public final class LongForkWorkload implements Workload {
   private record Group(int number, List<Integer> unwritten) {}
 
   /**
-   * @param groupsMax writes beyond them become readings
+   * Creates the workload.
+   *
+   * @param groupsMax maximum number of groups; later writes become reads
    */
   public LongForkWorkload(int groupsMax) {
     this.groupsMax = groupsMax;

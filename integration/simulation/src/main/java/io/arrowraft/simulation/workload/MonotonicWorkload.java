@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Counters that transactions read and count up, several at a time; readers look at all of them, now
- * and again at an older time. Each value names who wrote it.
+ * Runs transactions that read and increment several counters each. Readers read all counters,
+ * sometimes at an older timestamp. Each value includes the id of its writer.
  */
 public final class MonotonicWorkload implements Workload {
   private static final int COUNTERS = 5;
@@ -32,7 +32,7 @@ public final class MonotonicWorkload implements Workload {
   private final Remembered remembered = new Remembered();
   private long nextWriter = CounterHistory.NOBODY + 1;
 
-  /** What one transaction counts; it has not begun to commit before {@link #made} says what. */
+  /** One incrementing transaction. It does not start to commit before {@link #made} is called. */
   private final class Count {
     private final long writer = nextWriter++;
     private final List<Integer> counters;
@@ -46,7 +46,7 @@ public final class MonotonicWorkload implements Workload {
       return counters.stream().map(MonotonicWorkload::key).toList();
     }
 
-    /** The values to write. */
+    /** Records the transaction in the history and returns the values to write. */
     Map<Bytes, Bytes> made(SortedMap<Integer, Found> found) {
       SortedMap<Integer, Long> values = new TreeMap<>();
       Map<Bytes, Bytes> pairs = new TreeMap<>();
@@ -194,7 +194,7 @@ public final class MonotonicWorkload implements Workload {
     return shuffled.subList(0, 1 + random.nextInt(TOGETHER_MAX));
   }
 
-  /** Far apart in the key space, so that splits part them. */
+  /** Spreads the keys over the key space, so that splits put them in different regions. */
   private static Bytes key(int counter) {
     return Bytes.ofUtf8((char) ('b' + 5 * counter) + "/counter");
   }

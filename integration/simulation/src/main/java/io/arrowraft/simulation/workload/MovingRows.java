@@ -51,7 +51,8 @@ final class MovingRows {
   }
 
   CompletableFuture<Void> runStatement(ArrowraftClient client, RandomGenerator random) {
-    // The statement draws as its requests complete, so it must not share the client's generator.
+    // The statement uses random numbers as its requests complete, so it must not share the client's
+    // generator.
     Random own = new Random(random.nextLong());
     String table = "moving/" + own.nextInt(TABLES) + "/";
     KeyRange range = KeyRange.prefix(Bytes.ofUtf8(table).unsafeArray());
@@ -105,7 +106,7 @@ final class MovingRows {
     private final KeyRange range;
     private final SortedMap<Bytes, Bytes> before;
 
-    /** An append leaves the check for existing keys to the stores, as Spark's does. */
+    /** An append relies on the stores to check for existing keys, as the Spark connector does. */
     private final boolean appends;
 
     private final List<Change> changes = new ArrayList<>();
@@ -143,7 +144,9 @@ final class MovingRows {
           : new Change(false, row, Bytes.ofUtf8(table + "unique/" + random.nextInt(VALUES)));
     }
 
-    /** The model: the table after the statement, or empty if a key would exist twice. */
+    /**
+     * Returns the expected table after the statement, or empty if there would be a duplicate key.
+     */
     private Optional<Map<Bytes, Bytes>> expected() {
       Map<Bytes, Bytes> after = new TreeMap<>(before);
       for (Change change : changes) {
@@ -196,7 +199,10 @@ final class MovingRows {
       return CompletableFuture.allOf(tasks.toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Such an attempt has changes of any task, and others; its requests may still be in flight. */
+    /**
+     * Runs a random number of attempts that never finish. They write changes of any task, or
+     * unrelated ones, and may leave requests in flight.
+     */
     private CompletableFuture<Void> abandonAttempts(int task) {
       if (random.nextInt(100) >= 40) {
         return DONE;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-/** Log of operations: which run, since when, and what became of those that ended. */
+/** Tracks running operations with their start times, and the outcomes of completed operations. */
 public final class OperationLog {
   private record Running(String what, long sinceNanos) {}
 
@@ -47,24 +47,24 @@ public final class OperationLog {
     }
   }
 
-  /** A client has died: what it was doing has no outcome that anybody knows. */
+  /** Records an unknown outcome for an operation whose client crashed. */
   void abandon(long id, String workload) {
     if (running.remove(id) != null) {
       count(workload, Outcome.UNKNOWN);
     }
   }
 
-  /** Operations that have ended, in all. */
+  /** Returns the total number of completed operations. */
   public int ended() {
     return endedInAll;
   }
 
-  /** Operations that have ended in one way. */
+  /** Returns the number of operations with the given outcome. */
   public int ended(Outcome outcome) {
     return ended.values().stream().mapToInt(counts -> counts.getOrDefault(outcome, 0)).sum();
   }
 
-  /** How many of a workload's operations ended in one way. */
+  /** Returns the number of a workload's operations with the given outcome. */
   public int ended(String workload, Outcome outcome) {
     return ended.getOrDefault(workload, Map.of()).getOrDefault(outcome, 0);
   }
@@ -73,7 +73,7 @@ public final class OperationLog {
     return running.isEmpty();
   }
 
-  /** What runs, and since when. */
+  /** Describes each running operation and its start time. */
   public List<String> running() {
     List<String> lines = new ArrayList<>();
     running
@@ -85,17 +85,17 @@ public final class OperationLog {
     return lines;
   }
 
-  /** Outcomes by workload. */
+  /** Returns the outcome counts by workload. */
   public String summary() {
     return ended.toString();
   }
 
-  /** Kinds of failure by workload, and how often each was seen. */
+  /** Returns the failure counts by workload and kind. */
   public Map<String, Integer> failures() {
     return new TreeMap<>(failures);
   }
 
-  /** Failures of another type than the client promises. */
+  /** Returns failures whose exception type is not part of the client's API contract. */
   public List<Violation> untyped() {
     return List.copyOf(untyped);
   }

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Client of an operator who asks the placement driver what its HTTP interface answers, by the call
- * with which its members pass such questions on.
+ * An administrative client for the placement driver's HTTP API. It sends requests through the RPC
+ * that members use to forward HTTP requests to each other.
  */
 public final class OperatorDesk {
   private static final RpcMethod<HttpQuestion, HttpReply> ASK =
@@ -36,9 +36,11 @@ public final class OperatorDesk {
   private final List<Violation> violations = new ArrayList<>();
 
   /**
-   * @param rpc the way from a machine that may have restarted
-   * @param members addresses of the placement driver's
-   * @param stores asks all stores at their status addresses
+   * Creates a client.
+   *
+   * @param rpc supplies the current RPC client of a machine that may have restarted
+   * @param members addresses of the placement driver members
+   * @param stores sends a request to the status endpoints of all stores
    */
   public OperatorDesk(Supplier<RpcClient> rpc, List<String> members, Consumer<HttpRequest> stores) {
     this.rpc = rpc;
@@ -46,28 +48,29 @@ public final class OperatorDesk {
     this.stores = stores;
   }
 
-  /** Asks all stores the same; their answers are nobody's. */
+  /** Sends a request to all stores and ignores the responses. */
   public void askStores(Request asked) {
     stores.accept(HttpRequest.of(asked.method(), asked.path(), asked.body()));
   }
 
   /**
-   * What is asked for.
+   * An HTTP request.
    *
-   * @param path below the interface's root, with its query
+   * @param path path relative to the API root, including the query string
    */
   public record Request(String method, String path, String body) {}
 
   /**
-   * Asks one member after the other, until one leads.
+   * Sends a request to each member in turn until it reaches the leader.
    *
-   * @return what was answered; fails if nobody did, and never ends if the desk's machine stops
+   * @return the response; fails if no member responds, and never completes if the local machine
+   *     stops
    */
   public CompletableFuture<HttpReply> ask(Request asked) {
     return ask(question(asked), 0);
   }
 
-  /** Asks one member, whether it leads or not; its answer may be lost. */
+  /** Sends a request to one member, which need not be the leader. The response may be lost. */
   public CompletableFuture<HttpReply> askOne(int member, Request asked) {
     return rpc.get().call(members.get(member), ASK, question(asked), TIMEOUT);
   }
@@ -102,7 +105,7 @@ public final class OperatorDesk {
         .thenCompose(next -> next);
   }
 
-  /** A question may be lost, but not break who answers it. */
+  /** Records a violation for an internal server error. Lost requests are acceptable. */
   private void judge(HttpQuestion question, Throwable failure) {
     boolean broken =
         failure instanceof RpcException refused
@@ -120,7 +123,9 @@ public final class OperatorDesk {
     }
   }
 
-  /** One after the other; fails with the first that nobody who leads has answered. */
+  /**
+   * Sends the requests sequentially. Fails at the first one that gets no response from a leader.
+   */
   public CompletableFuture<Void> askAll(List<Request> requests) {
     CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
     for (Request request : requests) {

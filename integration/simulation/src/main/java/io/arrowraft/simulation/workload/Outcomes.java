@@ -5,11 +5,13 @@ import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.Outcome;
 
-/** Translation of a client's answer into the outcome of its operation. */
+/** Maps the result of a client call to an {@link Outcome}. */
 public final class Outcomes {
   private Outcomes() {}
 
   /**
+   * Returns the outcome of an operation.
+   *
    * @param failure {@code null} if the operation succeeded
    */
   public static Outcome of(Throwable failure) {
@@ -17,7 +19,7 @@ public final class Outcomes {
       return Outcome.OK;
     }
     Throwable cause = Async.cause(failure);
-    // Whatever is not one of the client's typed refusals promises nothing.
+    // Only the client's typed errors guarantee that the operation had no effect.
     return cause instanceof ArrowraftException && !(cause instanceof OutcomeUnknownException)
         ? Outcome.FAILED
         : Outcome.UNKNOWN;

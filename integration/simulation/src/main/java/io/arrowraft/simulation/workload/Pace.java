@@ -3,14 +3,16 @@ package io.arrowraft.simulation.workload;
 import java.time.Duration;
 
 /**
- * Pace of sessions: how close upon each other they do their operations. They come in tides: so many
- * begin as fast as the pauses allow, and then nothing more until the next tide. That keeps them as
- * crowded as in a long run while a seed stays short, and between two tides regions fall asleep.
+ * The rate at which sessions start operations.
  *
- * @param pauseMax the longest pause of a session between two operations: the shorter, the more they
- *     meet
- * @param tide how long a tide lasts, with the ebb that follows
- * @param operationsPerTide how many operations begin in each, over all sessions
+ * <p>Operations run in bursts, called tides: a fixed number start as fast as the pauses allow, and
+ * then sessions are idle until the next burst. This keeps contention high in a short run and lets
+ * regions hibernate between bursts.
+ *
+ * @param pauseMax maximum pause between two operations of a session; shorter pauses increase
+ *     contention
+ * @param tide duration of a burst, including the idle time after it
+ * @param operationsPerTide number of operations per burst, across all sessions
  */
 public record Pace(Duration pauseMax, Duration tide, int operationsPerTide) {
   private static final Duration ENDLESS = Duration.ofDays(365);
@@ -22,7 +24,7 @@ public record Pace(Duration pauseMax, Duration tide, int operationsPerTide) {
     }
   }
 
-  /** Without an ebb. */
+  /** Returns a pace without idle periods. */
   public static Pace steady(Duration pauseMax) {
     return new Pace(pauseMax, ENDLESS, Integer.MAX_VALUE);
   }

@@ -21,9 +21,11 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Raw pairs that are imported range by range, each between keys of others. What fails, is cancelled
- * or loses its client is imported again by whoever comes. An import that was acknowledged is there
- * as a whole; of another one any part may be, and what was seen once stays.
+ * Imports ranges of raw pairs, each located between unrelated keys. If an import fails, is
+ * cancelled or loses its client, any client may retry it.
+ *
+ * <p>An acknowledged import must be fully visible. Other imports may be partly visible, but a pair
+ * must not disappear once it has been read.
  */
 public final class RawImportWorkload implements Workload {
   private static final int RANGES_MAX = 4;
@@ -31,7 +33,7 @@ public final class RawImportWorkload implements Workload {
   private static final int VALUE_BYTES_MAX = 300;
   private static final int PAGE = 100;
 
-  /** What an import replaces, where somebody has written it before. */
+  /** Value written to some keys before the import, which must replace it. */
   private static final Bytes OLD = Bytes.ofUtf8("old");
 
   private final Predicate<ArrowraftClient> lives;
@@ -41,10 +43,10 @@ public final class RawImportWorkload implements Workload {
   private final List<Range> ranges = new ArrayList<>();
   private final TreeMap<Bytes, Bytes> written = new TreeMap<>();
 
-  /** When the import of a key that had {@link #OLD} was acknowledged; for ever before that. */
+  /** Acknowledgement time of the import for each key that had {@link #OLD}; infinite until then. */
   private final TreeMap<Bytes, Long> replacedAt = new TreeMap<>();
 
-  /** Pairs that belong together, and who is at them. */
+  /** The pairs of one import, and the client currently importing them. */
   private static final class Range {
     private final List<KeyValue> pairs;
     private Optional<ArrowraftClient> importer = Optional.empty();
@@ -57,8 +59,10 @@ public final class RawImportWorkload implements Workload {
   }
 
   /**
-   * @param lives whether a client has not died
-   * @param clock the world's, for the order of operations
+   * Creates the workload.
+   *
+   * @param lives tests whether a client is still running
+   * @param clock simulated clock, used to order operations
    */
   public RawImportWorkload(Predicate<ArrowraftClient> lives, LongSupplier clock) {
     this.lives = lives;
@@ -104,7 +108,7 @@ public final class RawImportWorkload implements Workload {
     return all;
   }
 
-  /** One that is not complete, and that nobody is at. */
+  /** Returns an incomplete range that no running client is importing. */
   private Optional<Range> left() {
     return ranges.stream()
         .filter(range -> range.ready && !range.done && range.importer.filter(lives).isEmpty())
@@ -112,8 +116,8 @@ public final class RawImportWorkload implements Workload {
   }
 
   /**
-   * A range that has a neighbour before its first key, like the one after its last, and perhaps
-   * values that are to be replaced. Nobody imports it before these are known to be there.
+   * Creates and imports a range. First writes a neighbor key before the range, and possibly old
+   * values to be replaced. No client imports the range until these writes are acknowledged.
    */
   private CompletableFuture<Void> begin(ArrowraftClient client, RandomGenerator random) {
     String prefix = "import/%02d".formatted(ranges.size());
@@ -139,7 +143,7 @@ public final class RawImportWorkload implements Workload {
             });
   }
 
-  /** None where an earlier attempt to write them may still arrive after the import. */
+  /** Returns the old values to write, or none if a retried write could arrive after the import. */
   private Map<Bytes, Bytes> toBeReplaced(ArrowraftClient client, List<KeyValue> pairs) {
     Map<Bytes, Bytes> old = new TreeMap<>();
     if (client.options().lostResponses() == LostResponsePolicy.SURFACE) {
@@ -228,7 +232,7 @@ public final class RawImportWorkload implements Workload {
     replacedAt.forEach(
         (key, acknowledgedAt) -> {
           if (invokedAt <= acknowledgedAt) {
-            found.remove(key, Optional.of(OLD)); // there for a part of the reading at least
+            found.remove(key, Optional.of(OLD)); // valid for at least part of the read
           }
         });
     found.forEach(

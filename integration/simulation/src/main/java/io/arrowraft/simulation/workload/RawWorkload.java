@@ -18,8 +18,8 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Raw keys, each written once: a raw write that a client sends again may take effect late, so only
- * of keys that are never overwritten can the last value be known.
+ * Writes and reads raw keys. Each key is written only once: a retried raw write may take effect
+ * late, so the final value of an overwritten key could not be predicted.
  */
 public final class RawWorkload implements Workload {
   private static final int BATCH_MAX = 5;
@@ -33,8 +33,10 @@ public final class RawWorkload implements Workload {
   private int erased;
 
   /**
-   * @param clock the world's, for the order of operations
-   * @param keysMax writes beyond it become readings
+   * Creates the workload.
+   *
+   * @param clock simulated clock, used to order operations
+   * @param keysMax maximum number of keys; later writes become reads
    */
   public RawWorkload(LongSupplier clock, int keysMax) {
     this.clock = clock;
@@ -63,7 +65,7 @@ public final class RawWorkload implements Workload {
     if (dice < 55) {
       return crowd(client, random);
     }
-    // Where an earlier attempt of a write may still arrive, what was deleted may come back.
+    // If the client retries writes, a delayed attempt could restore a deleted key.
     if (dice < 60 && client.options().lostResponses() == LostResponsePolicy.SURFACE) {
       return erase(client, "erased/%04d".formatted(erased++), random.nextInt(3));
     }
@@ -114,14 +116,14 @@ public final class RawWorkload implements Workload {
             : client.raw().batchPut(pairs);
     return writing.whenComplete(
         (done, failure) -> {
-          // A failed batch may have been carried out in part, so it promises nothing of any key.
+          // A failed batch may have been partly applied, so the outcome for each key is unknown.
           if (failure == null || written.size() == 1) {
             written.forEach(key -> history.written(key, clock.getAsLong(), Outcomes.of(failure)));
           }
         });
   }
 
-  /** Many callers at once, whose requests then leave together. */
+  /** Starts many operations concurrently, so that their requests are batched. */
   private CompletableFuture<Void> crowd(ArrowraftClient client, RandomGenerator random) {
     List<CompletableFuture<Void>> all = new ArrayList<>();
     for (int i = 0; i < CROWD; i++) {
@@ -134,9 +136,9 @@ public final class RawWorkload implements Workload {
   }
 
   /**
-   * Writes some keys that nobody else knows and deletes all of them but the last.
+   * Writes some private keys and deletes all but the last.
    *
-   * @param how one by one, together, or as a range
+   * @param how 0 to start with a single delete, 1 for a batch delete, 2 for a range delete
    */
   private CompletableFuture<Void> erase(ArrowraftClient client, String prefix, int how) {
     List<Bytes> doomed = new ArrayList<>();

@@ -18,8 +18,8 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Raw keys that are compared and swapped, or put, never for a value that was there before, and read
- * singly, together, and by scans.
+ * Uses raw keys as registers. Writes unique values with compare-and-swap or put, and reads them
+ * with gets, batch gets and scans.
  */
 public final class RegisterWorkload implements Workload {
   private final LongSupplier clock;
@@ -30,7 +30,9 @@ public final class RegisterWorkload implements Workload {
   private long nextValue;
 
   /**
-   * @param clock the world's, for the order of operations
+   * Creates the workload.
+   *
+   * @param clock simulated clock, used to order operations
    */
   public RegisterWorkload(LongSupplier clock, int registers) {
     this.clock = clock;
@@ -55,7 +57,7 @@ public final class RegisterWorkload implements Workload {
       return swap(client, register);
     }
     if (dice < 45) {
-      // A put that is sent again may take effect twice: decision 0002.
+      // A retried put may take effect twice; see decision 0002.
       return client.options().lostResponses() == LostResponsePolicy.SURFACE
           ? put(client, register)
           : swap(client, register);
@@ -73,7 +75,7 @@ public final class RegisterWorkload implements Workload {
 
   @Override
   public List<Violation> check() {
-    // Those whose clients died.
+    // Operations of crashed clients have an unknown outcome.
     pending.values().forEach(Runnable::run);
     pending.clear();
     return history.check();
@@ -186,7 +188,7 @@ public final class RegisterWorkload implements Workload {
     lastSeen.put(register, value);
   }
 
-  /** Among the raw keys, where regions split and move. */
+  /** Places the key among the other raw keys, whose regions split and move. */
   private static String register(int number) {
     return "raw/register/%02d".formatted(number);
   }

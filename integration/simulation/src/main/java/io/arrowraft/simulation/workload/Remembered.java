@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Timestamps at which something was read, to read it there again. Those that garbage collection has
- * passed are forgotten.
+ * Remembers recent read timestamps so that reads can be repeated at them. Timestamps below the GC
+ * safe point are dropped.
  */
 public final class Remembered {
   private static final int MOST = 32;
@@ -33,7 +33,7 @@ public final class Remembered {
         : Optional.of(timestamps.get(random.nextInt(timestamps.size())));
   }
 
-  /** Reads at one of them; a reading that comes too late fails, and is not tried again. */
+  /** Reads at a timestamp. If it is too old, the read fails and the timestamp is dropped. */
   public CompletableFuture<Void> readAt(
       Timestamp timestamp, Function<Timestamp, CompletableFuture<Void>> reading) {
     return reading

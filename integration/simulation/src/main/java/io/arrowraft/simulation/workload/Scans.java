@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Whole ranges, page by page. */
+/** Utilities for scanning a whole range page by page. */
 public final class Scans {
   private Scans() {}
 
-  /** Everything in [start, end) as {@code reader} sees it. */
+  /** Returns all pairs in [start, end) that are visible to {@code reader}. */
   public static CompletableFuture<List<KeyValue>> all(
       TransactionalReader reader, Bytes start, Bytes end, int pageRows) {
     return more(reader, start, end, pageRows, new ArrayList<>());

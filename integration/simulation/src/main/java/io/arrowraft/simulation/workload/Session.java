@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** Does one operation of a workload after another, with a pause in between, on one client. */
+/** Runs a workload's operations sequentially on one client, with a pause between them. */
 public final class Session {
   private final String name;
   private final Workload workload;
@@ -20,8 +20,10 @@ public final class Session {
   private long operation = -1;
 
   /**
-   * @param loop of the client's node: what its crash ends
-   * @param tides when operations may begin, for all sessions together
+   * Creates a session.
+   *
+   * @param loop an event loop of the client's node, so that a crash stops the session
+   * @param tides rate limiter shared by all sessions
    */
   public Session(
       String name,
@@ -44,12 +46,15 @@ public final class Session {
     pause(Duration.ZERO);
   }
 
-  /** No operation begins from now on. */
+  /** Stops starting new operations. */
   public void stop() {
     stopped = true;
   }
 
-  /** The client's node has died. */
+  /**
+   * Stops the session after a client crash and records an unknown outcome for its running
+   * operation.
+   */
   public void abandon() {
     stopped = true;
     log.abandon(operation, workload.name());

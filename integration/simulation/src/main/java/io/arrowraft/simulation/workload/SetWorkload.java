@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/** Elements are added by transactions, one or several at a time; readers scan the whole set. */
+/** Adds one or more elements to a set per transaction, and scans the whole set. */
 public final class SetWorkload implements Workload {
   private static final int TOGETHER_MAX = 4;
   private static final int VALUE_BYTES_MAX = 600;
@@ -29,9 +29,11 @@ public final class SetWorkload implements Workload {
   private long nextElement;
 
   /**
-   * @param clock the world's, for the order of operations
-   * @param elementsMax additions beyond it become readings, since a reading takes as long as the
-   *     set is large
+   * Creates the workload.
+   *
+   * @param clock simulated clock, used to order operations
+   * @param elementsMax maximum set size, which limits the cost of a scan; later additions become
+   *     reads
    */
   public SetWorkload(LongSupplier clock, int elementsMax) {
     this.clock = clock;
@@ -65,7 +67,7 @@ public final class SetWorkload implements Workload {
 
   @Override
   public List<Violation> check() {
-    // Those that a client left behind when it died.
+    // Additions of crashed clients have an unknown outcome.
     Iterator<Map.Entry<Long, Long>> abandoned = pending.entrySet().iterator();
     while (abandoned.hasNext()) {
       Map.Entry<Long, Long> addition = abandoned.next();
@@ -76,7 +78,10 @@ public final class SetWorkload implements Workload {
   }
 
   /**
-   * @param locks whether the keys are locked first, by a caller who waits for the commit alone
+   * Adds elements in one transaction.
+   *
+   * @param locks whether to use a pessimistic transaction that commits without waiting for its
+   *     inserts to complete
    */
   private CompletableFuture<Void> add(ArrowraftClient client, int count, int size, boolean locks) {
     SortedSet<Long> elements = new TreeSet<>();
@@ -145,7 +150,7 @@ public final class SetWorkload implements Workload {
             });
   }
 
-  /** Neighbours in time lie apart in the key space, so that additions meet every region. */
+  /** Spreads consecutive elements over the key space, so that additions reach every region. */
   private static Bytes key(long element) {
     return Bytes.ofUtf8("set/%d/%06d".formatted(element % 8, element));
   }

@@ -19,9 +19,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Keys that transactions compare and swap, by reading and then writing, never for a value that was
- * there before: each is a register, so that what single transactions and snapshots see of it must
- * be linearizable.
+ * Performs transactional compare-and-swap on single keys: a read followed by a write of a unique
+ * value. Each key is a register whose history of transactions and snapshot reads must be
+ * linearizable.
  */
 public final class SwapWorkload implements Workload {
   private final LongSupplier clock;
@@ -31,7 +31,7 @@ public final class SwapWorkload implements Workload {
   private final Map<Long, Swap> running = new TreeMap<>();
   private long nextValue;
 
-  /** A swap on its way. Until it has found another value than it expects, it may happen. */
+  /** A swap in progress. It may take effect unless it has read an unexpected value. */
   private final class Swap {
     private final long id = ++nextValue;
     private final long invokedAt = clock.getAsLong();
@@ -46,7 +46,7 @@ public final class SwapWorkload implements Workload {
       running.put(id, this);
     }
 
-    /** Whether to write, after {@code value} was found. */
+    /** Records the value that was read and returns whether it is the expected one. */
     boolean matches(Optional<Bytes> value) {
       found = Optional.of(text(value));
       lastSeen.put(register, found.get());
@@ -60,7 +60,7 @@ public final class SwapWorkload implements Workload {
     Throwable ended(Throwable failure) {
       running.remove(id);
       if (!writes() || Outcomes.of(failure) == Outcome.FAILED) {
-        // What it has read counts, whatever became of it.
+        // The read is still valid, although nothing was written.
         found.ifPresent(value -> saw(register, invokedAt, value));
       } else if (failure == null) {
         history.swapped(name(register), invokedAt, clock.getAsLong(), expected, written);
@@ -79,7 +79,9 @@ public final class SwapWorkload implements Workload {
   }
 
   /**
-   * @param clock the world's, for the order of operations
+   * Creates the workload.
+   *
+   * @param clock simulated clock, used to order operations
    */
   public SwapWorkload(LongSupplier clock, int registers) {
     this.clock = clock;
@@ -134,7 +136,7 @@ public final class SwapWorkload implements Workload {
 
   @Override
   public List<Violation> check() {
-    // Those whose clients died.
+    // Swaps of crashed clients have an unknown outcome.
     running.values().forEach(Swap::unknown);
     running.clear();
     return history.check().stream().map(each -> new Violation("swap", each.text())).toList();
@@ -209,7 +211,7 @@ public final class SwapWorkload implements Workload {
     return "register " + register;
   }
 
-  /** Far apart in the key space, so that splits part them. */
+  /** Spreads the keys over the key space, so that splits put them in different regions. */
   private static Bytes key(int register) {
     return Bytes.ofUtf8((char) ('d' + 6 * register) + "/swap");
   }

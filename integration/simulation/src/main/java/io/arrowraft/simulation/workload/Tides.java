@@ -3,7 +3,7 @@ package io.arrowraft.simulation.workload;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Counts out the operations of a {@link Pace}. */
+/** Rate limiter that admits operations in bursts according to a {@link Pace}. */
 public final class Tides {
   private final Pace pace;
   private final LongSupplier clock;
@@ -12,9 +12,9 @@ public final class Tides {
   private int taken;
 
   /**
-   * The first tide begins now.
+   * Starts the first burst.
    *
-   * @param clock the world's
+   * @param clock simulated clock
    */
   public Tides(Pace pace, LongSupplier clock) {
     this.pace = pace;
@@ -22,12 +22,12 @@ public final class Tides {
     this.beganNanos = clock.getAsLong();
   }
 
-  /** The longest pause of a session between two operations. */
+  /** Returns the maximum pause between two operations of a session. */
   Duration pauseMax() {
     return pace.pauseMax();
   }
 
-  /** Zero if an operation may begin, which is counted; else how long it is until the next tide. */
+  /** Admits an operation and returns zero, or returns the time until the next burst. */
   Duration admit() {
     long length = pace.tide().toNanos();
     long elapsed = clock.getAsLong() - beganNanos;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** Asks the placement driver for timestamps, and nothing else of anybody. */
+/** Requests timestamps from the placement driver and checks that they increase. */
 public final class TimestampWorkload implements Workload {
   private final TimestampHistory history = new TimestampHistory();
 

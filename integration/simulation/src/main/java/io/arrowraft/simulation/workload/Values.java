@@ -3,13 +3,16 @@ package io.arrowraft.simulation.workload;
 import io.arrowraft.keys.Bytes;
 import java.nio.charset.StandardCharsets;
 
-/** Numbers and text as stored values, in a form that a dump shows as written. */
+/** Encodes numbers and strings as human-readable stored values. */
 final class Values {
   private static final String PADDING = "/";
 
   private Values() {}
 
-  /** A number in a value of a given length or more: long ones are stored in another way. */
+  /**
+   * Encodes a number, padded to at least {@code length} bytes. Long values use a different storage
+   * path.
+   */
   static Bytes padded(long number, int length) {
     String digits = Long.toString(number) + PADDING;
     return Bytes.ofUtf8(digits + "-".repeat(Math.max(0, length - digits.length())));
@@ -20,7 +23,10 @@ final class Values {
   }
 
   /**
-   * @throws IllegalStateException if there is no value: a reading that misses what was prepared
+   * Decodes a number.
+   *
+   * @throws IllegalStateException if the value is null, which means that a read missed prepared
+   *     data
    */
   static long number(Bytes value) {
     if (value == null) {

@@ -6,32 +6,32 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** One kind of work of clients, with the history of what they saw. */
+/** A client workload and the history of its observations. */
 public interface Workload {
   String name();
 
-  /** Writes what must be there first. Asked again if it fails. */
+  /** Writes the initial data. Retried on failure. */
   CompletableFuture<Void> prepare(ArrowraftClient client);
 
   /**
-   * One operation of one session. Fails as the client's call fails; the history has been told by
-   * then.
+   * Runs one operation of a session. If the client call fails, the returned future fails after the
+   * outcome has been recorded in the history.
    */
   CompletableFuture<Void> operate(ArrowraftClient client, RandomGenerator random);
 
   /**
-   * Ends what operators have asked for and what keeps a cluster from coming to rest, once the
-   * faults are over. Asked again if it fails.
+   * After the faults have stopped, undoes administrative changes that would prevent the cluster
+   * from becoming stable. Retried on failure.
    */
   default CompletableFuture<Void> settle(ArrowraftClient client) {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Reads everything once more, after the faults. Asked again if it fails. */
+  /** Performs a final read of all data after the faults have stopped. Retried on failure. */
   default CompletableFuture<Void> readAll(ArrowraftClient client) {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** What the history breaks; empty if nothing. */
+  /** Returns the violations in the history, if any. */
   List<Violation> check();
 }

@@ -12,22 +12,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Pairs of accounts that may be overdrawn one by one but not together. A withdrawal reads both,
- * writes one, and locks the other or a key that the pair shares: without the lock, snapshot
- * isolation lets two withdrawals pass each other. Both kinds exclude each other as well; of two
- * that lock the shared key nothing else stands in the way.
+ * Withdraws from pairs of accounts whose combined balance must not become negative.
+ *
+ * <p>A withdrawal reads both accounts, writes one, and locks either the other account or a key
+ * shared by the pair. Without the lock, snapshot isolation allows write skew. Withdrawals of the
+ * two kinds also exclude each other. When both lock the shared key, that lock alone prevents the
+ * skew.
  */
 public final class WriteSkewWorkload implements Workload {
-  /** Whether a withdrawal locks what keeps others from withdrawing. */
+  /** Whether a withdrawal takes a lock that excludes concurrent withdrawals. */
   public enum Guard {
     LOCK,
-    /** A planted write skew, which the checker has to find. */
+    /** Deliberately allows write skew, which the checker must detect. */
     NONE
   }
 
   private static final long FIRST_BALANCE = 50;
 
-  /** In place of a side: the key that is only ever locked. */
+  /** Pseudo account number of the shared key, which is locked but never written. */
   private static final int SHARED = 2;
 
   private final int pairs;
@@ -124,7 +126,7 @@ public final class WriteSkewWorkload implements Workload {
                     Values.number(balances.get(key(pair, 1)))));
   }
 
-  /** The sides lie far apart in the key space, so that splits part them. */
+  /** Places the two accounts far apart, so that splits put them in different regions. */
   private static Bytes key(int pair, int side) {
     return Bytes.ofUtf8("pair/" + "abc".charAt(side) + "%03d".formatted(pair));
   }

@@ -1,17 +1,17 @@
 /**
- * What clients do to a simulated cluster, and what each kind of work promises. Work on keys and
- * values is here; {@code table}, {@code admin} and {@code protocol} have the rest.
+ * Client workloads for a simulated cluster, and the guarantees that they check. This package has
+ * the key-value workloads; {@code table}, {@code admin} and {@code protocol} have the rest.
  *
  * <ol>
- *   <li>A workload uses the client as any program would; it knows nothing of stores, faults or
- *       time, and draws what it does from the generator it is given.
- *   <li>It records every operation when it begins, so that a client that dies leaves an operation
- *       of unknown outcome behind.
- *   <li>Its history is judged by a checker of {@link io.arrowraft.simulation.check}.
+ *   <li>A workload uses the client like an ordinary application. It has no access to stores, faults
+ *       or time, and takes all random choices from the supplied generator.
+ *   <li>It records each operation at its start, so that a client crash leaves an operation with an
+ *       unknown outcome.
+ *   <li>Its history is verified by a checker in {@link io.arrowraft.simulation.check}.
  * </ol>
  *
  * <p>Reading order: {@link Workload}, {@link BankWorkload}, {@link Session}.
  *
- * <p>Threading: confined to the thread that runs the world.
+ * <p>Threading: confined to the simulation thread.
  */
 package io.arrowraft.simulation.workload;

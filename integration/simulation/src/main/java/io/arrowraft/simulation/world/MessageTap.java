@@ -2,7 +2,7 @@ package io.arrowraft.simulation.world;
 
 import io.arrowraft.runtime.rpc.RpcMethod;
 
-/** Is told of every message of a stream when it is sent, before the network does anything to it. */
+/** Observes every stream message when it is sent, before the network can delay or drop it. */
 @FunctionalInterface
 public interface MessageTap {
   void sent(SimulatedNode from, RpcMethod<?, ?> method, Object message);

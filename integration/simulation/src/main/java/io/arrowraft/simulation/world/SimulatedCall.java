@@ -6,7 +6,7 @@ import io.arrowraft.runtime.rpc.RpcCall;
 import java.util.Map;
 import java.util.Optional;
 
-/** Simulated call, as the serving node knows it. */
+/** The server-side context of a simulated RPC. */
 final class SimulatedCall implements RpcCall {
   private final String peer;
   private final Optional<Deadline> deadline;
@@ -45,7 +45,7 @@ final class SimulatedCall implements RpcCall {
     ended.whenOpen(action);
   }
 
-  /** The answer has left, or there will be none. */
+  /** Marks the call as finished: the response has been sent or never will be. */
   void end() {
     ended.open();
   }

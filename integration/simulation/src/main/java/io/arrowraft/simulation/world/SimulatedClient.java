@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Calls from one life of one node. */
+/** The RPC client of one life (process incarnation) of a node. */
 final class SimulatedClient implements RpcClient {
   private final SimulatedNetwork network;
   private final SimulatedWorld world;

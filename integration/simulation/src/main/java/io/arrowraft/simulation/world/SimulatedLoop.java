@@ -7,13 +7,14 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * An event loop whose tasks are events of the world: in order, each a little later than it was
- * given, and none while an earlier one takes its time. One that is in no hurry may wait for the
- * next task or timer, as long as a real loop may nap: who forgets to wake the loop for it waits
- * too.
+ * An event loop whose tasks run as simulation events: in order, each after a small random delay,
+ * and never while an earlier task is blocked.
+ *
+ * <p>A lazy task may be delayed until the next task or timer, for up to the sleep time of a real
+ * loop. This exposes code that fails to wake the loop.
  */
 final class SimulatedLoop implements EventLoop, Stallable {
-  /** A loop that naps is awake by itself after this. */
+  /** Maximum time that an idle loop sleeps. */
   private static final Duration NAP_MAX = Duration.ofMillis(250);
 
   private record Task(Runnable action, boolean inNoHurry) {}
@@ -49,7 +50,7 @@ final class SimulatedLoop implements EventLoop, Stallable {
   private void enqueue(Runnable task) {
     SimulatedWorld world = node.world();
     long at = world.nowNanos() + world.delayBetween(Duration.ZERO, world.options().taskDelayMax());
-    // Never before a task given earlier.
+    // Preserve submission order.
     lastTaskNanos = Math.max(lastTaskNanos, Math.max(at, stalledUntilNanos));
     tasks.add(new Task(task, false));
     world.schedule(lastTaskNanos, node, life, this::runNext);
@@ -62,7 +63,7 @@ final class SimulatedLoop implements EventLoop, Stallable {
 
   private void enqueueLazily(Runnable task) {
     SimulatedWorld world = node.world();
-    // Only a loop that naps leaves it lying; one that is busy gets to it like to any other.
+    // Only a sleeping loop delays a lazy task; a busy loop runs it like any other.
     boolean naps = world.random().nextBoolean();
     Duration wait = naps ? NAP_MAX : world.options().taskDelayMax();
     long at = world.nowNanos() + world.delayBetween(Duration.ZERO, wait);
@@ -70,7 +71,7 @@ final class SimulatedLoop implements EventLoop, Stallable {
     world.schedule(Math.max(at, lastTaskNanos), node, life, this::wake);
   }
 
-  /** One of these events is on its way for each task that is in a hurry; it runs all before it. */
+  /** Runs the next regular task and any lazy tasks ahead of it. Scheduled once per regular task. */
   private void runNext() {
     SimulatedWorld world = node.world();
     boolean more = true;
@@ -85,7 +86,7 @@ final class SimulatedLoop implements EventLoop, Stallable {
     }
   }
 
-  /** Runs the tasks in front that are in no hurry: the others have events of their own. */
+  /** Runs the lazy tasks at the head of the queue. Regular tasks have their own events. */
   private void wake() {
     SimulatedWorld world = node.world();
     while (node.isLife(life) && !tasks.isEmpty() && tasks.peek().inNoHurry()) {
@@ -114,7 +115,9 @@ final class SimulatedLoop implements EventLoop, Stallable {
     return node.world().currentLoop() == this;
   }
 
-  /** A timer's task, which queues up behind others if the loop is held up when it is due. */
+  /**
+   * A timer task. If the loop is stalled when the timer fires, the task joins the end of the queue.
+   */
   private final class DueTask implements Runnable {
     private final Runnable task;
     private boolean cancelled;

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** Carries calls and streams between nodes, with delay, loss, reordering and cut links. */
+/**
+ * Carries calls and streams between nodes, with simulated delay, loss, reordering and partitions.
+ */
 public final class SimulatedNetwork {
-  /** How much longer a stray message may take than an undisturbed one. */
+  /** Maximum factor by which the delay of a stray (late) message exceeds a normal delay. */
   private static final int STRAY_FACTOR = 20;
 
   private static final Duration KEEP_ALIVE_MIN = Duration.ofMillis(500);
@@ -35,19 +37,19 @@ public final class SimulatedNetwork {
     this.world = world;
   }
 
-  /** The RPC client of {@code node}. */
+  /** Returns an RPC client for {@code node}. */
   public RpcClient client(SimulatedNode node) {
     return new SimulatedClient(this, node, node.life(), Map::of);
   }
 
-  /** The listening side of {@code node}. */
+  /** Returns the RPC server factory for {@code node}. */
   public RpcServers servers(SimulatedNode node) {
     return (host, port, services) -> bind(node, host, port, services);
   }
 
   /**
-   * Drops what {@code from} sends to {@code to}, until {@link #heal}. Streams over the link either
-   * break at once, or fall silent until a keep-alive finds out.
+   * Drops messages from {@code from} to {@code to} until {@link #heal} is called. Streams over the
+   * link either fail immediately or stall until a keep-alive detects the failure.
    */
   public void cut(SimulatedNode from, SimulatedNode to) {
     world.trace().add("cut " + from.name() + ">" + to.name());
@@ -57,18 +59,18 @@ public final class SimulatedNetwork {
     }
   }
 
-  /** Mends every link. */
+  /** Restores all links. */
   public void heal() {
     world.trace().add("heal");
     cutLinks.clear();
   }
 
-  /** Switches random loss and stray delay on or off: off for the liveness phase. */
+  /** Enables or disables random message loss and extra delays. Disabled in the liveness phase. */
   public void setDisturbed(boolean disturbed) {
     this.disturbed = disturbed;
   }
 
-  /** Lets somebody listen to all streams. */
+  /** Sets the observer of all stream messages. */
   public void listenIn(MessageTap listener) {
     tap = listener;
   }
@@ -81,7 +83,10 @@ public final class SimulatedNetwork {
     return world;
   }
 
-  /** What is sent to an address arrives at another one from now on, whoever listened there. */
+  /**
+   * Redirects all traffic for {@code address} to the server at {@code by}, to simulate address
+   * reuse.
+   */
   public void reuse(String address, String by) {
     reused.put(address, by);
   }
@@ -94,28 +99,27 @@ public final class SimulatedNetwork {
     return !cutLinks.isEmpty() && cutLinks.contains(link(from, to));
   }
 
-  /** Whether the world's dice lose the next message. */
+  /** Decides randomly whether the next message is lost. */
   boolean loses() {
     double loss = world.options().messageLoss();
     return disturbed && loss > 0 && world.random().nextDouble() < loss;
   }
 
   /**
-   * Whether a message of this method may arrive twice: those of Raft, and transactional commands,
-   * which clients send again by themselves. What is not meant to be repeated is never repeated by a
-   * real connection either.
+   * Returns whether messages of this method may be duplicated. This applies to Raft messages and to
+   * transactional commands, which clients retry. A real connection never duplicates other messages.
    */
   boolean repeats(RpcMethod<?, ?> method) {
     return method.name().equals("Send") || method.name().startsWith("Kv");
   }
 
-  /** Whether the world's dice let the next message arrive twice. */
+  /** Decides randomly whether the next message is duplicated. */
   boolean duplicates() {
     double duplicate = world.options().messageDuplicate();
     return disturbed && duplicate > 0 && world.random().nextDouble() < duplicate;
   }
 
-  /** How long the second copy of a message takes. */
+  /** Returns the delay for the second copy of a message. */
   long strayNanos() {
     return delayNanos() * (1 + world.random().nextInt(STRAY_FACTOR));
   }
@@ -130,7 +134,7 @@ public final class SimulatedNetwork {
     return stray ? delay * (1 + world.random().nextInt(STRAY_FACTOR)) : delay;
   }
 
-  /** Runs {@code news} when the keep-alive of a dead connection would have noticed. */
+  /** Runs {@code news} after the time that a keep-alive would take to detect a dead connection. */
   void afterKeepAlive(Runnable news) {
     world.schedule(
         world.nowNanos() + world.delayBetween(KEEP_ALIVE_MIN, KEEP_ALIVE_MAX), null, news);
@@ -188,11 +192,11 @@ public final class SimulatedNetwork {
     return from.name() + ">" + to.name();
   }
 
-  /** An address in use. */
+  /** The node and services bound to an address. */
   record Listening(SimulatedNode node, Map<String, RpcService.Binding<?, ?>> bindings) {
     @SuppressWarnings("unchecked")
     <Q, R> RpcService.Binding<Q, R> binding(RpcMethod<Q, R> method) {
-      // A name stands for one pair of message types on both sides, as on a real wire.
+      // Safe because a method name implies the same message types on both sides.
       return (RpcService.Binding<Q, R>) bindings.get(method.fullName());
     }
   }

@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * A machine of the world: an environment for one process at a time, with a clock that may drift and
- * a life that a crash ends.
+ * A simulated machine. It provides the environment for one process at a time, with clocks that may
+ * drift. Each process incarnation is called a life and ends with a crash.
  */
 public final class SimulatedNode {
   private final SimulatedWorld world;
@@ -26,7 +26,7 @@ public final class SimulatedNode {
   private int life = 1;
   private boolean up = true;
 
-  /** Whether this life has met a fault that ends it: nothing that it has begun runs any more. */
+  /** True after a fatal fault in this life. None of its pending tasks run any more. */
   private boolean ending;
 
   private long pausedUntilNanos;
@@ -51,13 +51,13 @@ public final class SimulatedNode {
     return up;
   }
 
-  /** Tells whether the life that is lived now still is. */
+  /** Returns a predicate that is true until the current life ends. */
   public BooleanSupplier presentLife() {
     int asked = life;
     return () -> isLife(asked);
   }
 
-  /** The ports of this node's present life. */
+  /** Returns the environment for this node's current life. */
   public Environment environment() {
     int environmentLife = life;
     FaultHandler faults = (component, cause) -> fail(environmentLife, component, cause);
@@ -70,17 +70,17 @@ public final class SimulatedNode {
   }
 
   /**
-   * What this node's process may call its fault handler for without anything being wrong: a disk
-   * that was told to fail.
+   * Declares which reported faults are expected and do not fail the run, such as injected disk
+   * failures.
    *
-   * @param stop ends the process after such a fault; run when the task that met it is over
+   * @param stop stops the process after such a fault; runs after the failing task has finished
    */
   public void expectFaults(Predicate<Throwable> expected, Runnable stop) {
     expectedFault = expected;
     stopProcess = stop;
   }
 
-  /** Ends this life at once: nothing that it started runs again. */
+  /** Ends the current life immediately. None of its pending tasks run again. */
   public void crash() {
     world.trace().add("crash " + name);
     up = false;
@@ -91,27 +91,24 @@ public final class SimulatedNode {
     world.network().onCrash(this);
   }
 
-  /** Begins a new life, for which the caller wires a new process. */
+  /** Starts a new life. The caller creates the new process. */
   public void restart() {
     world.trace().add("restart " + name);
-    // A monotonic clock starts anywhere: what an earlier life read from it means nothing now.
+    // A monotonic clock has an arbitrary origin, so values from an earlier life are meaningless.
     time = new NodeTime(world.random().nextLong(1L << 50));
     up = true;
   }
 
-  /**
-   * Stops this node's processors for a while, as a stopped process or a long collection does;
-   * messages wait.
-   */
+  /** Pauses the whole node, like a suspended process or a long GC pause. Messages are queued. */
   public void pause(Duration duration) {
     world.trace().add("pause " + name);
     pausedUntilNanos = Math.max(pausedUntilNanos, world.nowNanos() + duration.toNanos());
   }
 
   /**
-   * Lets one of this node's loops and pools begin no task for a while, as when it waits for a disk.
+   * Stalls one of this node's loops or pools, as if it were blocked on disk I/O.
    *
-   * @param dice which of them
+   * @param dice random generator that selects the loop or pool
    */
   public void stallOne(RandomGenerator dice, Duration duration) {
     if (!workers.isEmpty()) {
@@ -121,13 +118,13 @@ public final class SimulatedNode {
     }
   }
 
-  /** Moves this node's wall clock against the world's. */
+  /** Sets the offset of this node's wall clock from simulated time. */
   public void skewWall(Duration skew) {
     world.trace().add("skew " + name);
     wallSkewMillis = skew.toMillis();
   }
 
-  /** Makes this node's monotonic clock run faster or slower than the world's. */
+  /** Sets the rate of this node's monotonic clock relative to simulated time. */
   public void setClockRate(double rate) {
     nanosAtRateChange = localNanos();
     rateChangedAtNanos = world.nowNanos();
@@ -135,8 +132,9 @@ public final class SimulatedNode {
   }
 
   /**
-   * Runs what a task of this life does after a wait when the wait is over, if the life is not: a
-   * task runs in one piece, and what it shares with others they would otherwise see too early.
+   * Returns an executor that defers actions until the running task's simulated waits have elapsed,
+   * and drops them if the current life has ended. A task runs without interruption, so its effects
+   * would otherwise be visible too early.
    */
   public Executor afterWaits() {
     int present = life;
@@ -167,7 +165,7 @@ public final class SimulatedNode {
     return Math.max(0, (long) (localDelay.toNanos() / clockRate));
   }
 
-  /** Runs a piece of this node's work: what it throws stops the node, as on a real loop. */
+  /** Runs a task of this node. An uncaught exception stops the node, as on a real event loop. */
   void guard(Runnable action) {
     int guarded = life;
     try {

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * A worker pool whose tasks run in any order, each at a moment of the world's choice: priorities
- * promise nothing that others may rely on.
+ * A worker pool that runs each task after a random delay, in any order. Priorities are ignored
+ * because callers must not rely on them for correctness.
  */
 final class SimulatedPool implements WorkerPool, Stallable {
   private final SimulatedNode node;

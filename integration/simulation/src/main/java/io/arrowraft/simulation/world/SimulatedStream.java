@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * A stream between two nodes: in order in each direction, as over one connection. A lost message
- * breaks it, since a connection loses nothing in the middle.
+ * A stream between two nodes, ordered in each direction. A lost message fails the stream, because a
+ * real connection never skips messages.
  */
 final class SimulatedStream<Q, R> {
   private final SimulatedNetwork network;
@@ -55,7 +55,7 @@ final class SimulatedStream<Q, R> {
     return new ClientSide<>(stream);
   }
 
-  /** What the code of an ended life gets: a stream that carries nothing and tells nobody. */
+  /** Returns a closed stream for a crashed process. It sends nothing and invokes no callbacks. */
   static <Q, R> RpcStream<Q> ended(
       SimulatedNetwork network, SimulatedNode client, RpcMethod<Q, R> method) {
     SimulatedStream<Q, R> stream = new SimulatedStream<>(network, client, method);
@@ -75,7 +75,7 @@ final class SimulatedStream<Q, R> {
     return (client == from && server == to) || (client == to && server == from);
   }
 
-  /** Ends both sides with UNAVAILABLE, as a broken connection does. */
+  /** Fails the stream with UNAVAILABLE, like a broken connection. */
   void breakOff(String reason) {
     end(new RpcException(RpcStatus.UNAVAILABLE, method + ": " + reason));
   }

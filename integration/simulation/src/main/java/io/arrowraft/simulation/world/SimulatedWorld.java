@@ -11,7 +11,7 @@ import java.util.random.RandomGeneratorFactory;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
-/** The one thread of a simulation: a heap of events and the clock that follows them. */
+/** The single-threaded simulation scheduler: a priority queue of events and the simulated clock. */
 public final class SimulatedWorld {
   /** Wall-clock origin: an instant after every safe point that a fresh cluster could hold. */
   private static final long WALL_ORIGIN_MILLIS = 1_767_225_600_000L;
@@ -19,7 +19,7 @@ public final class SimulatedWorld {
   private static final RandomGeneratorFactory<RandomGenerator> GENERATORS =
       RandomGeneratorFactory.of("L64X128MixRandom");
 
-  /** Whether whoever reads the log may want to know when and where. */
+  /** Whether logging is enabled, in which case the simulated time and node are put in the MDC. */
   private static final boolean LOGGED =
       LoggerFactory.getLogger(SimulatedWorld.class).isInfoEnabled();
 
@@ -62,30 +62,30 @@ public final class SimulatedWorld {
     return trace;
   }
 
-  /** Events run so far: messages, tasks and timers. */
+  /** Returns the number of events executed so far: messages, tasks and timers. */
   public long executed() {
     return executed;
   }
 
   /**
-   * Work done so far: messages delivered, timers that caused more than their own next turn, and
-   * syncs of disks. Tasks of loops and idle ticks are not counted.
+   * Returns the number of delivered messages, disk syncs and timers that did more than reschedule
+   * themselves. Loop tasks and idle ticks are not counted.
    */
   public long work() {
     return messages + timers + syncs;
   }
 
-  /** What nodes reported through their fault handlers, in order. */
+  /** Returns the faults that nodes reported to their fault handlers, in order. */
   public List<String> faults() {
     return List.copyOf(faults);
   }
 
-  /** Whether a node has reported something. */
+  /** Returns whether any node has reported a fault. */
   public boolean hasFaults() {
     return !faults.isEmpty();
   }
 
-  /** The present: that of the running event, later by what it has spent. */
+  /** Returns the current time: the running event's time plus its simulated waits. */
   public long nowNanos() {
     return nowNanos + spentNanos;
   }
@@ -95,8 +95,8 @@ public final class SimulatedWorld {
   }
 
   /**
-   * The running task waits, for a disk: what it does from now on happens later, and its loop runs
-   * nothing else meanwhile.
+   * Simulates a blocking wait, such as for a disk, in the running task. The task's further actions
+   * happen later, and its loop runs nothing else in the meantime.
    */
   public void spend(long nanos) {
     spentNanos += nanos;
@@ -106,8 +106,9 @@ public final class SimulatedWorld {
   }
 
   /**
-   * Runs what a task does to others when it is due: at once, unless the task has waited. What it
-   * does after that has not happened for whoever acts meanwhile, and a crash meanwhile prevents it.
+   * Runs an externally visible action of the running task: immediately, or once the task's
+   * simulated waits have elapsed. Until then the action is invisible to other tasks, and a crash
+   * cancels it.
    */
   void whenDue(SimulatedNode node, int life, Runnable action) {
     if (spentNanos == 0) {
@@ -118,8 +119,8 @@ public final class SimulatedWorld {
   }
 
   /**
-   * The same for what outlives the process, such as a file: the action itself sees to what a crash
-   * meanwhile prevents.
+   * Runs an action once the task's simulated waits have elapsed, even after a crash. Used for state
+   * that outlives the process, such as files; the action must check for a crash itself.
    */
   public void whenDue(Runnable action) {
     if (spentNanos == 0) {
@@ -129,7 +130,7 @@ public final class SimulatedWorld {
     }
   }
 
-  /** A disk has made something durable. */
+  /** Records a completed disk sync. */
   public void countSync() {
     syncs++;
     trace.add(syncs);
@@ -147,17 +148,17 @@ public final class SimulatedWorld {
     }
   }
 
-  /** A node that is up. */
+  /** Creates a running node. */
   public SimulatedNode newNode(String name) {
     return new SimulatedNode(this, name);
   }
 
-  /** A generator whose sequence depends on the seed and on {@code name} alone. */
+  /** Returns a generator whose sequence depends only on the seed and {@code name}. */
   public RandomGenerator newGenerator(String name) {
     return generator(seed, name);
   }
 
-  /** A generator whose sequence depends on {@code seed} and {@code name} alone. */
+  /** Returns a generator whose sequence depends only on {@code seed} and {@code name}. */
   public static RandomGenerator generator(long seed, String name) {
     TraceHash mixed = new TraceHash();
     mixed.add(seed);
@@ -165,7 +166,7 @@ public final class SimulatedWorld {
     return GENERATORS.create(mixed.value());
   }
 
-  /** Runs the next event; {@code false} if there is none. */
+  /** Runs the next event. Returns {@code false} if there is none. */
   public boolean step() {
     Event event = events.poll();
     if (event == null) {
@@ -175,7 +176,7 @@ public final class SimulatedWorld {
     spentNanos = 0;
     if (event.isLive()) {
       if (event.owner != null && event.owner.pausedUntilNanos() > nowNanos) {
-        // Polled in order and queued again in order: a pause delays and reorders nothing.
+        // Events are requeued in the order they are polled, so a pause does not reorder them.
         event.postpone(event.owner.pausedUntilNanos(), sequence++);
         events.add(event);
         return true;
@@ -191,15 +192,15 @@ public final class SimulatedWorld {
     return true;
   }
 
-  /** Runs everything that happens within {@code duration}. */
+  /** Runs all events within {@code duration}. */
   public void runFor(Duration duration) {
     runUntil(() -> false, duration);
-    // Silence passes too.
+    // Time advances even without events.
   }
 
   /**
-   * Runs until {@code condition} holds; {@code false} if {@code limit} of simulated time passes
-   * first.
+   * Runs until {@code condition} holds. Returns {@code false} if {@code limit} of simulated time
+   * passes first.
    */
   public boolean runUntil(BooleanSupplier condition, Duration limit) {
     long endNanos = nowNanos() + limit.toNanos();
@@ -215,7 +216,7 @@ public final class SimulatedWorld {
     return true;
   }
 
-  /** Runs {@code action} later, for the scenario itself rather than for a node. */
+  /** Schedules a scenario action that does not belong to any node. */
   public void at(Duration delay, Runnable action) {
     schedule(nowNanos() + delay.toNanos(), null, action);
   }
@@ -250,6 +251,8 @@ public final class SimulatedWorld {
   }
 
   /**
+   * Schedules an event.
+   *
    * @param owner the node whose crash cancels the event, or {@code null}
    */
   Event schedule(long atNanos, SimulatedNode owner, Runnable action) {
@@ -257,6 +260,8 @@ public final class SimulatedWorld {
   }
 
   /**
+   * Schedules an event for a specific life of a node.
+   *
    * @param life the life of {@code owner} whose end cancels the event
    */
   Event schedule(long atNanos, SimulatedNode owner, int life, Runnable action) {
@@ -266,7 +271,7 @@ public final class SimulatedWorld {
     return event;
   }
 
-  /** Something that happens at an instant, unless its owner's life has ended. */
+  /** An action scheduled at a simulated time. It is skipped if its owner's life has ended. */
   static final class Event implements Comparable<Event> {
     private final SimulatedNode owner;
     private final int life;

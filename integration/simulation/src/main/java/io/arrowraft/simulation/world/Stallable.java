@@ -1,9 +1,9 @@
 package io.arrowraft.simulation.world;
 
-/** A loop or pool that can be held up without the rest of its node. */
+/** A loop or pool that can be stalled independently of the rest of its node. */
 interface Stallable {
   String name();
 
-  /** No task begins before {@code nanos} of the world's time. */
+  /** Prevents tasks from starting before simulated time {@code nanos}. */
   void stallUntil(long nanos);
 }

@@ -8,9 +8,11 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 
-/** One direction of a stream: ordered, with delivery only of what was requested. */
+/**
+ * One direction of a stream. Delivers messages in order, and only as the receiver requests them.
+ */
 final class StreamDirection<T> {
-  /** Messages under way beyond which the sender is told to wait. */
+  /** Number of in-flight messages at which the sender sees backpressure. */
   private static final int READY_MAX = 16;
 
   private final SimulatedNetwork network;
@@ -51,12 +53,12 @@ final class StreamDirection<T> {
     sender = node;
   }
 
-  /** Who sends makes bytes its own way. */
+  /** Sets the sender's codec. */
   void encodeWith(RpcCodec<T> codec) {
     sendersCodec = codec;
   }
 
-  /** Who receives takes bytes apart its own way. */
+  /** Sets the receiver's codec. */
   void decodeWith(RpcCodec<T> codec) {
     receiversCodec = codec;
   }
@@ -67,7 +69,7 @@ final class StreamDirection<T> {
     deliver();
   }
 
-  /** Who is told when this direction can take messages again. */
+  /** Sets the listener that is notified when this direction can accept messages again. */
   void notifyReady(RpcReceiver<?> sendersReceiver) {
     senderReceiver = sendersReceiver;
   }
@@ -111,7 +113,7 @@ final class StreamDirection<T> {
     receiver.onMessage(WireBytes.decode(receiversCodec, bytes));
   }
 
-  /** Delivers a second time, out of order. */
+  /** Delivers a duplicate of the message, out of order. */
   private void repeat(byte[] bytes) {
     SimulatedWorld world = network.world();
     if (receiverNode != null) {
@@ -126,12 +128,17 @@ final class StreamDirection<T> {
     }
   }
 
-  /** {@code false} if the end is lost, so that only a keep-alive will tell. */
+  /**
+   * Completes the stream. Returns {@code false} if the signal is lost, which only a keep-alive
+   * detects.
+   */
   boolean complete() {
     return end(() -> receiver.onComplete());
   }
 
-  /** {@code false} if the end is lost, so that only a keep-alive will tell. */
+  /**
+   * Fails the stream. Returns {@code false} if the signal is lost, which only a keep-alive detects.
+   */
   boolean fail(RpcException failure) {
     return end(() -> receiver.onError(failure));
   }
@@ -159,8 +166,8 @@ final class StreamDirection<T> {
   }
 
   /**
-   * Whether this direction has lost something to a cut link: then nothing that follows may arrive
-   * either, even after the link is mended, and the stream ends when a keep-alive would find out.
+   * Returns whether this direction has lost a message to a partition. If so, no later message is
+   * delivered, even after the link is restored, and the stream fails after the keep-alive delay.
    */
   private boolean isStalled() {
     if (!stalled && cut.getAsBoolean()) {
@@ -182,8 +189,7 @@ final class StreamDirection<T> {
   private void arriveInOrder(Runnable delivery) {
     SimulatedWorld world = network.world();
     lastArrivalNanos = Math.max(lastArrivalNanos, world.nowNanos() + network.delayNanos());
-    // Owned by nobody until it is delivered: the receiving node may not have accepted the stream
-    // yet.
+    // The event has no owner because the receiving node may not have accepted the stream yet.
     world.schedule(
         lastArrivalNanos,
         null,
@@ -200,7 +206,7 @@ final class StreamDirection<T> {
       return;
     }
     SimulatedWorld world = network.world();
-    // A task of the receiving node, so that a crash or a pause stops it.
+    // Run as a task of the receiving node, so that a crash or a pause stops delivery.
     world.schedule(world.nowNanos(), receiverNode, this::drain);
   }
 
@@ -211,7 +217,7 @@ final class StreamDirection<T> {
   }
 
   /**
-   * The end of a stream needs no request: it is the only thing left once the sender has completed.
+   * Returns whether only the end-of-stream signal remains, which is delivered without a request.
    */
   private boolean isEnd() {
     return completed && underWay == 0;

@@ -4,7 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** A running 64-bit hash over what happened in a world, eight bytes at a step. */
+/** An incremental 64-bit hash of simulation events, computed eight bytes at a time. */
 public final class TraceHash {
   private static final long START = 0xcbf29ce484222325L;
   private static final long FACTOR = 0x9fb21c651e98df25L;
@@ -31,7 +31,7 @@ public final class TraceHash {
     add(rest);
   }
 
-  /** Adds a name. Its length and its standard hash stand for it: they are the same in every JVM. */
+  /** Adds a string by its length and {@code hashCode}, which are the same in every JVM. */
   public void add(String text) {
     add((long) text.length() << 32 | (text.hashCode() & 0xffff_ffffL));
   }

@@ -7,13 +7,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** Messages as the bytes that cross the network. */
+/** Serializes and deserializes messages for the simulated network. */
 final class WireBytes {
   private WireBytes() {}
 
   static <T> byte[] encode(RpcCodec<T> codec, T message) {
     try (InputStream bytes = codec.encode(message)) {
-      // What a message says is available is all of it, so that it is written here in one piece.
+      // available() returns the full message size, so a single read is enough.
       byte[] whole = new byte[bytes.available()];
       int read = bytes.readNBytes(whole, 0, whole.length);
       Invariant.check(

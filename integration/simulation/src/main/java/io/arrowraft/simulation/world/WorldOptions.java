@@ -3,16 +3,16 @@ package io.arrowraft.simulation.world;
 import java.time.Duration;
 
 /**
- * Settings of a simulated world, beside the faults that a scenario adds.
+ * Baseline latencies and error rates of a simulated world, excluding injected faults.
  *
- * @param taskDelayMax the longest a loop or pool takes to get to a task
- * @param messageDelayMin the shortest way of a message
- * @param messageDelayMax the longest way of an undisturbed message
+ * @param taskDelayMax maximum scheduling delay of a loop or pool task
+ * @param messageDelayMin minimum message latency
+ * @param messageDelayMax maximum normal message latency
  * @param messageLoss probability that a unary message is lost, or that a message breaks its stream
- * @param diskDelayMax the longest that a sync of a disk takes while nothing is wrong with it
- * @param messageDuplicate probability that a unary request or a message between replicas arrives a
- *     second time, later
- * @param messageStray probability that a message takes up to twenty times the longest way, which
+ * @param diskDelayMax maximum sync latency of a healthy disk
+ * @param messageDuplicate probability that a unary request or a message between replicas is
+ *     delivered a second time
+ * @param messageStray probability that a message takes up to twenty times the normal latency, which
  *     reorders calls
  */
 public record WorldOptions(
@@ -30,7 +30,7 @@ public record WorldOptions(
     }
   }
 
-  /** A quick network that loses nothing. */
+  /** Returns options for a fast, lossless network. */
   public static WorldOptions calm() {
     return new WorldOptions(
         Duration.ofNanos(20_000),
@@ -42,7 +42,7 @@ public record WorldOptions(
         Duration.ZERO);
   }
 
-  /** A network that loses and reorders. */
+  /** Returns options for a network that loses and reorders messages. */
   public static WorldOptions rough() {
     return new WorldOptions(
         Duration.ofNanos(200_000),

@@ -1,16 +1,16 @@
 /**
- * A world in which time, threads, randomness and the network are simulated on one real thread.
+ * Simulates time, threads, randomness and the network on a single real thread.
  *
  * <ol>
- *   <li>Everything that happens is an event at a simulated time; events at the same time run in the
- *       order in which they were made. One seed therefore fixes the whole run, byte for byte.
- *   <li>Only port implementations live here: no class extends or replaces production code.
+ *   <li>Everything is an event at a simulated time, and simultaneous events run in creation order.
+ *       A seed therefore determines the whole run, byte for byte.
+ *   <li>This package only implements ports: no class extends or replaces production code.
  *   <li>A crashed node's tasks, timers and callbacks never run again; its peers see broken streams
- *       and silence.
- *   <li>Every message crosses the network as bytes through its codec, so nodes share no object.
- *   <li>Every delivered message, due timer and node event enters the trace hash.
+ *       and get no responses.
+ *   <li>Every message is serialized with its codec, so nodes share no objects.
+ *   <li>Every delivered message, fired timer and node event is added to the trace hash.
  * </ol>
  *
- * <p>Threading: confined to the thread that runs the world.
+ * <p>Threading: confined to the simulation thread.
  */
 package io.arrowraft.simulation.world;

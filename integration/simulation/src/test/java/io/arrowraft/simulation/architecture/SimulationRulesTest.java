@@ -16,10 +16,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The simulator runs production code; it does not rewrite it. Tests with planted faults neither.
+ * Checks that the simulator, including tests with injected faults, runs production code rather than
+ * reimplementing it.
  */
 class SimulationRulesTest {
-  /** The ports: what an implementation of stands for time, processors, network, disk or people. */
+  /** Ports: interfaces that abstract time, CPUs, the network, disks or operators. */
   private static final Set<String> PORTS =
       Set.of(
           "io.arrowraft.runtime.EventLoop",
@@ -43,7 +44,7 @@ class SimulationRulesTest {
           "io.arrowraft.storage.engine.EngineReader",
           "io.arrowraft.storage.engine.EngineSnapshot",
           "io.arrowraft.storage.engine.EngineIterator",
-          // That port with its forwarding written out, for injected faults; no store uses it.
+          // A forwarding implementation of EngineIterator for fault injection; not used by stores.
           "io.arrowraft.storage.memory.InspectedIterator",
           "io.arrowraft.storage.engine.SortedFiles");
 

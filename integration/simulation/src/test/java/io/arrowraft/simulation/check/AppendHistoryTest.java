@@ -59,7 +59,7 @@ class AppendHistoryTest {
     assertBroken("does not see element 10");
   }
 
-  /** G1c: each has read what the other wrote. */
+  /** G1c: each transaction reads the other's write. */
   @Test
   void aCircleOfReadingsIsFound() {
     together(Outcome.OK, append(1, 10), read(2, 20));
@@ -67,7 +67,7 @@ class AppendHistoryTest {
     assertBroken("each depends on the one before");
   }
 
-  /** G-single: half of a transaction is seen. */
+  /** G-single: a reader sees only part of a transaction. */
   @Test
   void aFracturedReadingIsFound() {
     together(Outcome.OK, append(1, 10), append(2, 20));
@@ -108,13 +108,13 @@ class AppendHistoryTest {
     assertThat(history.check()).anySatisfy(each -> assertThat(each.text()).contains(text));
   }
 
-  /** After all that came before. */
+  /** Adds a committed transaction that starts after all earlier ones have finished. */
   private void commit(Access... accesses) {
     long invoked = ++now;
     history.add(new Append(now, invoked, ++now, Outcome.OK, List.of(accesses)));
   }
 
-  /** At the same time as everything else. */
+  /** Adds a transaction that is concurrent with all others. */
   private void together(Outcome outcome, Access... accesses) {
     history.add(new Append(++now, 0, Long.MAX_VALUE, outcome, List.of(accesses)));
   }

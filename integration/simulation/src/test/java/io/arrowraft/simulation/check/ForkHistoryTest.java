@@ -21,7 +21,7 @@ class ForkHistoryTest {
     assertThat(history.check()).isEmpty();
   }
 
-  /** The anomaly by which long forks are defined: nobody knows when the two were committed. */
+  /** The classic long fork. The commit timestamps of both writes are unknown. */
   @Test
   void twoReadingsThatSawTwoWritesInOppositeOrdersAreALongFork() {
     history.invoked(1, 0);

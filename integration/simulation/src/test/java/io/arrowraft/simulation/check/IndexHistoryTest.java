@@ -31,7 +31,7 @@ class IndexHistoryTest {
     assertBroken("entry a of a row is missing");
   }
 
-  /** What a writer leaves that deletes a row and does not know the index. */
+  /** This state results when a writer deletes a row using a schema without the index. */
   @Test
   void anEntryWithoutARowIsFoundAlsoBeforeTheIndexIsComplete() {
     read(false, Map.of("a", "1"), Map.of("a", "1", "c", "3"));
@@ -61,7 +61,7 @@ class IndexHistoryTest {
   }
 
   /**
-   * @param due for each key the values that rows want there, with commas between
+   * @param due expected values for each index key, separated by commas
    */
   private void read(boolean complete, Map<String, String> due, Map<String, String> stored) {
     TreeMap<String, SortedSet<String>> wanted = new TreeMap<>();

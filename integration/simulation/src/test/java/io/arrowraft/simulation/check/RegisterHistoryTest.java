@@ -75,7 +75,7 @@ class RegisterHistoryTest {
     long now = 0;
     for (int i = 0; i < 4_000; i++) {
       now += 10;
-      // Each takes effect at its own instant, but is open for much longer.
+      // Each operation takes effect at a distinct instant within a much longer interval.
       long from = Math.max(0, now - random.nextInt(80));
       long to = now + random.nextInt(80);
       if (random.nextInt(3) == 0) {

@@ -33,7 +33,7 @@ class BitRotTest {
     String first = storeOf(rotten.get(0));
     assertThat(rotten).allSatisfy(what -> assertThat(storeOf(what)).isEqualTo(first));
     SimulatedMachine store = named(cluster, first);
-    // What has rotted in a log is met at the latest by a process that reads it anew.
+    // A restart rereads the log, so any corruption in it is detected by then.
     store.crash(false);
     store.start();
 

@@ -15,17 +15,17 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** How long clients with the shipped time-outs wait while a store is down. */
+/** Tests client latency with the default timeouts while a store is down. */
 class DeadStoreTest {
   private static final ClientOptions SHIPPED = ClientOptions.of("pd:2379");
   private static final Duration REQUEST = SHIPPED.timeouts().request();
 
-  /** A store that says nothing costs one request's time; the rest is for an election. */
+  /** One request timeout for the unresponsive store, plus time for an election. */
   private static final Duration WAIT_MAX = REQUEST.plusSeconds(3);
 
   private static final Duration DOWN = Duration.ofSeconds(16);
 
-  /** After this a store that crawled has caught up, so that the next one may go. */
+  /** Time for a slow store to catch up before the next store is stopped. */
   private static final Duration SETTLED = Duration.ofSeconds(4);
 
   private static final int WRITERS = 4;
@@ -40,7 +40,9 @@ class DeadStoreTest {
     }
   }
 
-  /** With these seeds writes took 8, 12 and 14 s, each asking the store that crawls in vain. */
+  /**
+   * With these seeds, writes used to take 8, 12 and 14 s because they kept retrying the slow store.
+   */
   @Test
   void nobodyWaitsForAStoreThatCrawlsAfterItsStart() {
     for (long seed : List.of(16L, 29L, 38L)) {
@@ -72,7 +74,7 @@ class DeadStoreTest {
       world.runFor(Duration.ofSeconds(20));
     }
 
-    /** As with too few processors for all that runs. */
+    /** Returns options that simulate CPU-starved machines. */
     private WorldOptions slowMachines() {
       return new WorldOptions(
           Duration.ofMillis(random.nextInt(40)),
@@ -134,7 +136,7 @@ class DeadStoreTest {
       }
     }
 
-    /** As a process does whose code is still being loaded and compiled, on a busy machine. */
+    /** Pauses the store repeatedly to simulate class loading and JIT warm-up on a busy machine. */
     private void crawl(SimulatedMachine store) {
       long end = world.nowNanos() + Duration.ofMillis(random.nextInt(2_000, 10_000)).toNanos();
       while (world.nowNanos() < end) {

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A placement driver without stores, under everything that can happen to it. */
+/** Tests a placement driver without stores under crashes, pauses, partitions and clock skew. */
 class PlacementAloneTest {
   private static final List<FaultKind> KINDS =
       List.of(

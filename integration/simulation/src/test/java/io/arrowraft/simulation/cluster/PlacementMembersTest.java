@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A placement driver whose members come and go, under everything that can happen to them. */
+/** Tests placement driver membership changes under fault injection. */
 class PlacementMembersTest {
   private static final List<FaultKind> KINDS =
       List.of(
@@ -65,7 +65,7 @@ class PlacementMembersTest {
     return changes.replaced();
   }
 
-  /** Whether a workload finds everything in order within a minute. */
+  /** Returns whether the workload's final verification succeeds within a minute. */
   private static boolean endsWell(
       SimulatedWorld world, SimulatedCluster cluster, Workload workload) {
     for (int i = 0; i < 120; i++) {

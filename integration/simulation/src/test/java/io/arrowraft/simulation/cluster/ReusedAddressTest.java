@@ -20,11 +20,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two new clusters, whose stores, regions and peers have the same ids. A store of one dies, and a
- * store of the other one comes to listen at its address.
+ * Tests address reuse between two new clusters whose stores, regions and peers have the same ids. A
+ * store of one cluster crashes, and a store of the other starts listening at its address.
  */
 class ReusedAddressTest {
-  /** In about one seed of eight all ids and terms are the same; so many of these are tried. */
+  /** Number of seeds to test in which all ids and terms match (about one seed in eight). */
   private static final int MEETINGS = 2;
 
   private static final int SEEDS_MAX = 100;
@@ -34,13 +34,13 @@ class ReusedAddressTest {
     assertThat(harm(Release.THIS)).isEmpty();
   }
 
-  /** The last release lost the region here: without that, the test above would show nothing. */
+  /** Control for the test above: the previous release loses the region in this scenario. */
   @Test
   void nodesThatNameNoClusterDoHarm() {
     assertThat(harm(Release.LAST)).isNotEmpty();
   }
 
-  /** What went wrong in the first seed in which anything did. */
+  /** Returns the violations of the first seed that has any. */
   private static List<String> harm(Release release) {
     int met = 0;
     for (long seed = 1; met < MEETINGS; seed++) {
@@ -73,8 +73,8 @@ class ReusedAddressTest {
     }
 
     /**
-     * A follower of the first region in both clusters; empty unless the region, its peers, their
-     * stores and its term are the same.
+     * Returns a peer that is a follower of the first region in both clusters. Empty unless the
+     * region id, peers, stores and term all match.
      */
     Optional<Peer> twin() {
       RegionInfo one = firstRegion(dying);
@@ -102,7 +102,9 @@ class ReusedAddressTest {
       return answer.join();
     }
 
-    /** What is wrong with the cluster whose store has got another one's address. */
+    /**
+     * Runs the scenario and returns the violations in the cluster whose store reused the address.
+     */
     List<String> harm(Peer twin) {
       SimulatedStore victim = store(dying, twin);
       SimulatedStore heir = store(living, twin);
@@ -113,7 +115,7 @@ class ReusedAddressTest {
       heir.crash(false);
       write(living, KEYS / 2, KEYS);
 
-      // The heir hears from the other cluster before its own reaches it.
+      // The heir receives messages from the other cluster before its own cluster can reach it.
       List<SimulatedMachine> others = new ArrayList<>(living.stores());
       others.remove(heir);
       others.forEach(store -> part(store, heir));
@@ -126,7 +128,7 @@ class ReusedAddressTest {
       world.runFor(Duration.ofSeconds(8));
       last.forEach(store -> store.crash(false));
 
-      // Without their leader, the heir and one more decide what the log is.
+      // With the leader down, the heir and one other replica determine the log.
       SimulatedStore leader = store(living, firstRegion(living).leader().orElseThrow());
       leader.crash(false);
       world.network().heal();
@@ -136,7 +138,7 @@ class ReusedAddressTest {
       return isBroken() ? broken() : lost();
     }
 
-    /** So that what follows in one log would fit into the other. */
+    /** Equalizes the log lengths, so that new entries of one log could be appended to the other. */
     private void makeLogsEquallyLong(long region, SimulatedStore victim, SimulatedStore heir) {
       world.runFor(Duration.ofSeconds(2));
       for (int i = 0; i < 200 && index(victim, region) != index(heir, region); i++) {
@@ -188,7 +190,7 @@ class ReusedAddressTest {
       return harm;
     }
 
-    /** The first key that was written and cannot be read. */
+    /** Returns the first written key that cannot be read, if any. */
     private List<String> lost() {
       return IntStream.range(0, KEYS)
           .mapToObj(Run::key)

@@ -20,7 +20,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A cluster of the last release that gets this one, node by node, on its data and with callers. */
+/** Tests a rolling upgrade from the previous release, on existing data and under client load. */
 class RollingUpgradeIT {
   private static final Duration BETWEEN = Duration.ofSeconds(5);
 
@@ -48,7 +48,7 @@ class RollingUpgradeIT {
 
     List<SimulatedMachine> nodes = new ArrayList<>(cluster.stores());
     nodes.addAll(cluster.placement());
-    // In any order: nobody is shut out because of it.
+    // Nodes may be upgraded in any order without being rejected.
     Collections.shuffle(nodes, new Random(seed));
     for (SimulatedMachine node : nodes) {
       assertThat(versions(cluster)).as("seed " + seed).containsOnly("");
@@ -73,7 +73,7 @@ class RollingUpgradeIT {
     assertThat(log.untyped()).as("seed " + seed).isEmpty();
   }
 
-  /** What each store has on its disk of what all nodes speak. */
+  /** Returns the cluster version that each store has persisted. */
   private static List<String> versions(SimulatedCluster cluster) {
     return cluster.stores().stream()
         .map(store -> ((SimulatedStore) store).data())

@@ -17,7 +17,7 @@ class WaitingReadersTest {
   private final SimulatedClientMachine machine = cluster.clients().get(0);
   private final WaitingReaders readers = new WaitingReaders(world, machine::runs);
 
-  /** Programs of all clients share a thread: what waits in vain keeps the others waiting. */
+  /** The readers of all clients share one thread, so a blocked reader stalls the others. */
   @Test
   void aProgramEndsWithTheProcessOfItsClient() {
     CompletableFuture<Object> running = waitInVain();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** The patches of the mutation table still fit the code, and each has its row. */
+/** Checks that each mutation patch still applies and has a row in the mutation table. */
 class MutationsTest {
   private static final Path ROOT = Path.of("../..");
   private static final Path MUTATIONS = Path.of("mutations");

@@ -18,8 +18,9 @@ class DeterminismIT {
   private static final Pattern TRACE = Pattern.compile("trace ([0-9a-f]{16}), (\\d+) events");
 
   /**
-   * Identity hashes come from another generator in each JVM, and the order of the JDK's immutable
-   * sets from another salt, which the JVM draws at its start when it shares no archive.
+   * Each JVM uses a different identity hash generator and a different salt for the iteration order
+   * of the JDK's immutable sets. The JVM randomizes the salt at startup if class data sharing is
+   * off.
    */
   @Test
   void oneSeedGivesOneTraceInJvmsWithDifferentHashSeeds() throws IOException, InterruptedException {
@@ -35,7 +36,7 @@ class DeterminismIT {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-XX:+UnlockExperimentalVMOptions");
-    // Newer JDKs want to be told that Arrow uses Unsafe; older ones do not know the words.
+    // Newer JDKs need a flag to allow Arrow's use of Unsafe; older JDKs do not recognize it.
     command.add("-XX:+IgnoreUnrecognizedVMOptions");
     command.add("--sun-misc-unsafe-memory-access=allow");
     command.add("--add-opens=java.base/java.nio=ALL-UNNAMED");

@@ -8,7 +8,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Distributed transactions while regions split and merge, under the faults that a seed draws. */
+/**
+ * Tests distributed transactions during region splits and merges, with faults chosen by the seed.
+ */
 class DistributedWriteSimulationIT {
   @ParameterizedTest
   @ValueSource(longs = {1, 2})

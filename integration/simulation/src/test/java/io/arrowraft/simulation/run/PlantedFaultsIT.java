@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The checkers have to find what is planted, or their silence means nothing. */
+/**
+ * Verifies that the checkers detect deliberately injected bugs; otherwise a clean run would prove
+ * nothing.
+ */
 class PlantedFaultsIT {
   private static final int EVERY = 7;
 
@@ -114,7 +117,7 @@ class PlantedFaultsIT {
         .contains(checker);
   }
 
-  /** Answers every so many-th call of one method by itself. */
+  /** Returns a fake response to every Nth call of one method, without sending the request. */
   private static final class Unsent implements RpcClient {
     private final RpcClient network;
     private final String methodName;
@@ -146,7 +149,7 @@ class PlantedFaultsIT {
     public <Q, R> RpcStream<Q> open(
         String address, RpcMethod<Q, R> method, Duration timeout, RpcReceiver<R> responses) {
       if (method.name().equals("BatchCommands")) {
-        // Only calls of their own can be told apart here.
+        // Reject batching, because only individual calls can be intercepted here.
         throw new RpcException(RpcStatus.UNIMPLEMENTED, method + " is not served");
       }
       return network.open(address, method, timeout, responses);
@@ -211,7 +214,7 @@ class PlantedFaultsIT {
     }
   }
 
-  /** Lets every seventh plan read three seconds before its time. */
+  /** Moves the read timestamp of every seventh plan three seconds into the past. */
   private static final class LatePlans implements RpcClient {
     private static final long THREE_SECONDS = 3_000L << 18;
 

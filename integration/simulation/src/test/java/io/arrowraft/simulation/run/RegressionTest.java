@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs that once found something, with the options that their seeds drew: each a file in {@code
- * regressions}, named for what holds since, which says what was wrong.
+ * Replays simulation runs that previously found bugs, with their original options. Each run is a
+ * file in {@code regressions} that is named after the fixed behavior and describes the bug.
  */
 class RegressionTest {
   @ParameterizedTest

@@ -11,8 +11,8 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs seeds. {@code -Dsimulation.seed=N} runs that seed alone and says everything about it; {@code
- * -Dsimulation.seeds=COUNT} with {@code -Dsimulation.first=N} runs many.
+ * Runs simulation seeds. {@code -Dsimulation.seed=N} runs one seed and prints a detailed report;
+ * {@code -Dsimulation.seeds=COUNT} with {@code -Dsimulation.first=N} runs a range.
  */
 class SimulationTest {
   private static final int QUICK_SEEDS = 4;

@@ -97,7 +97,7 @@ class SimulatedWorldTest {
     assertThat(world.faults()).isEmpty();
   }
 
-  /** Seed 12072: a leader counted its own entry before its disk had it. */
+  /** Regression test for seed 12072: a leader counted its own entry before it was on disk. */
   @Test
   void whatATaskGivesAwayAfterAWaitIsNotRunBeforeThat() {
     EventLoop disk = client.environment().loops().newLoop("disk");

@@ -48,7 +48,9 @@ class LedgerTest {
     assertThat(ledger.of(2)).isNull();
   }
 
-  /** Else leaders that move more often than reports are made would hold the safe point for ever. */
+  /**
+   * Otherwise the safe point would never advance if leaders moved more often than reports are sent.
+   */
   @Test
   void whatWasSweptIsToldAlsoOnceTheLeadershipHasGone() {
     keep(region(1, 1), region(2, 1));

@@ -24,7 +24,7 @@ import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Calls a store's import services as a client would. */
+/** Test fixture that calls a store's import services as a client would. */
 public final class ImportFixture {
   private final List<RpcService> services;
   private Role role = Role.MEMBER;
@@ -93,7 +93,7 @@ public final class ImportFixture {
     return binding.stream().accept(answers, new TestCall().by(role));
   }
 
-  /** Opens all further streams with this role. */
+  /** Sets the caller's role for all streams opened from now on. */
   void useRole(Role changed) {
     role = changed;
   }

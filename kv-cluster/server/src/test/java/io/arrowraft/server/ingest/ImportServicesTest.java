@@ -66,7 +66,7 @@ class ImportServicesTest {
       new FlowController(FlowLimits.defaults(), SystemTime.INSTANCE, new SimpleMeterRegistry());
   private ImportFixture imports = serving(IngestConfig.defaults());
 
-  /** There are no others. */
+  /** Stub for a single-store cluster, where there are no other replicas to check. */
   private static final class AgreeingReplicas implements ReplicaFiles {
     @Override
     public CompletionStage<List<String>> hold(long storeId, List<StagedFile> files) {
@@ -235,7 +235,7 @@ class ImportServicesTest {
     MemoryClaim others = flow.memory().open();
     others.settle(flow.memory().bytesMax());
     MemoryClaim oneMore = flow.memory().open();
-    oneMore.add(1 << 20); // past the bound, as only one may be
+    oneMore.add(1 << 20); // Exceeds the limit, which only one reservation may do.
     WriteRequest large = versions(TS, "k", "x".repeat(200_000));
 
     RecordingStream<WriteResponse> refused = imports.write(meta("a", region()), large);
@@ -307,7 +307,7 @@ class ImportServicesTest {
         .contains("is not staged on this store");
   }
 
-  /** TiDB Lightning asks so before it sends anything. */
+  /** TiDB Lightning sends this probe before it uploads any data. */
   @Test
   void anIngestOfNothingTellsWhetherTheStoreIsBusy() {
     assertThat(ingest(List.of())).isEmpty();
@@ -383,7 +383,7 @@ class ImportServicesTest {
     return regions.region(1).orElseThrow().region();
   }
 
-  /** The error's message; empty if there is none. */
+  /** Ingests the files and returns the error message, or an empty string on success. */
   private String ingest(List<SSTMeta> metas) {
     return imports
         .ingest(TikvFixture.context(), metas)

@@ -40,7 +40,7 @@ class FirstCallsTest {
     assertThat(store.calls).isEqualTo(1);
   }
 
-  /** On a busy machine the transport's own timer is late, too. */
+  /** On a busy machine, the transport's own timeout can also fire late. */
   @Test
   void aCallThatOutlivesItsTimeOutDoesNotEndTheStart() {
     store.silent = true;
@@ -52,7 +52,9 @@ class FirstCallsTest {
     new FirstCalls(store, "127.0.0.1:20160", store).run(List.of());
   }
 
-  /** Answers each call with an empty response, and takes its time. */
+  /**
+   * Fake store that returns an empty response to each call and advances its clock by the latency.
+   */
   private static final class Store implements RpcClient, TimeSource {
     private Duration answerTime = Duration.ZERO;
     private boolean failing;

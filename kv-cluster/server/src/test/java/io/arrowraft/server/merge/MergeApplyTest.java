@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The left region, 2, becomes part of the right one, 1. */
+/** Tests applying the commands that merge the left region (2) into the right region (1). */
 class MergeApplyTest {
   private final Region target = region(1, "m", "");
   private final Region source = region(2, "", "m");
@@ -67,7 +67,9 @@ class MergeApplyTest {
             PrepareMergeCommand.newBuilder().setMinIndex(6).setTarget(target).build()));
   }
 
-  /** Carries the source's entries 6 and 7: a write and the preparation. */
+  /**
+   * Builds a commit-merge command that carries source entries 6 (a write) and 7 (prepare-merge).
+   */
   private CommitMergeCommand merge() {
     Region prepared = MergeApply.prepared(source);
     return CommitMergeCommand.newBuilder()
@@ -202,7 +204,7 @@ class MergeApplyTest {
       assertThat(right2.getStartKey().isEmpty()).isEqualTo(merged);
       assertThat(merged).isEqualTo(writes > 2);
       if (!merged) {
-        // What is not there is applied again, from the log or from what the merge carries.
+        // Lost entries are reapplied, from the log or from the commit-merge command.
         left = applier(source);
         right = applier(target);
         assertThat(left.merging().isPresent()).isEqualTo(phase(2) == RegionPhase.MERGING);

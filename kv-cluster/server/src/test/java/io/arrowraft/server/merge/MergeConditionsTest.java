@@ -20,8 +20,9 @@ class MergeConditionsTest {
   }
 
   /**
-   * The leader's disk stood still, the others had committed its entries, and it crashed: the merge
-   * did not carry what its log had lost, so it took its log for damaged (seed 820110).
+   * Regression test for seed 820110. The leader's disk stalled, the followers committed its
+   * entries, and the leader crashed. The merge command did not carry the entries that the leader
+   * had lost, so the restarted replica treated its log as corrupt.
    */
   @Test
   void whatIsNotDurableInTheLeadersOwnLogBelongsToTheGap() {

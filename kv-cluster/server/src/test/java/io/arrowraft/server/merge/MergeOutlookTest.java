@@ -57,7 +57,7 @@ class MergeOutlookTest {
         .isEqualTo(MergeOutlook.UNKNOWN);
   }
 
-  /** Its merge would have ended the source's replica here. */
+  /** If the target had applied the merge, it would have destroyed the local source replica. */
   @Test
   void targetThatWasFollowedSinceThePreparationHasNotTakenInASourceThatIsStillHere() {
     assertThat(outlook(forgetful(RegionPhase.NORMAL))).isEqualTo(MergeOutlook.IMPOSSIBLE);

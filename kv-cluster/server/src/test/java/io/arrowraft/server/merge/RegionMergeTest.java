@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Neighbouring regions become one. */
+/** Tests merging adjacent regions. */
 class RegionMergeTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -118,7 +118,7 @@ class RegionMergeTest {
     untilMerged(left, 1);
   }
 
-  /** Nobody looks after merges from time to time. */
+  /** Returns a configuration that effectively disables the periodic check of pending merges. */
   private static RegionConfig withoutSweeps() {
     RegionConfig usual = RegionConfig.defaults();
     return new RegionConfig(
@@ -142,7 +142,7 @@ class RegionMergeTest {
     splitAtM();
     TestCluster.Node leader = cluster.leaderOf(left);
     cluster.world.run(SECOND);
-    // The preparation is proposed, and the lease has most of its time left.
+    // Prepare-merge is proposed while most of the leader's lease remains.
     cluster.followersOf(left).forEach(cluster::isolate);
     merge(left, 1);
     cluster.world.run(Duration.ofMillis(10));
@@ -200,7 +200,7 @@ class RegionMergeTest {
     splitAtM();
     TestCluster.Node away = cluster.followersOf(left).get(0);
     cluster.world.run(SECOND);
-    // Nothing of the source's log arrives any more, but everything of the target's does.
+    // The store stops receiving the source's log but still receives the target's.
     cluster.block(away, left);
     for (int i = 0; i < 5; i++) {
       cluster.mustPut(left, "b" + i, "v" + i);
@@ -255,7 +255,7 @@ class RegionMergeTest {
     TestCluster.Node away = cluster.followersOf(1).get(0);
     cluster.world.run(SECOND);
     prepareAndIsolate(away);
-    // The target no longer covers what was the source's.
+    // After this split, the target no longer covers the source's former range.
     long again = cluster.split(1, "m").get(0).getId();
     for (int i = 0; i < 150; i++) {
       cluster.mustPut(1, "y" + i, "v");
@@ -270,7 +270,7 @@ class RegionMergeTest {
         .isEqualTo(RegionPhase.TOMBSTONE);
   }
 
-  /** A store has not made the split yet that its replica of the target comes of. */
+  /** One store has not yet applied the split that creates its replica of the target. */
   @Test
   void sourceStaysForATargetThatASplitHasYetToMake() {
     cluster.mustPut(1, "a", "1");
@@ -299,7 +299,7 @@ class RegionMergeTest {
     splitAtM();
     cluster.world.run(SECOND);
     Region target = region(1);
-    // Both at once: the split is in the target's log before the merge can be.
+    // Request both together, so that the split precedes the merge in the target's log.
     TestCluster.Node leader = cluster.leaderOf(1);
     leader
         .regions()
@@ -364,7 +364,7 @@ class RegionMergeTest {
     }
   }
 
-  /** Whether the merge got through or not. */
+  /** Verifies that all keys are readable and writable, whether or not the merge completed. */
   private void mustHaveAll() {
     cluster.world.run(SECOND.multipliedBy(6));
     for (String key : List.of("a", "z")) {
@@ -378,7 +378,9 @@ class RegionMergeTest {
     }
   }
 
-  /** One store hears of nothing from before the merge on. */
+  /**
+   * Requests the merge, isolates one store, and waits for the other stores to complete the merge.
+   */
   private void prepareAndIsolate(TestCluster.Node away) {
     cluster.world.run(SECOND);
     merge(left, 1);

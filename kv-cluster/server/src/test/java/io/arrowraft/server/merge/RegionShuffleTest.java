@@ -32,10 +32,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Splits, merges, changes of peers and leaders, crashes and cuts among four stores, in an order
- * that the seed fixes; at the end every acknowledged write is found, the regions cover the key
- * space once, nothing is half done, and replicas are equal. {@code -Dshuffle.seeds=N} runs more,
- * {@code -Dshuffle.seed=N} one.
+ * Randomized test of splits, merges, membership changes, leader transfers, crashes and network
+ * partitions on four stores. The seed determines their order.
+ *
+ * <p>At the end, every acknowledged write must be readable, the regions must cover the key space
+ * exactly once, no operation may be incomplete, and replicas must be identical. Use {@code
+ * -Dshuffle.seeds=N} to run N seeds, or {@code -Dshuffle.seed=N} to run a single seed.
  */
 class RegionShuffleTest {
   private static final int KEYS = 100;
@@ -71,7 +73,7 @@ class RegionShuffleTest {
     }
   }
 
-  /** As with a columnar store: the learners stay, and are split and merged with their regions. */
+  /** Models a columnar store: learners are permanent, and split and merge with their regions. */
   @ParameterizedTest
   @MethodSource("seeds")
   void nothingIsLostWhileRegionsWithLearnersAreShuffled(long seed) {
@@ -180,7 +182,10 @@ class RegionShuffleTest {
             });
   }
 
-  /** Moves a replica, step by step: a learner comes, votes change in one go, the other leaves. */
+  /**
+   * Performs the next step of a replica move: add a learner, atomically promote it and demote a
+   * voter, then remove the demoted peer.
+   */
   private void changePeers() {
     anyLed()
         .ifPresent(

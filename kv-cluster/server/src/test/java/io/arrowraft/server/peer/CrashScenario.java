@@ -23,12 +23,13 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * What happens to a store while its power fails, and how it ends: of the crash tables (correctness
- * rules 16 to 20) on the pages of {@code split}, {@code snapshot} and {@code apply}. Each scenario
- * is run again and again from the same seed, and the power of one store cut after its first write,
- * its second, and so on, once with everything kept that was not synced, once with nothing. What is
- * found then must be a row of the table, each row must be found, and the store must come to the
- * same end as without the cut.
+ * A power-loss scenario that verifies one of the crash tables (correctness rules 16 to 20) in the
+ * {@code package-info.java} of {@code split}, {@code snapshot} and {@code apply}.
+ *
+ * <p>Each scenario runs repeatedly with the same seed. One store loses power after its first write,
+ * then after its second, and so on. Each crash point is tested twice: once keeping all unsynced
+ * writes and once keeping none. The state after the crash must match a row of the table, every row
+ * must occur, and the store must reach the same final state as without the crash.
  */
 public abstract class CrashScenario {
   public static final Duration SECOND = Duration.ofSeconds(1);
@@ -40,17 +41,20 @@ public abstract class CrashScenario {
           7, RegionConfig.defaults().withLog(SECOND, 10, 50, Duration.ofSeconds(5)));
   public TestCluster.Node victim;
 
-  /** The power has been cut; a log that nobody adds to is not written again after a start. */
+  /**
+   * Whether the victim has restarted after a power loss. After a restart, its log is not written
+   * again unless new entries arrive.
+   */
   public boolean restarted;
 
-  /** Up to where writes begin to count. */
+  /** Sets up the scenario. Writes made here do not count as crash points. */
   public abstract void prepare();
 
   public abstract void begin();
 
   public abstract boolean isOver();
 
-  /** The row of the table that a start would find now. */
+  /** Returns the crash table row that matches the victim's current persistent state. */
   public abstract String row();
 
   public abstract void check();
@@ -75,7 +79,7 @@ public abstract class CrashScenario {
     return victim.regions().region(regionId).isPresent();
   }
 
-  /** Whether the victim has all that the leader has. */
+  /** Returns whether the victim has the same applied index and region metadata as the leader. */
   public boolean isCaughtUp(long regionId) {
     Optional<RegionView> mine = victim.regions().region(regionId);
     return mine.isPresent()
@@ -102,7 +106,7 @@ public abstract class CrashScenario {
             .build());
   }
 
-  /** Until the region's leader says that the victim has no part in it. */
+  /** Removes the victim's peer, retrying until the region's leader no longer lists it. */
   public void removeVictimFrom(long regionId) {
     for (int attempt = 0; attempt < 30 && hasVictim(regionId); attempt++) {
       view(regionId).region().getPeersList().stream()
@@ -134,7 +138,7 @@ public abstract class CrashScenario {
     }
   }
 
-  /** The region that a split has made, as any store knows it; 0 if none does. */
+  /** Returns the id of the region created by a split, or 0 if no store has a record of it. */
   public long childOf(long regionId) {
     for (TestCluster.Node node : cluster.nodes.values()) {
       for (RegionState state : RegionRecords.allRegionStates(node.engine)) {
@@ -151,7 +155,7 @@ public abstract class CrashScenario {
     return found.isEmpty() ? "no log" : found.get().lastIndex() == 0 ? "a vote" : "a log";
   }
 
-  /** What a power loss keeps of what was not synced. */
+  /** A {@code Random} that makes a simulated power loss keep either all unsynced writes or none. */
   public static final class Keeping extends Random {
     private static final long serialVersionUID = 1L;
     private final boolean everything;
@@ -166,7 +170,9 @@ public abstract class CrashScenario {
     }
   }
 
-  /** The rows that were found. */
+  /**
+   * Runs the scenario with a power loss after each write and returns the crash table rows observed.
+   */
   public static Set<String> cutAfterEachWrite(Supplier<CrashScenario> scenarios) {
     Set<String> rows = new TreeSet<>();
     for (boolean keepsEverything : new boolean[] {true, false}) {
@@ -181,7 +187,10 @@ public abstract class CrashScenario {
     return rows;
   }
 
-  /** Whether there were as many writes. */
+  /**
+   * Runs the scenario with a power loss after the given number of writes. Returns false if the
+   * scenario completed before that write.
+   */
   private static boolean runCutAfter(
       CrashScenario scenario, int writes, boolean keepsEverything, Set<String> rows) {
     TestCluster cluster = scenario.cluster;

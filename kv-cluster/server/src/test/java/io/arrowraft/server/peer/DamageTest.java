@@ -25,9 +25,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Wherever damage is met, it ends one replica, which neither votes nor answers any more and is
- * replaced; the store goes on (correctness rule 55). That a store stops is a failure of the world
- * that these tests run in.
+ * Tests that corruption, wherever it is detected, disables only one replica. That replica stops
+ * voting and serving requests and is replaced, while the store keeps running (correctness rule 55).
+ * The simulation fails the test if a store stops.
  */
 class DamageTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -55,7 +55,7 @@ class DamageTest {
     cluster.start(forgetful);
     cluster.world.run(Duration.ofSeconds(10));
 
-    // The third one asks for votes all the time, and two of three would be enough.
+    // The third replica keeps requesting votes, and one more vote would elect it.
     assertThat(answers).isEmpty();
     untilGivenUp(forgetful, 1);
     cluster.restart(forgetful);
@@ -73,7 +73,7 @@ class DamageTest {
     TestCluster.Node follower = cluster.followersOf(1).get(0);
     long last = follower.regions().region(1).orElseThrow().appliedIndex();
     follower.life.end();
-    // All that was not synced is lost, so the log has to be applied again.
+    // All unsynced writes are lost, so the log must be reapplied.
     follower.engine = follower.engine.crash(new Nothing());
     follower.logs.loseEntry(1, last);
 
@@ -105,7 +105,7 @@ class DamageTest {
     TestCluster.Node follower = cluster.followersOf(1).get(0);
     long neighbour = cluster.split(1, "a").get(0).getId();
     cluster.replicasAgree(neighbour);
-    // Whether the next new region is known here cannot be told.
+    // Corrupt the record that shows whether the next new region already exists on this store.
     follower.damage(
         ColumnFamily.RAFT, record(neighbour + 1), new byte[] {RegionRecordsKeys.REGION + 1});
 
@@ -184,7 +184,7 @@ class DamageTest {
             .filter(n -> n != cluster.leaderOf(1) && n != cluster.leaderOf(left))
             .findFirst()
             .orElseThrow();
-    // Its store hears of the merge by the target's log alone.
+    // This store can now learn of the merge only from the target's log.
     rotten.regions().damaged(left, "a read failed");
     cluster.world.until(
         "the source given up", SECOND, () -> rotten.regions().region(left).isEmpty());
@@ -208,8 +208,8 @@ class DamageTest {
   }
 
   /**
-   * What it has not applied it never will, so nobody needs to wait for that. Else it would keep
-   * others off its range until its store starts again.
+   * A corrupt replica never applies its remaining entries, so its removal must not wait for them.
+   * Otherwise it would block other replicas from its key range until the store restarts.
    */
   @Test
   void damagedReplicaWhoseRegionHasMergedAwayEnds() {
@@ -244,7 +244,10 @@ class DamageTest {
     cluster.replicasAgree(1);
   }
 
-  /** Nobody else could offer the source to its target, and nobody replace it while it merges. */
+  /**
+   * Only the target's leader can propose the merge, and the corrupt source replica cannot be
+   * replaced during the merge.
+   */
   @Test
   void targetThatIsLedWhereTheSourceIsDamagedIsLedElsewhere() {
     fill(10);
@@ -268,7 +271,9 @@ class DamageTest {
     assertThat(cluster.get(cluster.leaderOf(1), 1, "k5")).contains("v5");
   }
 
-  /** Else the target would wait for it for ever, and with it all that its log brings. */
+  /**
+   * Otherwise the target would wait for the source forever and never apply its later log entries.
+   */
   @Test
   void targetWhoseSourceHasEndedTooEarlyIsReplaced() {
     fill(10);
@@ -329,7 +334,7 @@ class DamageTest {
             new CorruptDataException.Damage(family, start, end), "a read failed", null));
   }
 
-  /** Keeps nothing of what was not synced. */
+  /** Makes a simulated crash discard all unsynced writes. */
   private static final class Nothing extends Random {
     private static final long serialVersionUID = 1L;
 
@@ -339,7 +344,7 @@ class DamageTest {
     }
   }
 
-  /** How the store's own records begin. */
+  /** Key prefixes of the store's local records. */
   private static final class RegionRecordsKeys {
     private static final byte REGION = 3;
   }
@@ -366,7 +371,9 @@ class DamageTest {
         () -> isGivenUp(node, regionId));
   }
 
-  /** The damaged replica of region 1 is taken out, and a new one takes its place. */
+  /**
+   * Waits for the corrupt replica of region 1 to be removed, then adds a new one on the same store.
+   */
   private void untilReplaced(TestCluster.Node node) {
     cluster.world.until(
         "the damaged replica taken out",

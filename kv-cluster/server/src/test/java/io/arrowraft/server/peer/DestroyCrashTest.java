@@ -9,7 +9,7 @@ import io.arrowraft.server.state.RegionRecords;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** The crash table of the end of a replica. */
+/** Verifies the crash table for destroying a replica. */
 class DestroyCrashTest {
   private static class Removal extends CrashScenario {
     @Override
@@ -42,7 +42,7 @@ class DestroyCrashTest {
       assertThat(RegionRecords.applyState(victim.engine, 1)).isEmpty();
       Region now = view(1).region();
       assertThat(now.getPeersList()).noneMatch(peer -> peer.getStoreId() == victim.id);
-      // A newer replica is made on what is left.
+      // A new replica can be created on top of the remaining state.
       order(1, ConfChangeType.AddNode, 900, victim.id);
       cluster.world.until("a new replica", PATIENCE, () -> isCaughtUp(1));
       cluster.replicasAgree(1);
@@ -98,7 +98,8 @@ class DestroyCrashTest {
 
               @Override
               public boolean isOver() {
-                // What nobody asks for any more is not made again, and keeps its vote.
+                // A replica that receives no messages is not re-created, and its vote stays on
+                // disk.
                 boolean forgotten = restarted && phase(child) == RegionPhase.UNSPECIFIED;
                 return forgotten || (phase(child) == RegionPhase.TOMBSTONE && log(child).isEmpty());
               }
@@ -113,7 +114,8 @@ class DestroyCrashTest {
                 cluster.unblock();
                 cluster.world.until("the rest", PATIENCE, () -> isCaughtUp(1));
                 cluster.replicasAgree(1);
-                // Its own log may have made it again, until the placement driver is asked.
+                // Applying the log may have re-created the replica until the next placement driver
+                // check.
                 cluster.world.until(
                     "its end", PATIENCE, () -> phase(child) == RegionPhase.TOMBSTONE);
                 assertThat(hasData("a", "m")).isFalse();

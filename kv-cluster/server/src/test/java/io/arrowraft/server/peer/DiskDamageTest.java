@@ -59,8 +59,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Rot on a real disk: a bit of one region's value turns over in a file of RocksDB. Its replica is
- * given up, and the region next to it in the same files goes on (correctness rule 55).
+ * Tests bit rot on a real disk by flipping one bit of a region's value in a RocksDB file. The
+ * affected replica is disabled, and the adjacent region in the same files keeps serving
+ * (correctness rule 55).
  */
 class DiskDamageTest {
   private static final int VALUE_BYTES = 100_000;
@@ -75,7 +76,7 @@ class DiskDamageTest {
   private RocksOptions options = RocksOptions.dataDefaults().withReplicas();
   private RunningRegions store;
 
-  /** Two regions of one replica each, on real threads and a real disk. */
+  /** Runs two single-replica regions on real threads and a real disk. */
   private final class RunningRegions {
     private final ThreadLoopFactory loops =
         new ThreadLoopFactory("rot", (component, cause) -> fault.set(cause));
@@ -116,7 +117,7 @@ class DiskDamageTest {
       end();
     }
 
-    /** As a process ends that a fault has stopped: nothing comes to rest before. */
+    /** Closes the store without an orderly shutdown, as after a fatal error. */
     private void end() {
       loops.close();
       data.close();
@@ -247,7 +248,7 @@ class DiskDamageTest {
         usual.closeDeadline());
   }
 
-  /** Region 1 has replicas on two other stores from the next start on. */
+  /** Gives region 1 replicas on two other stores, effective at the next start. */
   private void joinOthers() {
     WriteBatch batch = new WriteBatch();
     RegionRecords.putRegionState(
@@ -258,7 +259,7 @@ class DiskDamageTest {
     store.data.write(batch, true);
   }
 
-  /** Writes over the rotten value until the engine has rewritten what lies below. */
+  /** Overwrites the corrupt value until RocksDB compacts the files that contain it. */
   private void compact() {
     int most = 0;
     while (store.data.pressure().level0Files() >= most) {
@@ -290,7 +291,7 @@ class DiskDamageTest {
     store.start();
   }
 
-  /** Leaves the values in table files, one for each region, that nobody is going to rewrite. */
+  /** Writes the values to SST files, one per region, that no pending compaction will rewrite. */
   private void fillAndFlush() throws RocksDBException {
     Random random = new Random(5);
     random.nextBytes(rotten);
@@ -308,7 +309,7 @@ class DiskDamageTest {
     compact("log", ColumnFamily.logFamilies());
   }
 
-  /** As by and by of itself. */
+  /** Forces the compaction that RocksDB would eventually run in the background. */
   private void compact(String directory, List<ColumnFamily> families) throws RocksDBException {
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     try (DBOptions options = new DBOptions();
@@ -343,7 +344,7 @@ class DiskDamageTest {
         .build();
   }
 
-  /** In every copy of the value that the files of the directory have. */
+  /** Flips one bit in every copy of the value in the directory's SST files. */
   private void turnABit(Path directory) throws IOException {
     List<Path> tables = tablesWithTheValue(directory);
     for (Path table : tables) {
@@ -403,7 +404,7 @@ class DiskDamageTest {
     }
   }
 
-  /** Of a store that knows of no other. */
+  /** Returns a stub for a store that has no other stores to contact. */
   private static OtherReplicas nobody() {
     return new OtherReplicas() {
       @Override

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Invalid commands and failed tasks lead to a state that is defined and visible. */
+/**
+ * Tests that invalid commands and failed tasks leave a replica in a well-defined, observable state.
+ */
 class FailedTaskTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What somebody sends who is mistaken, or means harm: one replica may suffer, and no store. */
+/** Tests that malformed or malicious input affects at most one replica and never stops a store. */
 class HostileInputTest {
   private static final Duration A_WHILE = Duration.ofSeconds(5);
 
@@ -36,7 +36,7 @@ class HostileInputTest {
     cluster.replicasAgree(1);
   }
 
-  /** All replicas of a region were destroyed by one message to each. */
+  /** Regression test: a single message to each replica used to destroy all replicas of a region. */
   @Test
   void replicaWithDataDoesNotGoForAMessageToALaterOne() {
     cluster.mustPut(1, "k", "v");
@@ -89,7 +89,10 @@ class HostileInputTest {
     assertThat(cluster.split(1, "m")).hasSize(2);
   }
 
-  /** A placement driver has given such ids, and every store stopped at each start. */
+  /**
+   * Regression test: a placement driver once allocated negative ids, and every store then failed at
+   * each startup.
+   */
   @Test
   void regionsOfNegativeIdsAreServed() {
     TestCluster old = new TestCluster(1, RegionConfig.defaults());

@@ -49,7 +49,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Bulk import into a region of three replicas, whatever happens between its steps. */
+/**
+ * Tests bulk import into a three-replica region, with failures and region changes between its
+ * steps.
+ */
 class IngestClusterTest {
   private static final long TS = 400L << 18;
 
@@ -62,7 +65,7 @@ class IngestClusterTest {
     cluster.nodes.values().forEach(this::serve);
   }
 
-  /** What stores ask each other. */
+  /** In-process implementation of the store-to-store calls for staged files. */
   private final class OtherStores implements ReplicaFiles {
     @Override
     public CompletionStage<List<String>> hold(long store, List<StagedFile> asked) {
@@ -234,7 +237,10 @@ class IngestClusterTest {
     assertThat(added.engine.get(ColumnFamily.WRITE, version("k1"))).isNotNull();
   }
 
-  /** As a client asks that hears no answer. The file is gone from all replicas with the entry. */
+  /**
+   * Simulates a client retry after a lost response. Applying the first entry removes the staged
+   * file from all replicas, so a second entry could not be applied.
+   */
   @Test
   void noSecondEntryNamesAFileThatIsBeingTakenIn() {
     cluster.mustPut(1, "a", "v");
@@ -346,7 +352,10 @@ class IngestClusterTest {
     assertThat(stageAt(TS + 1, "c", "k1", "v1")).isNotEmpty();
   }
 
-  /** Otherwise the removal of a deletion would bring the older version that came in to light. */
+  /**
+   * Otherwise, garbage collecting a delete marker would expose an older version that was just
+   * ingested.
+   */
   @Test
   void removalsThatWereComputedBeforeAnIngestAreRefused() {
     TestCluster.Node leader = cluster.leaderOf(1);
@@ -368,11 +377,13 @@ class IngestClusterTest {
             .collect(request, view().term(), new CollectStep(TS + 1, viewIndex, List.of(), 0)));
   }
 
-  /** As client-java imports raw pairs that expire: each store hears of them at another time. */
+  /**
+   * Imports raw pairs with a TTL as client-java does: each store receives them at a different time.
+   */
   @Test
   void replicasAgreeOnWhenPairsExpireThatCameWithoutATime() {
     cluster.leaderOf(1);
-    cluster.world.run(Duration.ofSeconds(1)); // until the followers know it
+    cluster.world.run(Duration.ofSeconds(1)); // Wait until the followers know the leader.
     Region region = region();
     List<SSTMeta> metas = List.of();
     for (var peer : region.getPeersList()) {
@@ -400,7 +411,7 @@ class IngestClusterTest {
     return meta("r", region).toBuilder().setCfName("raw").build();
   }
 
-  /** Streams the same to the stores of all peers. */
+  /** Streams the same pairs to the store of every peer. */
   private List<SSTMeta> stage(String id, String... pairs) {
     return stageAt(TS, id, pairs);
   }
@@ -427,7 +438,7 @@ class IngestClusterTest {
     return Context.newBuilder().setRegionId(1).setRegionEpoch(region.getRegionEpoch()).build();
   }
 
-  /** Asks until the leader is ready, as clients do. */
+  /** Sends the ingest request, retrying until the leader is ready, as clients do. */
   private IngestResponse ingestAt(TestCluster.Node node, Context context, List<SSTMeta> metas) {
     IngestResponse answer = cluster.world.await(imports.get(node.id).ingest(context, metas));
     if (!answer.getError().hasStaleCommand()) {

@@ -12,7 +12,7 @@ import io.arrowraft.storage.memory.MemoryEngine;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Correctness rule 11. */
+/** Tests Raft log compaction (correctness rule 11). */
 class LogCompactionTest {
   private final TestCluster cluster =
       TestCluster.started(

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Changes of several peers at once, and what a leader refuses. */
+/** Tests joint consensus membership changes, and the changes that a leader must reject. */
 class MembershipChangeTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final long NEWCOMER = 500;
@@ -48,7 +48,7 @@ class MembershipChangeTest {
     assertThat(rolesSeenBy(cluster.leaderOf(1), demoted.id))
         .contains(PeerRole.DemotingVoter)
         .endsWith(PeerRole.Learner);
-    // One for the learner, two to go in, two to come out.
+    // Incremented by 1 to add the learner, by 2 to enter the joint state and by 2 to leave it.
     assertThat(region().getRegionEpoch().getConfVer()).isEqualTo(6);
     assertThat(cluster.pd.report(1).orElseThrow().getRegion()).isEqualTo(region());
     order(change(ConfChangeType.RemoveNode, leaving));
@@ -96,7 +96,7 @@ class MembershipChangeTest {
       cluster.nodes.values().forEach(cluster::crash);
       cluster.nodes.values().forEach(cluster::start);
 
-      // Whether the change got through before or not, it ends; and a leader never stays in between.
+      // Whether or not the change survived the crash, no leader may remain in the joint state.
       cluster.leaderOf(1);
       cluster.world.run(SECOND.multipliedBy(3));
       if (peerOn(demoted.id).getRole() == PeerRole.Voter) {
@@ -183,7 +183,8 @@ class MembershipChangeTest {
     Peer elsewhere = present.toBuilder().setStoreId(9).build();
     Peer learner = Peer.newBuilder().setId(600).setStoreId(8).build();
 
-    // A voter that others are to be changed with, roles that are there, ids that are taken.
+    // Invalid changes: removing a voter in a joint change, assigning a role that the peer already
+    // has, and reusing a peer id.
     order(
         change(ConfChangeType.AddLearnerNode, newcomer()),
         change(ConfChangeType.RemoveNode, present));
@@ -314,7 +315,7 @@ class MembershipChangeTest {
         () -> peerOn(one).getRole() == itsRole && peerOn(other).getRole() == otherRole);
   }
 
-  /** The roles that a store saw the peer on another store take, in order. */
+  /** Returns the sequence of roles that {@code node} observed for the peer on {@code store}. */
   private static List<PeerRole> rolesSeenBy(TestCluster.Node node, long store) {
     TreeMap<Long, PeerRole> byConfVersion = new TreeMap<>();
     for (RegionEvent event : node.events) {

@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Correctness rules 17, 18 and 24: messages and memberships that come too early or too late. */
+/**
+ * Tests messages and membership information that arrive too early or too late (correctness rules
+ * 17, 18 and 24).
+ */
 class PastAndFutureReplicasTest {
   private static final Duration STALE_AFTER = Duration.ofSeconds(5);
 
@@ -63,14 +66,15 @@ class PastAndFutureReplicasTest {
   }
 
   /**
-   * The child of a split reports first, so the placement driver knows no more of its parent, and
-   * the child has the key where the parent began: for a replica that has missed the split that
-   * looks as if the parent were part of the child.
+   * The child of a split reports first, so the placement driver drops its record of the parent. The
+   * child now contains the parent's former start key. To a replica that missed the split, it looks
+   * as if the parent had been merged into the child.
    */
   @Test
   void replicaThatMissedASplitStaysWhileItsRegionIsForgotten() {
     long region = cluster.split(1, "m").get(0).getId();
-    // A neighbour of an older version could be the target of a merge, and would keep the replica.
+    // Raise the neighbor's version. An older neighbor could be a merge target, which alone would
+    // keep the replica alive.
     cluster.split(1, "t");
     cluster.split(1, "w");
     cluster.mustPut(region, "d", "v");
@@ -94,9 +98,9 @@ class PastAndFutureReplicasTest {
   }
 
   /**
-   * Their target has left the store before it took them in. Any neighbour that was older than the
-   * region which has the range now was taken for the target for ever, one that was healthy as well
-   * as another one that was over: found by the simulation's seeds 500124 and 600388.
+   * Regression test for simulation seeds 500124 and 600388. The target replica is removed from the
+   * store before it applies the merges. Any neighbor older than the range's current owner, whether
+   * healthy or itself obsolete, used to be treated as the merge target indefinitely.
    */
   @Test
   void replicasOfMergedRegionsGoWhenTheirNeighboursNeedThemNoMore() {
@@ -125,9 +129,10 @@ class PastAndFutureReplicasTest {
   }
 
   /**
-   * It has the split in its log, but has not heard that it is committed, when the rest of its
-   * region is merged. The target is no older than the child that has the start of the range, and so
-   * was not taken for one that may need the replica: found by the simulation's seed 970232.
+   * Regression test for simulation seed 970232. The replica has the split in its log but does not
+   * know that it is committed when the rest of its region is merged. The target is not older than
+   * the child that owns the start of the range, so it was not recognized as still needing the
+   * replica.
    */
   @Test
   void replicaThatMissedASplitStaysForTheTargetOfTheMergeThatFollowed() {
@@ -218,7 +223,7 @@ class PastAndFutureReplicasTest {
     change(peer, ConfChangeType.AddNode);
     cluster.replicasAgree(1);
     cluster.isolate(joined);
-    // A leader that was deposed meanwhile is the last to be heard.
+    // The last heartbeat to reach the placement driver comes from a deposed leader.
     RegionHeartbeatRequest late =
         cluster.pd.report(1).orElseThrow().toBuilder().setRegion(before).build();
 
@@ -235,7 +240,7 @@ class PastAndFutureReplicasTest {
     cluster.replicasAgree(1);
   }
 
-  /** It has no membership of its own to compare with. */
+  /** The replica has no local membership to compare with the placement driver's. */
   @Test
   void replicaThatWaitsForItsFirstSnapshotIsNotDestroyedOnTheWordOfAMembershipFromBefore() {
     cluster.pd.loseReportsOf(1);
@@ -287,7 +292,7 @@ class PastAndFutureReplicasTest {
         "sleep",
         Duration.ofSeconds(20),
         () -> cluster.nodes.values().stream().allMatch(node -> node.store.awakeReplicas() == 0));
-    // Its leader's store lives, and another region is watched there.
+    // The leader's store stays up and is still monitored because of another region.
     cluster.block(away, 1);
     change(cluster.request(away, 1).peer(), ConfChangeType.RemoveNode);
     cluster.world.run(Duration.ofSeconds(10));
@@ -299,7 +304,7 @@ class PastAndFutureReplicasTest {
         () -> away.regions().region(1).isEmpty());
   }
 
-  /** Makes the store a learner that hears one message and then nothing. */
+  /** Adds a learner on the store, which receives one message and is then isolated. */
   private Peer addWithoutData(TestCluster.Node node) {
     Peer peer = Peer.newBuilder().setId(500).setStoreId(node.id).build();
     cluster.mustPut(1, "k", "v");
@@ -338,7 +343,7 @@ class PastAndFutureReplicasTest {
         });
   }
 
-  /** A line on which nothing is ordered. */
+  /** A heartbeat stream listener that ignores all commands. */
   private static final class Deaf implements RegionHeartbeats.Listener {
     @Override
     public void onConnected() {}

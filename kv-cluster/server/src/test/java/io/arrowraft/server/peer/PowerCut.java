@@ -13,11 +13,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Counts what a store writes, to its data engine and to its log, and cuts its power right after the
- * write that it is told: the write is there, and nothing that would have come after it happens.
+ * Simulates a power loss after a given number of writes to a store's data engine and Raft log. That
+ * write takes effect, and nothing after it runs.
  */
 public final class PowerCut {
-  /** Unwinds the task that was running; nothing of the store goes on after it. */
+  /** Thrown to unwind the running task. The store executes nothing afterwards. */
   static final class Lost extends Error {
     private static final long serialVersionUID = 1L;
 
@@ -33,14 +33,14 @@ public final class PowerCut {
   private boolean lost;
   private TestWorld.Life life;
 
-  /** The store has power again. */
+  /** Restores power for a new run of the store. */
   void attach(TestWorld.Life newLife) {
     life = newLife;
     lost = false;
     left = Long.MAX_VALUE;
   }
 
-  /** Cuts the power after so many more writes. */
+  /** Cuts the power after the given number of additional writes. */
   public void after(long writes) {
     left = writes;
   }
@@ -49,7 +49,7 @@ public final class PowerCut {
     return lost;
   }
 
-  /** A write is done. */
+  /** Counts a completed data engine write and cuts the power if it was the last one allowed. */
   private void step() {
     if (--left == 0) {
       lost = true;
@@ -64,7 +64,7 @@ public final class PowerCut {
     }
   }
 
-  /** A write of the log is done; whether anybody may hear of it. */
+  /** Counts a completed log write and returns whether its completion callback may run. */
   boolean isHeardOf() {
     if (--left == 0) {
       lost = true;

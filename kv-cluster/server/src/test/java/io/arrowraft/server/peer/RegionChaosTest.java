@@ -15,8 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Writes, splits, crashes, cuts and moves of leaders in an order that the seed fixes; at the end
- * every acknowledged write is found, and the replicas of every region are equal.
+ * Randomized test of writes, splits, crashes, network partitions and leader changes, in an order
+ * determined by the seed. At the end, every acknowledged write must be readable and the replicas of
+ * each region must be identical.
  */
 class RegionChaosTest {
   private static final int KEYS = 200;
@@ -53,7 +54,7 @@ class RegionChaosTest {
       long region = cluster.regionOf(each.getKey());
       Optional<String> found = cluster.get(cluster.leaderOf(region), region, each.getKey());
       assertThat(found).as(each.getKey()).isPresent();
-      // A later write whose outcome nobody heard of may have come through.
+      // A later write that was never acknowledged may also have been applied.
       assertThat(Integer.parseInt(found.get())).isGreaterThanOrEqualTo(each.getValue());
     }
     for (RegionView view : cluster.nodes.get(1L).regions().regions()) {
@@ -66,7 +67,7 @@ class RegionChaosTest {
     return cluster.nodes.get(1L + random.nextInt(3));
   }
 
-  /** One write through whoever believes to lead; each key is written by one write at a time. */
+  /** Starts a write of a random key on the first replica that considers itself the leader. */
   private static void write(
       TestCluster cluster,
       Random random,

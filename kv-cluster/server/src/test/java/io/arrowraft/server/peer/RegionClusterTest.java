@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Requests to the regions of a cluster. */
+/** Tests read and write requests to the regions of a cluster. */
 class RegionClusterTest {
   private final TestCluster cluster = TestCluster.started(1, config());
 

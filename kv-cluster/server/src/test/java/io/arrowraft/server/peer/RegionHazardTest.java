@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Moments at which a replica, a range or a lease is not what it seems. */
+/**
+ * Tests transitional states in which a replica, key range or lease appears valid but must not be
+ * used.
+ */
 class RegionHazardTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -26,7 +29,7 @@ class RegionHazardTest {
     cluster.mustPut(1, "a", "1");
     cluster.world.run(SECOND);
     TestCluster.Node leader = cluster.leaderOf(1);
-    // Proposed, but not committed, and the lease has most of its time left.
+    // The split is proposed but not committed, while most of the leader's lease remains.
     cluster.followersOf(1).forEach(cluster::isolate);
     leader.regions().split(cluster.request(leader, 1), keys("m"));
     cluster.world.run(Duration.ofMillis(100));

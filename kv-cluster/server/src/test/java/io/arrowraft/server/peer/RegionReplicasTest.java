@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Replicas that fall behind, come, go, and lead. */
+/** Tests lagging replicas, replica addition and removal, and leader transfer. */
 class RegionReplicasTest {
   private final TestCluster cluster = TestCluster.started(1, config());
 
@@ -120,8 +120,9 @@ class RegionReplicasTest {
   }
 
   /**
-   * Stopped at each moment before it applies its removal. Nothing took its range again when it was
-   * stopped just then: snapshots waited for it for ever.
+   * Regression test: an incoming snapshot stops the replica at each step before it applies its own
+   * removal. If it was stopped just before the removal, its range was never released, and snapshots
+   * waited for it forever.
    */
   @Test
   void replicaThatLeavesWhileASnapshotStopsItIsGoneAfterwards() {
@@ -146,7 +147,7 @@ class RegionReplicasTest {
     assertThat(left).isPositive();
   }
 
-  /** A follower that is about to be removed, always in the same way. */
+  /** A deterministic scenario in which a follower is about to be removed. */
   private static final class Removal {
     private final TestCluster cluster = TestCluster.started(300, config());
     private final TestCluster.Node leaver = cluster.followersOf(1).get(0);
@@ -212,7 +213,10 @@ class RegionReplicasTest {
     assertThat(cluster.pd.report(1).orElseThrow().getLeader().getStoreId()).isEqualTo(target.id);
   }
 
-  /** It would not take over, and until that was noticed the region would refuse every write. */
+  /**
+   * An unresponsive replica would not take over, and the region would reject all writes until the
+   * transfer timed out.
+   */
   @Test
   void leaderIsNotMovedToASilentReplica() {
     TestCluster.Node silent = cluster.followersOf(1).get(0);

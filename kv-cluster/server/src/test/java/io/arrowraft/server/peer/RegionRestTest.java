@@ -15,9 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Regions that nobody uses fall asleep, and wake for whatever is asked of them (rule 56). */
+/** Tests that idle regions hibernate and wake up on any request (correctness rule 56). */
 class RegionRestTest {
-  /** Detection takes a heartbeat and an election timeout, the election up to another two. */
+  /**
+   * Failure detection takes one heartbeat interval plus one election timeout. The election takes up
+   * to two more election timeouts.
+   */
   private static final Duration FAILOVER = Duration.ofMillis(4500);
 
   private final TestCluster cluster = TestCluster.started(1, RegionConfig.defaults());
@@ -27,7 +30,7 @@ class RegionRestTest {
     asleep();
     int before = cluster.groupMessages();
 
-    // The comparison of replicas in the background is not due yet.
+    // Stop before the background consistency check is due.
     cluster.world.run(Duration.ofMinutes(4));
 
     assertThat(cluster.groupMessages()).isEqualTo(before);
@@ -104,7 +107,10 @@ class RegionRestTest {
     cluster.replicasAgree(1);
   }
 
-  /** Its store lives, and beats, so that nobody who sleeps would miss the one replica. */
+  /**
+   * The leader's store keeps sending heartbeats, so hibernating followers would not notice on their
+   * own that this one replica is gone.
+   */
   @Test
   void damageOfASleepingLeaderEndsTheRest() {
     cluster.mustPut(1, "a", "1");

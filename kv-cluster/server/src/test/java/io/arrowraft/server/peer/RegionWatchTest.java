@@ -18,7 +18,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a store measures of its regions: what it splits them for, and what it reports. */
+/**
+ * Tests the region statistics that a store collects, the splits they trigger, and how they are
+ * reported.
+ */
 class RegionWatchTest {
   private static final LoadSplitConfig BUSY =
       new LoadSplitConfig(40, 1L << 40, Duration.ofSeconds(3), Duration.ofSeconds(1));
@@ -317,7 +320,7 @@ class RegionWatchTest {
     return RegionConfig.defaults().withSplits(1L << 40, 1L << 40, load);
   }
 
-  /** Reads keys in turn, one each {@code everyMillis}. */
+  /** Reads keys in round-robin order, one every {@code everyMillis} milliseconds. */
   private static void readFor(TestCluster cluster, Duration time, int everyMillis) {
     long rounds = time.toMillis() / everyMillis;
     for (int i = 0; i < rounds; i++) {

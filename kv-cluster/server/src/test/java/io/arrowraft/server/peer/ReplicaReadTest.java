@@ -25,14 +25,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Reads of replicas that do not lead (correctness rules 4, 5 and 37). */
+/** Tests follower reads (correctness rules 4, 5 and 37). */
 class ReplicaReadTest {
   private static final Bytes KEY = Bytes.ofUtf8("k");
 
   private final TestCluster cluster = TestCluster.started(1, RegionConfig.defaults());
 
   ReplicaReadTest() {
-    // Until the followers know their leader.
+    // Wait until the followers know the leader.
     cluster.leaderOf(1);
     cluster.world.run(Duration.ofSeconds(1));
   }
@@ -47,7 +47,8 @@ class ReplicaReadTest {
       assertThat(met.getLockVersion()).isEqualTo(held.lock().startTs());
       assertThat(met.getKey().toStringUtf8()).isEqualTo("k");
       assertThat(blocked(read(follower(), all(ReadView.at(100)))).getLockVersion()).isEqualTo(90);
-      // Below its least commit, resolved, or of another key, it means nothing.
+      // The lock does not block reads below its minimum commit timestamp, reads that list it as
+      // resolved, or reads of other keys.
       finish(read(follower(), keys(ReadView.at(94))));
       ReadView resolved = new ReadView(100, ReadView.Isolation.SNAPSHOT, Set.of(90L), Set.of());
       finish(read(follower(), keys(resolved)));
@@ -70,8 +71,8 @@ class ReplicaReadTest {
 
   @Test
   void leadersMemoryLocksAreLookedAtBeforeTheReadIndexIsConfirmed() {
-    // The lock is let go of when its write is applied, so a read that no longer meets the lock has
-    // the write below its index.
+    // The lock is released when its write is applied, so the read index of a read that no longer
+    // sees the lock includes that write.
     TestCluster.Node leader = cluster.leaderOf(1);
     for (int round = 0; round < 30; round++) {
       MemoryLocks.Held held =
@@ -103,9 +104,9 @@ class ReplicaReadTest {
   }
 
   /**
-   * Seed 90005: a follower showed an entry that the leader, whose disk stood still, had not
-   * applied; a later read of the leader must not step back behind it. Data with versions has locks
-   * for that.
+   * Regression test for seed 90005. A follower exposed an entry that the leader had not applied
+   * because its disk was stalled. A later read on the leader must not return older data. For MVCC
+   * data, locks provide this guarantee.
    */
   @Test
   void linearizableReadOfTheLeaderHoldsWhatFollowersHaveShown() {

@@ -6,7 +6,7 @@ import io.arrowraft.proto.store.RegionPhase;
 import io.arrowraft.server.apply.RegionFixture;
 import java.util.List;
 
-/** A region is split. */
+/** Crash scenario for a region split. */
 public class SplitScenario extends CrashScenario {
   public long child;
 
@@ -49,7 +49,9 @@ public class SplitScenario extends CrashScenario {
     assertThat(cluster.get(cluster.leaderOf(1), 1, "s1")).contains("v");
   }
 
-  /** The victim hears of the new region before its own log tells of the split. */
+  /**
+   * Variant in which the victim receives messages for the new region before it applies the split.
+   */
   public static class Overtaken extends SplitScenario {
     @Override
     public void prepare() {

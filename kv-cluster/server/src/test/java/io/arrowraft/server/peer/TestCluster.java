@@ -39,9 +39,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Three stores in virtual time, with engines and logs in memory and a network that can be cut. */
+/**
+ * A three-store cluster that runs in virtual time, with in-memory engines and logs and a network
+ * that can be partitioned.
+ */
 public final class TestCluster {
-  /** Two seconds. */
+  /** Idle ticks before a region hibernates (two seconds). */
   static final int REST_TICKS = 20;
 
   public final TestWorld world;
@@ -53,20 +56,20 @@ public final class TestCluster {
   private final Set<Line> blocked = new HashSet<>();
   private Consumer<RaftEnvelope> tap = envelope -> {};
 
-  /** What one group sends to one store. */
+  /** Identifies the messages of one Raft group to one store. */
   private record Line(long toStore, long groupId) {}
 
-  /** One store over its lives. */
+  /** The state of one store, kept across restarts. */
   public static final class Node {
     public final long id;
     public final TestLogs logs;
     public final List<RegionEvent> events = new ArrayList<>();
     public MemoryEngine engine = new MemoryEngine();
 
-    /** What the store sees of its engine, damage included. */
+    /** The engine as seen by the store, including injected corruption. */
     FaultyEngine disk;
 
-    /** What can be taken from the store in the midst of anything. */
+    /** Injects a power loss after any chosen write. */
     public final PowerCut power = new PowerCut();
 
     private CorruptDataException.Damage damage;
@@ -91,7 +94,7 @@ public final class TestCluster {
       return !life.isOver();
     }
 
-    /** In this life and the next. */
+    /** Injects corruption into a key range. The corruption persists across restarts. */
     void damage(ColumnFamily family, byte[] start, byte[] end) {
       damage = new CorruptDataException.Damage(family, start, end);
       disk.damage(family, start, end);
@@ -111,7 +114,7 @@ public final class TestCluster {
     }
   }
 
-  /** A further store, empty and running. */
+  /** Adds and starts an empty store. */
   public Node addStore(long id) {
     Node node = new Node(id, new TestLogs(world));
     nodes.put(id, node);
@@ -119,12 +122,12 @@ public final class TestCluster {
     return node;
   }
 
-  /** Hears of every message that arrives, before its receiver does. */
+  /** Sets a listener that sees every delivered message before its receiver does. */
   public void tap(Consumer<RaftEnvelope> listener) {
     tap = listener;
   }
 
-  /** A region 1 on all three stores, with peers 11, 12 and 13. */
+  /** Starts a cluster with region 1 on all three stores, as peers 11, 12 and 13. */
   public static TestCluster started(long seed, RegionConfig config) {
     TestCluster cluster = new TestCluster(seed, config);
     for (Node node : cluster.nodes.values()) {
@@ -145,7 +148,7 @@ public final class TestCluster {
     node.store.openPlacementLine();
   }
 
-  /** A store that can be reached and has not started. */
+  /** Creates the node's store so that it can receive messages, without starting it. */
   void open(Node node) {
     node.life = new TestWorld.Life();
     node.power.attach(node.life);
@@ -172,20 +175,25 @@ public final class TestCluster {
     node.regions().observers().register(node.events::add);
   }
 
-  /** Power loss: what was not synced is gone in part. */
+  /** Simulates a power loss that discards a random part of the unsynced writes. */
   public void crash(Node node) {
     crash(node, world.random());
   }
 
   /**
-   * @param survivors chooses what is kept of what was not synced
+   * Simulates a power loss.
+   *
+   * @param survivors chooses which unsynced writes are kept
    */
   public void crash(Node node, RandomGenerator survivors) {
     node.life.end();
     node.engine = node.engine.crash(survivors);
   }
 
-  /** Starts a store whose power is cut after so many writes; returns when it has started or not. */
+  /**
+   * Starts a store that loses power after the given number of writes. Returns once the store has
+   * started or lost power.
+   */
   public void startCutAfter(Node node, int writes) {
     open(node);
     node.power.after(writes);
@@ -206,7 +214,7 @@ public final class TestCluster {
     cut.add(node.id);
   }
 
-  /** Messages of one group no longer reach one store. */
+  /** Drops all messages of one Raft group to one store. */
   public void block(Node node, long groupId) {
     blocked.add(new Line(node.id, groupId));
   }
@@ -219,12 +227,12 @@ public final class TestCluster {
     cut.clear();
   }
 
-  /** Messages of groups that were sent so far. */
+  /** Returns the number of Raft group messages sent so far. */
   int groupMessages() {
     return groupMessages;
   }
 
-  /** The store that leads the region with a lease; waits for one. */
+  /** Waits until exactly one reachable store leads the region, and returns that store. */
   public Node leaderOf(long regionId) {
     List<Node> found = new ArrayList<>();
     world.until(
@@ -267,12 +275,14 @@ public final class TestCluster {
     return node.regions().write(request, term, List.of(RegionFixture.put(key, value)));
   }
 
-  /** Writes through whoever leads, however often it takes. */
+  /** Writes a key through the current leader and waits for the write to complete. */
   public void mustPut(long regionId, String key, String value) {
     world.await(put(leaderOf(regionId), regionId, key, value));
   }
 
-  /** Reads, again when the region has moved on since the request was made. */
+  /**
+   * Reads a key, retrying if the request is rejected, for example because the region has changed.
+   */
   public Optional<String> get(Node node, long regionId, String key) {
     for (int attempt = 0; attempt < 20; attempt++) {
       try (RegionSnapshot snapshot =
@@ -297,7 +307,7 @@ public final class TestCluster {
                 List.of(keys).stream().map(RegionFixture::bytes).toList()));
   }
 
-  /** Waits until all replicas of the region have applied the same and hold the same. */
+  /** Waits until all replicas of the region have the same applied index and data. */
   public void replicasAgree(long regionId) {
     replicasAgree(regionId, nodes.values().toArray(new Node[0]));
   }
@@ -333,7 +343,7 @@ public final class TestCluster {
     }
   }
 
-  /** The region that holds a key, by the word of any store that leads it. */
+  /** Returns the id of the region that contains the key, according to any store that leads it. */
   public long regionOf(String key) {
     long[] found = new long[1];
     world.until(
@@ -372,7 +382,7 @@ public final class TestCluster {
     return !cut.contains(from) && !cut.contains(to) && nodes.get(to).isUp();
   }
 
-  /** What one store asks the others about their replicas. */
+  /** In-process implementation of the store-to-store calls about replicas. */
   private final class Answers implements OtherReplicas {
     private final long from;
 
@@ -415,7 +425,7 @@ public final class TestCluster {
     }
   }
 
-  /** The way from one store to the others. */
+  /** Simulated Raft transport from one store to the others. */
   private final class Wire implements PeerTransport {
     private final long from;
     private final StoreUnreachable unreachable;
@@ -452,7 +462,7 @@ public final class TestCluster {
               told.accept(success);
             }
           };
-      // A receiver that dies breaks the stream.
+      // Time out the stream in case the receiver crashes.
       world.after(Duration.ofSeconds(2), () -> end(source, delivered, false));
       world.after(
           Duration.ofMillis(1),
@@ -516,7 +526,7 @@ public final class TestCluster {
     }
   }
 
-  /** A cluster whose region 1 has a single replica, on store 1. */
+  /** Starts a cluster in which region 1 has a single replica, on store 1. */
   public static TestCluster single(long seed, RegionConfig config) {
     TestCluster cluster = new TestCluster(seed, config);
     cluster.nodes.tailMap(2L).clear();

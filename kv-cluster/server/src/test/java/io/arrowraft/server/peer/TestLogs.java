@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Logs in memory: a write is durable a millisecond after it was submitted, or lost in a crash. */
+/**
+ * In-memory Raft log store. A write becomes durable one millisecond after submission, unless the
+ * node crashes first.
+ */
 public final class TestLogs implements LogStore {
   private final TestWorld world;
   private final TreeMap<Long, GroupLogState> states = new TreeMap<>();
@@ -28,23 +31,23 @@ public final class TestLogs implements LogStore {
     this.world = world;
   }
 
-  /** The same for a node that keeps its power. */
+  /** Attaches a node that never loses power. */
   void attach(TestWorld.Life newLife) {
     attach(newLife, new PowerCut());
   }
 
-  /** From now on writes are of this life of the node. */
+  /** Associates all subsequent writes with the given run of the node. */
   void attach(TestWorld.Life newLife, PowerCut newPower) {
     life = newLife;
     power = newPower;
   }
 
-  /** From now on nothing becomes durable. */
+  /** Simulates a disk stall: subsequent writes do not become durable until {@link #goOn}. */
   public void stall() {
     stalled = true;
   }
 
-  /** What has waited becomes durable, in order. */
+  /** Ends the stall and makes the pending writes durable, in order. */
   public void goOn() {
     stalled = false;
     held.forEach(write -> world.after(Duration.ofMillis(1), write));
@@ -99,12 +102,12 @@ public final class TestLogs implements LogStore {
         new GroupLogState(state.hardState(), state.truncatedIndex(), state.truncatedTerm(), index));
   }
 
-  /** Term, vote and bounds of a group can no longer be read. */
+  /** Makes the group's term, vote and log bounds unreadable. */
   void loseState(long groupId) {
     lostStates.add(groupId);
   }
 
-  /** One entry of a group can no longer be read. */
+  /** Makes one log entry of the group unreadable. */
   void loseEntry(long groupId, long index) {
     lostEntries.put(groupId, index);
   }

@@ -33,7 +33,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** A placement driver in memory that remembers what it is told and orders what a test wants. */
+/**
+ * In-memory placement driver that records the reports it receives and sends commands on behalf of a
+ * test.
+ */
 public final class TestPd {
   public static final long CLUSTER = 77;
   public static final int SPLIT_KEYS_MAX = 10_000;
@@ -46,7 +49,7 @@ public final class TestPd {
   private final long clusterId;
   private long nextId = 1000;
 
-  /** The next ids follow this one. */
+  /** Makes id allocation continue after the given id. */
   synchronized void giveIdsAfter(long id) {
     nextId = id;
   }
@@ -69,12 +72,12 @@ public final class TestPd {
     this.clusterId = clusterId;
   }
 
-  /** A client of one store. */
+  /** Creates a client for one store. */
   public PdClient client() {
     return new Client();
   }
 
-  /** The newest report of a region. */
+  /** Returns the latest heartbeat of a region. */
   public synchronized Optional<RegionHeartbeatRequest> report(long regionId) {
     return Optional.ofNullable(reports.get(regionId));
   }
@@ -87,7 +90,7 @@ public final class TestPd {
     return reportCount;
   }
 
-  /** Is not reached by the next questions that a start begins with. */
+  /** Fails the next {@code questions} cluster id requests, which a store sends first at startup. */
   public synchronized void beAway(int questions) {
     away = questions;
   }
@@ -101,7 +104,7 @@ public final class TestPd {
         new PdException(PdException.Code.UNREACHABLE, "nobody answers in this test"));
   }
 
-  /** Answers reports from now on as if each store were a tombstone. */
+  /** Rejects all further store heartbeats as if every store had been removed. */
   public synchronized void removeStores() {
     tombstones = true;
   }
@@ -110,22 +113,25 @@ public final class TestPd {
     return new ArrayList<>(storeReports);
   }
 
-  /** Timestamps are given out from this time on. */
+  /** Sets the physical time from which timestamps are allocated. */
   public synchronized void setTime(long millis) {
     lastMillis = millis;
   }
 
-  /** What stores are told of garbage collection from now on. */
+  /** Sets the garbage collection progress that is returned to stores. */
   public synchronized void tellGarbageCollection(GcProgress progress) {
     gcProgress = progress;
   }
 
-  /** A safe point that is told to nobody who does not ask for it. */
+  /**
+   * Sets a safe point that is returned only to explicit safe point requests, not in responses to
+   * reports.
+   */
   public synchronized void onlyKnown(long timestamp) {
     quietSafePoint = timestamp;
   }
 
-  /** What stores have said of resolved locks, in order. */
+  /** Returns the ranges for which stores have reported resolved locks, in order of arrival. */
   public synchronized List<ResolvedRange> resolvedRanges() {
     return List.copyOf(resolvedRanges);
   }
@@ -138,7 +144,7 @@ public final class TestPd {
     return Optional.ofNullable(stores.get(storeId));
   }
 
-  /** Has a region become part of {@code target}. */
+  /** Sends a command to merge {@code source} into {@code target}. */
   public void orderMerge(long source, Region target) {
     order(
         RegionHeartbeatResponse.newBuilder()
@@ -147,7 +153,7 @@ public final class TestPd {
             .build());
   }
 
-  /** Has a region led by another of its peers. */
+  /** Sends a command to transfer the region's leadership to {@code successor}. */
   public void orderTransfer(long regionId, Peer successor) {
     order(
         RegionHeartbeatResponse.newBuilder()
@@ -156,7 +162,7 @@ public final class TestPd {
             .build());
   }
 
-  /** Sends an order down all lines; stores that do not lead the region ignore it. */
+  /** Sends a command on all heartbeat streams. Stores that do not lead the region ignore it. */
   public void order(RegionHeartbeatResponse order) {
     List<RegionHeartbeats.Listener> told;
     synchronized (this) {
@@ -165,7 +171,7 @@ public final class TestPd {
     told.forEach(line -> line.onOrder(order));
   }
 
-  /** The lines break and are opened again. */
+  /** Discards all region reports and simulates a reconnect of every heartbeat stream. */
   public void reconnect() {
     List<RegionHeartbeats.Listener> told;
     synchronized (this) {
@@ -179,7 +185,7 @@ public final class TestPd {
     return new RegionInfo(report.getRegion(), Optional.of(report.getLeader()));
   }
 
-  /** Reports of a region get lost from now on. */
+  /** Drops all further heartbeats of the region. */
   public synchronized void loseReportsOf(long regionId) {
     lost.add(regionId);
   }

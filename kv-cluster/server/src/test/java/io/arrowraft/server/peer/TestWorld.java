@@ -18,7 +18,7 @@ import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
-/** Virtual time: everything that is to happen, one thing after the other, on the test's thread. */
+/** A virtual-time scheduler that runs all tasks sequentially on the test's thread. */
 public final class TestWorld implements TimeSource {
   private final PriorityQueue<Task> tasks = new PriorityQueue<>();
   private final Random random;
@@ -26,7 +26,10 @@ public final class TestWorld implements TimeSource {
   private long sequence;
   private Throwable fault;
 
-  /** Failures that ended one replica or task; a test that brings none about fails at the first. */
+  /**
+   * Failures confined to one replica or task. Null if the test expects none; the first such failure
+   * then fails the test.
+   */
   private List<Throwable> contained;
 
   private static final class Task implements Comparable<Task>, Timer {
@@ -57,7 +60,7 @@ public final class TestWorld implements TimeSource {
     }
   }
 
-  /** Of a node: what it has scheduled dies with it. */
+  /** One run of a node, from start to crash. Its scheduled tasks are dropped when it ends. */
   public static final class Life {
     private boolean over;
     private Duration turn = Duration.ofNanos(1_000);
@@ -67,7 +70,7 @@ public final class TestWorld implements TimeSource {
       over = true;
     }
 
-    /** From now on a task waits so long for its turn on a loop of the node. */
+    /** Sets the queueing delay for subsequent tasks on the node's event loops. */
     public void isBusy(Duration wait) {
       turn = wait;
     }
@@ -110,7 +113,7 @@ public final class TestWorld implements TimeSource {
         life.meters());
   }
 
-  /** From now on such failures are expected, and gathered here. */
+  /** Allows failures confined to one replica or task, and returns the list that collects them. */
   List<Throwable> tolerate() {
     contained = new ArrayList<>();
     return contained;
@@ -130,7 +133,7 @@ public final class TestWorld implements TimeSource {
     return random;
   }
 
-  /** Runs {@code action} after {@code delay}, whoever lives. */
+  /** Runs {@code action} after {@code delay}, regardless of node crashes. */
   public void after(Duration delay, Runnable action) {
     schedule(delay, null, null, action);
   }

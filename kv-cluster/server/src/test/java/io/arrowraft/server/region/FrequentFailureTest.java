@@ -7,7 +7,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class FrequentFailureTest {
-  /** A busy store spent much of its I/O threads' time on the stack traces of wrappers. */
+  /**
+   * Regression test: the I/O threads of a busy store spent much of their time filling in the stack
+   * traces of wrapper exceptions.
+   */
   @Test
   void futuresPassARefusalOnAsItIs() {
     RegionErrorException refusal = RegionErrors.serverIsBusy(BusyCause.QUEUE_FULL, "too many");

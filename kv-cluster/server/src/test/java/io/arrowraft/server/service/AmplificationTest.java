@@ -25,7 +25,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Small requests, within all limits, that would need gigabytes of memory to execute. */
+/**
+ * Tests small requests that are within all size limits but would need gigabytes of memory to
+ * execute.
+ */
 class AmplificationTest {
   private static final String LONG_PRIMARY = "p".repeat(8192);
   private static final int KEYS = 10_000;

@@ -40,7 +40,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A cluster that was started with {@code storage.api-version = 2}. */
+/** Tests a cluster started with {@code storage.api-version = 2}. */
 class ApiVersionTwoTest {
   private static final int KEYSPACE = 5;
 

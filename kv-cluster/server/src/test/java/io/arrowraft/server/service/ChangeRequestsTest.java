@@ -73,7 +73,7 @@ class ChangeRequestsTest {
                 .setValue(utf8("2"))
                 .setPreviousValue(utf8("1"))
                 .build());
-    // Whoever times its commit by the store comes after what was read.
+    // Any commit timestamp that the store computes later will be above the scanned interval.
     assertThat(store.services().memoryLocks().maxTimestamp()).isEqualTo(50);
   }
 

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Asynchronous and one-phase commit, as a client sees them. */
+/** Tests async commit and one-phase commit from the client's point of view. */
 class CommitProtocolTest {
   private static final long EXPIRED = 50_000L << 18;
 
@@ -152,7 +152,10 @@ class CommitProtocolTest {
     assertThat(locks()).hasSize(2).noneMatch(LockInfo::getUseAsyncCommit);
   }
 
-  /** Its lock does not say that the transaction may be committed without another word. */
+  /**
+   * The existing lock is not an async-commit lock, so the transaction still needs an explicit
+   * commit.
+   */
   @Test
   void aRepetitionOfWhatFellBackFallsBackAsWell() {
     store.get("b", 500);
@@ -263,7 +266,10 @@ class CommitProtocolTest {
     return request;
   }
 
-  /** Of a transaction whose primary is the first key; mutations are chosen when it is called. */
+  /**
+   * Builds an async-commit prewrite whose primary is the first key. The caller can replace its
+   * mutations when sending it.
+   */
   private static PrewriteRequest.Builder async(long startTs, String... keys) {
     PrewriteRequest.Builder request = prewrite(startTs, keys[0]).setUseAsyncCommit(true);
     for (String key : keys) {

@@ -53,7 +53,7 @@ import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
 
-/** A table in a store that serves coprocessor requests, and how to ask it. */
+/** A store with one test table, and helpers for sending it coprocessor requests. */
 public final class CoprocessorFixture implements AutoCloseable {
   private static final long TABLE = 42;
   static final int ROWS = 5_000;
@@ -70,7 +70,7 @@ public final class CoprocessorFixture implements AutoCloseable {
               2,
               defaults.scheduler(),
               defaults.lockWaits(),
-              // About 2,000 rows to a segment.
+              // About 2,000 rows per segment.
               new CoprocessorConfig(2, 4, 8 << 20, 1 << 20, 50_000, 8 << 10)));
 
   @Override
@@ -223,7 +223,7 @@ public final class CoprocessorFixture implements AutoCloseable {
         ResolveLockRequest.newBuilder().setContext(context()).setStartVersion(startTs).build());
   }
 
-  /** The only column of all batches. */
+  /** Decodes the single column of all batches in the responses. */
   public static List<Long> values(List<Response> responses) {
     Schema schema = new Schema(List.of(Field.nullable("c0", new ArrowType.Int(64, true))));
     List<Long> values = new ArrayList<>();

@@ -29,7 +29,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Plans that meet locks, and what a read promises to writers. */
+/**
+ * Tests plans that encounter locks, and the effect of coprocessor reads on the maximum read
+ * timestamp.
+ */
 class CoprocessorLocksTest {
   private final CoprocessorFixture table = new CoprocessorFixture();
 

@@ -24,7 +24,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Plans and the memory of their store. */
+/** Tests coprocessor plans under the store's memory limits. */
 class CoprocessorMemoryTest {
   private final CoprocessorFixture table = new CoprocessorFixture();
 
@@ -33,7 +33,7 @@ class CoprocessorMemoryTest {
     table.close();
   }
 
-  /** One group for each row. */
+  /** Returns an aggregation plan that produces one group per row. */
   private static Plan groups(boolean descending) {
     return scan(descending)
         .then(new PlanStep.PartialAggregation(List.of(column(0, DataType.BIGINT)), List.of()));
@@ -75,7 +75,7 @@ class CoprocessorMemoryTest {
     assertThat(values(List.of(rest)).get(0)).isEqualTo((long) before.size());
   }
 
-  /** Readers hold back what is not settled. */
+  /** Clients buffer rows until a response reports their key range as complete. */
   @Test
   void rowsThatAreFarLongerThanStoredAreSettledByWhatIsSent() {
     table.load();
@@ -117,7 +117,7 @@ class CoprocessorMemoryTest {
     MemoryClaim others = ledger().open();
     others.settle(ledger().bytesMax());
     MemoryClaim oneMore = ledger().open();
-    oneMore.add(1 << 20); // past the bound, as only one may be
+    oneMore.add(1 << 20); // Exceeds the limit, which only one reservation may do.
 
     List<Response> refused = run(plan(groups(false)));
     assertThat(refused).hasSize(1);

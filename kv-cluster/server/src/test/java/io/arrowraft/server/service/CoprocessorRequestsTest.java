@@ -36,7 +36,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a plan may ask for, and what is refused. */
+/** Tests coprocessor request options and the rejection of invalid requests. */
 class CoprocessorRequestsTest {
   private final CoprocessorFixture table = new CoprocessorFixture();
 
@@ -108,7 +108,10 @@ class CoprocessorRequestsTest {
     assertThat(table.store.call(TikvGrpc.getCoprocessorMethod(), request)).isEqualTo(failed);
   }
 
-  /** It was answered with an empty lock, which readers tried to resolve until they gave up. */
+  /**
+   * Regression test: the response used to contain an empty lock, which clients tried to resolve
+   * until they timed out.
+   */
   @Test
   void aPlanThatReadsBehindTheSafePointIsToldSo() {
     table.load();

@@ -41,7 +41,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How rows stream, and when a stream ends. */
+/** Tests the ordering, flow control and termination of coprocessor streams. */
 class CoprocessorStreamsTest {
   private final CoprocessorFixture table = new CoprocessorFixture();
 

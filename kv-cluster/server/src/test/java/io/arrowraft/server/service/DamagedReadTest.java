@@ -42,7 +42,7 @@ class DamagedReadTest {
     store.close();
   }
 
-  /** Correctness rule 55: the replica is given up, not the node. */
+  /** Corruption disables the replica, not the whole node (correctness rule 55). */
   @Test
   void valueThatCannotBeReadMarksTheReplicaAndSendsTheCallerElsewhere() {
     WriteBatch batch = new WriteBatch();

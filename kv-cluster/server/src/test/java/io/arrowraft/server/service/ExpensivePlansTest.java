@@ -33,7 +33,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Valid plans that would take all the memory or all the threads of a store. */
+/** Tests valid plans that would consume all of a store's memory or threads. */
 class ExpensivePlansTest {
   private static final Expression NUMBER = column(0, DataType.BIGINT);
   private static final Expression DIGITS = call(ScalarFunction.TEXT_OF, DataType.STRING, NUMBER);

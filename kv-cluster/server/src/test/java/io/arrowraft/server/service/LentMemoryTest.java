@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Every way to ask for a large answer, while others have the memory for large answers. */
+/** Tests every kind of read that can return a large response while the memory pool is exhausted. */
 class LentMemoryTest {
   private static final String VALUE = "v".repeat(200_000);
   private static final long LENT_BYTES = 1 << 20;
@@ -56,7 +56,7 @@ class LentMemoryTest {
     }
   }
 
-  /** All that there is, and the right to go past it. */
+  /** Reserves the whole pool, and also takes the one reservation that may exceed the limit. */
   private static void lend(MemoryClaim most, MemoryClaim beyond) {
     most.add(LENT_BYTES);
     beyond.add(LENT_BYTES / 2);
@@ -68,7 +68,10 @@ class LentMemoryTest {
     store.close();
   }
 
-  /** What finishes a transaction is never refused. */
+  /**
+   * Commits the transaction. Requests that finish a transaction are never rejected for lack of
+   * memory.
+   */
   private void commit() {
     assertThat(
             store
@@ -128,7 +131,7 @@ class LentMemoryTest {
     assertThat(none).as(method.toString()).isEqualTo(Error.getDefaultInstance());
   }
 
-  /** The answer leaves at once. */
+  /** Returns a call that has already ended, so the response's memory is released immediately. */
   private static TestCall ended() {
     TestCall call = new TestCall();
     call.end();

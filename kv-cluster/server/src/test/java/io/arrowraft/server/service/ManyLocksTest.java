@@ -24,7 +24,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Locks in great numbers, for ever, or left by clients that do not wait. */
+/**
+ * Tests very large numbers of locks, locks with an infinite TTL, and clients that cancel lock
+ * resolution.
+ */
 class ManyLocksTest {
   private static final int KEYS_PER_PREWRITE = 10_000;
 
@@ -35,7 +38,10 @@ class ManyLocksTest {
     store.close();
   }
 
-  /** tikv#15141: clients wait for 200 ms, and each new try must find more done. */
+  /**
+   * See tikv#15141. Clients time out after 200 ms, so lock resolution must keep making progress
+   * between retries.
+   */
   @Test
   void locksAreSettledToTheEndWhenTheCallerIsGone() {
     lock(1_000, "v");
@@ -58,7 +64,10 @@ class ManyLocksTest {
     assertThat(locks()).isZero();
   }
 
-  /** Their short values go into the records of the commit, more than one entry of the log takes. */
+  /**
+   * Short values are inlined in the commit records, which together exceed the Raft entry size
+   * limit.
+   */
   @Test
   void oneCommitOfSixtyThousandKeysIsWrittenInPieces() {
     Mutation[] mutations = lock(60_000, "v".repeat(200));

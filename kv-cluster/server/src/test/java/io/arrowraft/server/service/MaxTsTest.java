@@ -27,17 +27,17 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Requests with timestamps that the placement driver cannot have given out. */
+/** Tests requests with timestamps that the placement driver cannot have allocated yet. */
 class MaxTsTest {
-  /** Fields that look like timestamps and may hold anything. */
+  /** Fields that are named like timestamps but may hold any value. */
   private static final Set<String> HARMLESS =
       Set.of(
-          "max_commit_ts", // a bound
-          "cache_if_match_version"); // of an answer in the caller's cache
+          "max_commit_ts", // an upper limit
+          "cache_if_match_version"); // version of a response cached by the client
 
   private static final long NOW = Timestamps.of(1_700_000_000_000L, 0);
 
-  /** What a Java program sends that means "latest" and has no unsigned numbers. */
+  /** The value that a Java application, lacking unsigned integers, may send to mean "latest". */
   private static final long GREATEST_SIGNED = Long.MAX_VALUE;
 
   private final TikvFixture store = new TikvFixture();
@@ -95,7 +95,7 @@ class MaxTsTest {
         && !HARMLESS.contains(name);
   }
 
-  @SuppressWarnings("unchecked") // The request was made from the method's own prototype.
+  @SuppressWarnings("unchecked") // The request was built from the method's own prototype.
   private <Q, R> String answer(MethodDescriptor<Q, R> method, Message request) {
     return store
         .start(method, (Q) request, new TestCall())

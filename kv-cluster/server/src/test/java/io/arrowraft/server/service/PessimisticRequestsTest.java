@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Pessimistic transactions as clients see them: locks, waits, deadlocks. */
+/** Tests pessimistic locks, lock waits and deadlock detection from the client's point of view. */
 class PessimisticRequestsTest {
   private final TikvFixture store = new TikvFixture();
 
@@ -128,8 +128,8 @@ class PessimisticRequestsTest {
   }
 
   /**
-   * A client that has lost patience sends its request again while the first one still waits. The
-   * second came to wait for its own transaction, which was a deadlock (seed 830665).
+   * Regression test for seed 830665. A client times out and resends a request while the original is
+   * still waiting. The duplicate used to wait for its own transaction, which was a deadlock.
    */
   @Test
   void aRequestThatCameTwiceDoesNotWaitForItself() {
@@ -155,7 +155,7 @@ class PessimisticRequestsTest {
     call.breakDown();
     rollback(5, "k");
     broken.handle((response, failure) -> null).orTimeout(20, TimeUnit.SECONDS).join();
-    rollback(10, "k"); // it may have got the lock without being able to say so
+    rollback(10, "k"); // it may have acquired the lock but failed to respond
     assertThat(next.orTimeout(20, TimeUnit.SECONDS).join().getErrorsList()).isEmpty();
   }
 
@@ -182,7 +182,10 @@ class PessimisticRequestsTest {
     assertThat(first.orTimeout(20, TimeUnit.SECONDS).join().getErrorsList()).isEmpty();
   }
 
-  /** A waiter's edge follows the lock: the second waiter comes to wait for the first one. */
+  /**
+   * A wait-for edge follows the lock to its new holder, so the second waiter now waits for the
+   * first.
+   */
   @Test
   void aCircleThatClosesWhenTheLockChangesHandsIsFound() {
     lockNow(lock(5, 5, "k"));
@@ -204,7 +207,7 @@ class PessimisticRequestsTest {
         start(lock(10, 10, "k").setWaitTimeout(60_000));
     awaitWaiters(1);
     store.regions().observers().publish(new RegionEvent.LeaderLost(1, 1));
-    awaitWaiters(1); // the fixture still leads it, so the waiter has met the lock again
+    awaitWaiters(1); // the fixture is still the leader, so the request waits again
     rollback(5, "k");
     assertThat(waiting.orTimeout(20, TimeUnit.SECONDS).join().getErrorsList()).isEmpty();
   }
@@ -222,7 +225,10 @@ class PessimisticRequestsTest {
         .contains("return_values");
   }
 
-  /** More than a page of them, beside a newer attempt's, another's and one that is prewritten. */
+  /**
+   * Releases more than one page of locks. A lock from a newer attempt, another transaction's lock
+   * and a prewritten lock must remain.
+   */
   @Test
   void aRollbackWithoutKeysReleasesWhatTheTransactionLockedInTheRegion() {
     String[] keys = IntStream.range(0, 600).mapToObj("k%03d"::formatted).toArray(String[]::new);

@@ -20,7 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Transactions that write before they know all that they will write. */
+/** Tests pipelined transactions, which flush mutations before the full write set is known. */
 class PipelinedRequestsTest {
   private static final long START = 10;
   private static final String LONG = "x".repeat(300);
@@ -32,7 +32,10 @@ class PipelinedRequestsTest {
     store.close();
   }
 
-  /** Clients resolve the locks of a transaction of fewer than 16 keys one by one. */
+  /**
+   * The reported size matters because clients resolve locks one by one for transactions of fewer
+   * than 16 keys.
+   */
   @Test
   void flushedLocksAreThoseOfALargeTransaction() {
     flush(1, put("a", "1"));
@@ -79,7 +82,7 @@ class PipelinedRequestsTest {
     assertThat(flushed("a")).isEqualTo(Map.of("a", "2"));
   }
 
-  /** The upper half of a generation says who writes. */
+  /** The upper 32 bits of the generation identify the writer. */
   @Test
   void ofSeveralWritersEachLeavesTheKeysOfTheOthersAlone() {
     long second = 1L << 32 | 1;

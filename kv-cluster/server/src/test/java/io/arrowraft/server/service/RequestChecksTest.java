@@ -280,7 +280,10 @@ class RequestChecksTest {
         .hasMessageContaining("responseBytesMax=1000");
   }
 
-  /** As client-java does it: 10,240 pairs from a key on, for the two that it wants. */
+  /**
+   * Scans as client-java does: it requests 10,240 pairs from the start key even if it needs only
+   * two.
+   */
   @Test
   void aScanWithTooMuchBeforeItGetsSmallerRegions() {
     for (String key : List.of("a", "b", "c", "d", "e", "f")) {

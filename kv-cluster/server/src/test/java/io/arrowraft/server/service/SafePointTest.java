@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is refused below the safe point, and what is not. */
+/** Tests which requests are rejected below the GC safe point and which are still served. */
 class SafePointTest {
   private static final long SAFE_POINT = 100;
 

@@ -27,7 +27,7 @@ class StoredVersionsTest {
   private static final long COMMIT = 20;
   private static final long NOW = 30;
 
-  /** Long values are stored under the start timestamp, apart from their commit record. */
+  /** Long values are stored under the start timestamp, separately from their commit record. */
   private static final String ORIGINAL = "o".repeat(1_000);
 
   private static final Mutation FORGED = put("k", "f".repeat(1_000));

@@ -39,7 +39,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What tools ask: histories, checksums, and ranges to be deleted. */
+/** Tests the requests used by administrative tools: MVCC history, checksums and range deletion. */
 class ToolRequestsTest {
   private final TikvFixture store = new TikvFixture();
 

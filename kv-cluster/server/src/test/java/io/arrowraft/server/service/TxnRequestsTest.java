@@ -43,7 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TxnRequestsTest {
-  /** A second after the epoch, in timestamps. */
+  /** One second, expressed as a timestamp. */
   private static final long SECOND = 1_000L << 18;
 
   private final TikvFixture store = new TikvFixture();

@@ -13,7 +13,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Correctness rules 19 and 20: an installation that was declared is carried out, whatever comes.
+ * Tests that a snapshot installation always completes once its start has been recorded, even after
+ * a crash (correctness rules 19 and 20).
  */
 class DeclaredSnapshotTest {
   private final TestCluster cluster = TestCluster.started(1, RegionConfig.defaults());

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A replica is told that a newer one has taken its place while its snapshot is on the way from Raft
- * to the engine: seed 50114. The installation went on after the tombstone, and left a replica that
- * nobody ran in the way of the newer one.
+ * Regression test for seed 50114. A replica learns that it has been replaced by a newer one after
+ * Raft accepts a snapshot but before the engine installs it. The installation used to continue
+ * after the tombstone was written, leaving an orphaned replica that blocked the newer one.
  */
 class OvertakenInstallTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -32,7 +32,7 @@ class OvertakenInstallTest {
       TestCluster.started(
           31, RegionConfig.defaults().withLog(SECOND, 10, 50, Duration.ofSeconds(5)));
 
-  /** A task of a loop takes a microsecond: each of those that the installation is made of. */
+  /** Returns one delay per step of the installation. Each event loop task takes one microsecond. */
   private static Stream<Duration> moments() {
     return IntStream.range(0, 25).mapToObj(micros -> Duration.ofNanos(micros * 1_000L));
   }

@@ -8,7 +8,7 @@ import io.arrowraft.server.state.RegionRecords;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** The crash table of a snapshot. */
+/** Verifies the crash table for snapshot installation. */
 class SnapshotCrashTest {
   private static class Install extends CrashScenario {
     public long before;
@@ -76,7 +76,7 @@ class SnapshotCrashTest {
             "both agree");
   }
 
-  /** The power fails again while the start finishes what was begun. */
+  /** The power fails a second time while startup is completing the interrupted installation. */
   @Test
   void snapshotWhoseInstallationIsCutOffAtTheNextStartToo() {
     int again = 0;
@@ -111,7 +111,9 @@ class SnapshotCrashTest {
     assertThat(again).as("clearing, chunks, and what makes it last").isGreaterThan(3);
   }
 
-  /** The snapshot covers a second replica, whose region has become part of the first one's. */
+  /**
+   * The snapshot covers a second replica, whose region has been merged into the snapshot's region.
+   */
   @Test
   void snapshotThatEndsAnotherReplica() {
     Supplier<CrashScenario> covering =

@@ -148,7 +148,7 @@ class SnapshotTest {
       applying =
           new SnapshotInstaller(receiver).begin(stage(source), 11, Optional.empty(), List.of());
     }
-    // Half of an installation, and rubbish in the range.
+    // Simulate a partial installation that left garbage in the range.
     put(receiver, "k7", "half-written");
 
     new SnapshotInstaller(receiver).finish(applying);
@@ -157,7 +157,10 @@ class SnapshotTest {
     assertThat(receiver.get(ColumnFamily.RAW, bytes("c-old"))).isNull();
   }
 
-  /** Rules 19, 20 and 23: whatever a crash leaves, the start makes one of two states of it. */
+  /**
+   * Correctness rules 19, 20 and 23: after a crash at any step, startup recovers either the old
+   * state or the new one.
+   */
   @Test
   void crashAtAnyStepLeavesTheOldStateOrTheNewOne() {
     fill(sender, 50);
@@ -183,7 +186,10 @@ class SnapshotTest {
     assertThat(steps).as("one for clearing, one for each chunk").isGreaterThan(4);
   }
 
-  /** Stages, begins and does so many steps of the installation; false if that was all of it. */
+  /**
+   * Stages a snapshot, begins its installation and runs at most {@code steps} steps. Returns false
+   * if the installation completed.
+   */
   private boolean cutOff(int steps) {
     try (FrozenRegion source = FrozenRegion.open(sender, 1, 1, CHUNK_BYTES).orElseThrow()) {
       SnapshotInstaller installer = new SnapshotInstaller(receiver);

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 class LargeSplitTest {
   private static final int KEYS = 10_000;
 
-  /** The log of such a region is what a store finds after the split has overflowed its stack. */
+  /**
+   * Reproduces the log that a store finds on restart after a large split caused a stack overflow.
+   */
   @Test
   void regionRecoversFromALogThatHoldsASplitWithTenThousandKeys() {
     TestCluster cluster = TestCluster.single(1, RegionConfig.defaults());
@@ -27,7 +29,7 @@ class LargeSplitTest {
     cluster.mustPut(1, "z", "last");
     Region region = node.regions().region(1).orElseThrow().region();
     String[] keys = IntStream.range(0, KEYS).mapToObj("k%05d"::formatted).toArray(String[]::new);
-    // The fake placement driver takes linear time for each heartbeat.
+    // Drop the heartbeats, because the fake placement driver takes linear time for each.
     LongStream.range(100, 100 + KEYS).forEach(cluster.pd::loseReportsOf);
     cluster.crash(node);
     cluster.appendToLog(node, 1, RegionFixture.split(1, region, keys).data());

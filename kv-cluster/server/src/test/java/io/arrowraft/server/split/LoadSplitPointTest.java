@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 class LoadSplitPointTest {
   private final Region whole = region(1, "", "");
 
-  /** An encoded key, so that both kinds of client can read the bound. */
+  /**
+   * Returns the expected split key. It is memcomparable-encoded so that both raw and transactional
+   * clients can use it as a region boundary.
+   */
   private static byte[] after(String key) {
     return Memcomparable.encode(Bytes.ofUtf8(key));
   }

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Regions of a cluster while they split. */
+/** Tests region splits in a cluster. */
 class RegionSplitClusterTest {
   private final TestCluster cluster = TestCluster.started(1, config());
 
@@ -60,8 +60,9 @@ class RegionSplitClusterTest {
   }
 
   /**
-   * Found by the simulation's seed 910729: a disk stood still under the split, and the new replica
-   * stayed beside the snapshot that took its range, whose data it then removed with its own.
+   * Regression test for simulation seed 910729. A disk stalled during a split, and the new replica
+   * survived a snapshot that took over its range. Destroying that replica later also deleted the
+   * snapshot's data.
    */
   @Test
   void aSnapshotThatTakesTheRangeOfARegionEndsWhatItsLastSplitHasMadeToo() {
@@ -100,7 +101,10 @@ class RegionSplitClusterTest {
         .containsExactly(1L, left);
   }
 
-  /** Each of them cost a turn of two threads and a view of the engine, by the thousand. */
+  /**
+   * Thousands of such requests can follow a split. Each used to cost two thread handoffs and an
+   * engine snapshot.
+   */
   @Test
   void callersWithAnOldEpochAreToldAtOnceWhatHasBecomeOfTheRegion() {
     TestCluster.Node leader = cluster.leaderOf(1);
@@ -123,7 +127,7 @@ class RegionSplitClusterTest {
     return node.regions().outdated(request).orElseThrow().error();
   }
 
-  /** Followers that were just making their replica did not hear the call for votes. */
+  /** Regression test: followers that were still creating their replica missed the vote request. */
   @Test
   void aRegionThatASplitMakesHasALeaderAtOnce() {
     Duration longest = Duration.ZERO;
@@ -151,7 +155,7 @@ class RegionSplitClusterTest {
     CompletionStage<List<Region>> split =
         leader.regions().split(cluster.request(leader, 1), List.of(RegionFixture.bytes("m")));
     CompletionStage<Void> write = null;
-    // The split asks for ids first, so a write that comes right after is proposed before or after.
+    // The split first allocates ids, so concurrent writes may be proposed before or after it.
     List<CompletionStage<Void>> writes = new ArrayList<>();
     while (!split.toCompletableFuture().isDone()) {
       write = cluster.put(leader, 1, "a", "late");
@@ -213,7 +217,7 @@ class RegionSplitClusterTest {
   void replicaSeenBeforeItsSplitVotesAndWaits() {
     TestCluster.Node late = cluster.followersOf(1).get(0);
     TestCluster.Node gone = cluster.followersOf(1).get(1);
-    // The old region's messages do not arrive any more, those of the new one do.
+    // Drop the old region's messages to this store, but deliver the new region's.
     cluster.block(late, 1);
     cluster.mustPut(1, "a", "1");
     long left = cluster.split(1, "m").get(0).getId();
@@ -235,8 +239,9 @@ class RegionSplitClusterTest {
   }
 
   /**
-   * Its own log tells of the split, and before that is applied a message tells that it was removed:
-   * seed 50100. Whoever had stopped the new region's replica for the split left it stopped.
+   * Regression test for seed 50100. The split is in the parent replica's log, but a message reports
+   * the parent's removal before the split is applied. The new region's replica had been stopped for
+   * the split and was never restarted.
    */
   @Test
   void replicaSeenBeforeItsSplitLivesOnIfTheSplitNeverHappens() {
@@ -272,7 +277,10 @@ class RegionSplitClusterTest {
         1, 99, node.id, new Message.HeartbeatRequest(98, 900, 1, 0, 1), Bytes.EMPTY);
   }
 
-  /** The new replica began before the vote was in its log, and could have given another: 60028. */
+  /**
+   * Regression test for seed 60028. The new replica started before its vote was persisted, so it
+   * could have voted twice in one term.
+   */
   @Test
   void voteThatIsOnItsWayToTheLogWhenTheSplitComesIsKept() {
     cluster.mustPut(1, "a", "1");

@@ -23,7 +23,7 @@ import io.arrowraft.storage.memory.MemoryEngine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Correctness rule 16, as far as one store's data engine goes. */
+/** Tests the part of correctness rule 16 that concerns a single store's data engine. */
 class SplitApplyTest {
   private final MemoryEngine engine = new MemoryEngine();
   private final Region region = region(1, "", "");

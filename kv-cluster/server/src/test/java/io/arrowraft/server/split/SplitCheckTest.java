@@ -127,7 +127,10 @@ class SplitCheckTest {
     }
   }
 
-  /** Groups of eight bytes, each followed by 0xFF minus its padding. */
+  /**
+   * Encodes a key in memcomparable format: groups of eight bytes, each followed by 0xFF minus the
+   * number of padding bytes.
+   */
   private static byte[] encoded(String key) {
     byte[] plain = bytes(key);
     int groups = plain.length / 8 + 1;

@@ -8,7 +8,7 @@ import io.arrowraft.server.peer.SplitScenario;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** The crash table of a split. */
+/** Verifies the crash table for a region split. */
 class SplitCrashTest {
   @Test
   void splitOnAFollower() {
@@ -43,7 +43,8 @@ class SplitCrashTest {
 
               @Override
               public boolean isOver() {
-                // A proposal that nobody else had heard of is gone with its leader.
+                // A proposal that was not replicated is lost when its leader crashes, so propose it
+                // again.
                 long waited = cluster.world.nanos() - begunNanos;
                 if (childOf(1) == 0 && victim.isUp() && waited > SECOND.toNanos() * 10) {
                   begin();

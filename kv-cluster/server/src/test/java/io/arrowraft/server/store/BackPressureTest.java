@@ -23,7 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What clients of a store see when its engine or its disk cannot take more. */
+/**
+ * Tests the errors that clients receive when a store's engine is overloaded or its disk is nearly
+ * full.
+ */
 class BackPressureTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

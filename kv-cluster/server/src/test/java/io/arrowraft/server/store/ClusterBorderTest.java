@@ -33,7 +33,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A store whose callers belong to another cluster, since they use an address that it has now. */
+/**
+ * Tests that a store rejects callers from another cluster, which can reach it after an address is
+ * reused.
+ */
 class ClusterBorderTest {
   private static final long OTHER = TestPd.CLUSTER + 1;
 
@@ -56,7 +59,10 @@ class ClusterBorderTest {
     awaitDemand();
   }
 
-  /** Until the store has heard that no node is left that does not name its cluster. */
+  /**
+   * Waits until the store requires the cluster id, which it does once it learns that all nodes send
+   * it.
+   */
   private void awaitDemand() {
     long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
     try (GrpcRpcClient network = new GrpcRpcClient("border", GrpcTransportOptions.defaults())) {
@@ -82,7 +88,7 @@ class ClusterBorderTest {
       for (RpcService.Binding<?, ?> binding : service.bindings().values()) {
         String method = binding.method().fullName();
         assertThat(refuses(binding, Map.of(ClusterIdentity.HEADER, "5"))).as(method).isTrue();
-        // Changes are asked for by clients, which name the cluster in their requests.
+        // Change scans come from clients, which put the cluster id in the request instead.
         if (method.startsWith("arrowraft.") && !method.startsWith(HistoryGrpc.SERVICE_NAME)) {
           assertThat(refuses(binding, Map.of())).as(method).isTrue();
           closed++;

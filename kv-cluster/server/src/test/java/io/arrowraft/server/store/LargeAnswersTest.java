@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Large answers over real gRPC: a store lends them no more memory than it has. */
+/** Tests that large responses over real gRPC stay within the store's memory limit. */
 class LargeAnswersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int VALUES = 45;
@@ -149,7 +149,8 @@ class LargeAnswersTest {
             .addRequestIds(1)
             .addRequests(BatchCommandsRequest.Request.newBuilder().setRawScan(scan()))
             .build());
-    // Nobody reads: what does not fit in the connection's window stays in the store.
+    // The client is not reading, so data beyond the flow control window stays buffered in the
+    // store.
     await(() -> flow.memory().usedBytes() >= ANSWER_BYTES);
 
     stream.request(1);

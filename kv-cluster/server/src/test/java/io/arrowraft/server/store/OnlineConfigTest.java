@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Settings that are changed over HTTP while the store runs. */
+/** Tests changing the settings of a running store over HTTP. */
 class OnlineConfigTest {
   private final List<String> levels = new ArrayList<>();
   private Consumer<Map<String, String>> persist = values -> {};

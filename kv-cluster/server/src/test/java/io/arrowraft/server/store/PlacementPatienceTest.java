@@ -53,7 +53,10 @@ class PlacementPatienceTest {
         new PdException(PdException.Code.UNREACHABLE, "nobody answers"));
   }
 
-  /** A loop on which whatever is due later is due now, and a clock that tells how late that is. */
+  /**
+   * An event loop and clock that runs scheduled tasks immediately and advances the time by their
+   * delay.
+   */
   private static final class PassingTime implements EventLoop, TimeSource {
     private long nanos;
 

@@ -39,7 +39,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** What a process would be: a store on real threads and real gRPC, with engines in memory. */
+/** An in-process store with real threads, real gRPC and in-memory engines. */
 final class RunningStore {
   final MemoryEngine data;
   final MemoryEngine log;
@@ -47,19 +47,21 @@ final class RunningStore {
   final MeterRegistry meters = new SimpleMeterRegistry();
   private final ThreadLoopFactory loops;
 
-  /** Threads by the name of their pool; numbered loops count as one pool. */
+  /** Thread counts by pool name. Numbered event loops count as one pool. */
   final Map<String, Integer> threads = new ConcurrentHashMap<>();
 
-  /** What its disk tells. */
+  /** The capacity and free space that the simulated disk reports. */
   static final DiskSpace.Room ROOM = new DiskSpace.Room(1L << 30, 12_345);
 
   private final GrpcRpcClient client;
 
-  /** What it serves, as it is bound. */
+  /** The services bound to the store's RPC server. */
   volatile List<RpcService> services = List.of();
 
   /**
-   * @param prefix of the names of its threads
+   * Creates a store with the default configuration.
+   *
+   * @param prefix prefix for the store's thread names
    */
   RunningStore(
       String prefix,

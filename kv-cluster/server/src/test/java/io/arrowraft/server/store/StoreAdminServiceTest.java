@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class StoreAdminServiceTest {
-  /** It was a failure of the store, although only the leadership had moved meanwhile. */
+  /** Regression test: a leader change during the check used to be reported as a store failure. */
   @Test
   void aComparisonThatIsLostWithALeadershipIsToBeAskedForAgain() {
     assertThat(errorAfter(new UndeterminedResultException(3, "write to region 3: outcome unknown")))

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Micro-batches of changes from a store on real threads. */
+/** Tests micro-batch change scans against a store that runs on real threads. */
 class StoreChangesTest {
   private final TestPd pd = new TestPd();
   private final AtomicReference<Throwable> fault = new AtomicReference<>();

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Garbage collection by three stores that talk over gRPC, with two regions split at "m". */
+/** Tests garbage collection on three stores connected by gRPC, with two regions split at "m". */
 class StoreGarbageTest {
   private static final long NOW_MILLIS = 1_000_000;
   private static final long SHORT_TTL = 3_000;
@@ -230,7 +230,7 @@ class StoreGarbageTest {
   void whoWouldReadADestroyedRangeIsToldThatItIsTooLate() {
     transfer(left);
     write("a", ts(1_000));
-    // Known to the placement driver, and not to any store: it is not told in answers to reports.
+    // Only the placement driver has this safe point. It is omitted from responses to store reports.
     pd.onlyKnown(ts(4_000));
 
     var answer =
@@ -275,7 +275,7 @@ class StoreGarbageTest {
     await("equal replicas", () -> hashes(left).size() == 1 && hashes(right).size() == 1);
   }
 
-  // What is asked of the placement driver's part.
+  // Placement driver helpers.
 
   private void aim(long target) {
     tell(GcProgress.newBuilder().setTarget(target).build());
@@ -294,7 +294,9 @@ class StoreGarbageTest {
     pd.tellGarbageCollection(progress);
   }
 
-  /** The highest report for a region's range; 0 if there is none. */
+  /**
+   * Returns the highest resolved timestamp reported for the region's range, or 0 if there is none.
+   */
   private long reached(long regionId) {
     ByteString start = pd.report(regionId).orElseThrow().getRegion().getStartKey();
     return pd.resolvedRanges().stream()
@@ -304,7 +306,7 @@ class StoreGarbageTest {
         .orElse(0);
   }
 
-  // What clients do.
+  // Client helpers.
 
   private static ByteString utf8(String text) {
     return ByteString.copyFromUtf8(text);
@@ -317,7 +319,7 @@ class StoreGarbageTest {
         .setLockTtl(ttl);
   }
 
-  /** Values say whose they are: the key and the start in milliseconds. */
+  /** Prewrites the keys. Each value is the key followed by the start timestamp in milliseconds. */
   private void prewrite(PrewriteRequest.Builder request, String... keys) {
     for (String key : keys) {
       PrewriteRequest.Builder one = request.clone().setContext(context(key));
@@ -400,7 +402,7 @@ class StoreGarbageTest {
         .build();
   }
 
-  // Stores.
+  // Store helpers.
 
   private boolean each(Predicate<RunningStore> condition) {
     return running.stream().allMatch(condition);

@@ -84,7 +84,7 @@ class StoreNodeTest {
     start(1);
     RunningStore first = running.get(0);
     long regionId = pd.firstRegion().orElseThrow().getId();
-    // As if the answer of the placement driver had never come.
+    // Simulate a lost bootstrap response from the placement driver.
     prepareBootstrap(first.data, pd.firstRegion().orElseThrow());
 
     RunningStore again = restart(first);
@@ -221,7 +221,7 @@ class StoreNodeTest {
     await("the rotten replica stopped", () -> rotten.node.regions().region(region).isEmpty());
   }
 
-  /** Names of the threads that regions use. */
+  /** Returns the names of the threads that regions use. */
   private static Set<String> storeThreads() {
     Set<String> names = new TreeSet<>();
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
@@ -267,7 +267,7 @@ class StoreNodeTest {
     return again;
   }
 
-  /** Orders replicas until every store has one. */
+  /** Adds replicas until every store has one. */
   private void replicate(long regionId) {
     long nextPeer = 50_000;
     for (RunningStore store : running) {
@@ -313,7 +313,7 @@ class StoreNodeTest {
     return findLeader(regionId).orElseThrow();
   }
 
-  /** Writes, again when leadership or epoch moves meanwhile. */
+  /** Writes a key, retrying if the leader or the epoch changes. */
   private void put(long regionId, String key, String value) {
     await(
         "a write to region " + regionId,

@@ -28,7 +28,8 @@ class StoreSettingsTest {
 
   @ParameterizedTest
   @CsvSource({
-    // machine in MiB, heap, direct memory, block cache, write buffers, one write buffer
+    // machine memory in MiB, heap, direct memory, block cache, write buffer limit, write buffer
+    // size
     "512,     192MiB, 96MiB,    48MiB,    36MiB,    32MiB",
     "1366,    512MiB, 256MiB,   128MiB,   96MiB,    32MiB",
     "8192,    2GiB,   1GiB,     2304MiB,  576MiB,   72MiB",

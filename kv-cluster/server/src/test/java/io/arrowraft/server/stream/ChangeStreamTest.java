@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Regions begin with entry 5. */
+/** Tests change streams. In these tests, each region starts at applied index 5. */
 class ChangeStreamTest {
   private static final int ROOMY = 1 << 20;
   private static final WriteBatch.Put RECORD =
@@ -34,7 +34,7 @@ class ChangeStreamTest {
     return new Subscriber("test", bufferBytes, () -> wakeUps++);
   }
 
-  /** Past its snapshot. */
+  /** Subscribes to a region and consumes the initial snapshot. */
   private ChangeStream follow(long regionId, int bufferBytes) {
     ChangeStream stream = store.streams.subscribe(regionId, subscriber(bufferBytes));
     assertThat(drain(stream)).singleElement().asString().startsWith("Snapshot");

@@ -31,7 +31,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A store without Raft: entries go into a log and through real appliers. Region 2 lies before 1.
+ * A store without Raft that appends entries to a log and applies them with real appliers. Region 2
+ * is the left neighbor of region 1.
  */
 public final class StreamFixture implements LogStore {
   static final long LAG_MAX = 10;
@@ -50,7 +51,7 @@ public final class StreamFixture implements LogStore {
     crash();
   }
 
-  /** Starts again with what was synced. */
+  /** Simulates a crash and restart that keeps only synced writes. */
   public void crash() {
     engine = engine.crash(() -> 0);
     appliers.clear();
@@ -93,13 +94,13 @@ public final class StreamFixture implements LogStore {
     apply(regionId, CommandCodec.data(epoch(regionId), List.of(mutations)));
   }
 
-  /** What lies before the key in region 1 becomes region 100. */
+  /** Splits region 1 at the key. The left part becomes region 100. */
   public void split(String key) {
     applier(1).childrenAreReserved();
     apply(1, RegionFixture.split(1, applier(1).region(), key).data());
   }
 
-  /** What lies before a stored key in region 1 becomes another region. */
+  /** Splits region 1 at an encoded key. The left part becomes region {@code regionId}. */
   public void split(byte[] key, long regionId) {
     NewRegion.Builder part =
         NewRegion.newBuilder()
@@ -110,7 +111,7 @@ public final class StreamFixture implements LogStore {
     apply(1, CommandCodec.split(epoch(1), SplitCommand.newBuilder().addParts(part).build()));
   }
 
-  /** Compacts all logs to their ends. */
+  /** Discards all log entries, as a full log compaction would. */
   public void dropLogs() {
     logs.clear();
   }
@@ -130,12 +131,12 @@ public final class StreamFixture implements LogStore {
                 .build()));
   }
 
-  /** Region 2 becomes part of region 1. */
+  /** Merges region 2 into region 1. */
   public void merge() {
     merge(2);
   }
 
-  /** Its left neighbour becomes part of region 1. */
+  /** Merges {@code source}, the left neighbor of region 1, into region 1. */
   public void merge(long source) {
     prepareMerge(source);
     applier(1).sourceIsReady(applier(source).asMergeSource());
@@ -152,13 +153,13 @@ public final class StreamFixture implements LogStore {
                 .build()));
   }
 
-  /** A record gets into region 1 beside the log, as that of a file does. */
+  /** Adds a record to region 1 without putting it in the log, as file ingestion does. */
   public void ingest(WriteBatch.Put record) {
     engine.write(new WriteBatch().put(record.family(), record.key(), record.value()), false);
     apply(1, CommandCodec.ingest(epoch(1), List.of()));
   }
 
-  /** The same, as part of a snapshot that is five entries ahead. */
+  /** Adds a record to region 1 by simulating a snapshot that is five entries ahead. */
   public void install(WriteBatch.Put record) {
     RegionApplier applier = applier(1);
     ApplyState applied =

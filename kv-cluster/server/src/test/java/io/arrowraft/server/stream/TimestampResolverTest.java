@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Correctness rule 48. */
+/** Tests resolved timestamps (correctness rule 48). */
 class TimestampResolverTest {
   private final TikvFixture store = new TikvFixture();
   private final ChangeStream stream =

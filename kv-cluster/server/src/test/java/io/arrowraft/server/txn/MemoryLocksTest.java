@@ -28,7 +28,10 @@ class MemoryLocksTest {
     assertThat(locks.maxTimestamp()).isEqualTo(Long.MIN_VALUE);
   }
 
-  /** Correctness rule 36: a leader knows nothing of earlier reads of what a merge brings in. */
+  /**
+   * Correctness rule 36: a leader has no record of earlier reads in a range that it gains by a
+   * merge.
+   */
   @Test
   void whatIsSynchronisedHoldsForOneTermAndOneVersion() {
     locks.synced(1, 6, 3);

@@ -24,9 +24,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Damage ends the replica that it is found for (correctness rule 55), so a replica that is sound
- * must not come upon what is stored for the region after its own, where it looks for keys that it
- * does not have.
+ * Tests that a lookup of an absent key does not read into the next region's data. Corruption
+ * disables the replica that detects it (correctness rule 55), so such a read could disable a
+ * healthy replica.
  */
 class NeighbourDamageTest {
   private static final Bytes FIRST_OF_NEIGHBOUR = Bytes.ofUtf8("m");

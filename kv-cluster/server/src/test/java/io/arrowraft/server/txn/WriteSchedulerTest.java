@@ -138,7 +138,10 @@ class WriteSchedulerTest {
     assertThat(sum).isEqualTo(acknowledged).isPositive();
   }
 
-  /** After a split every writer comes with the old epoch, while the others need the threads. */
+  /**
+   * After a split, every client sends the old epoch. Rejecting these requests must not take threads
+   * from valid ones.
+   */
   @Test
   void whoKnowsAnOlderRangeIsRefusedWithoutATurnOfTheLoop() {
     regions.split(request(), List.of(key("m")));
@@ -152,7 +155,10 @@ class WriteSchedulerTest {
             refused -> assertThat(refused.error().hasEpochNotMatch()).isTrue());
   }
 
-  /** Writers waited for their whole time at a store that had given its leaderships away. */
+  /**
+   * Regression test: clients kept retrying until their deadline at a full store that had
+   * transferred its leaders away.
+   */
   @Test
   void whoComesToAFullStoreThatNoLongerLeadsIsSentOn() {
     scheduler.flow().observeSpace("5 bytes are left");
@@ -332,7 +338,7 @@ class WriteSchedulerTest {
     assertThat(regions.engine().get(ColumnFamily.RAW, key("b"))).isNull();
   }
 
-  /** Runs what a test takes out of its queue. */
+  /** An event loop that only queues tasks, so that the test can run them one at a time. */
   private record SteppedLoop(List<Runnable> queued) implements EventLoop {
     @Override
     public String name() {
@@ -408,7 +414,10 @@ class WriteSchedulerTest {
     join(second);
   }
 
-  /** A swap may be decided only once the put before it is applied, and so by what it has stored. */
+  /**
+   * A compare-and-swap must be evaluated after the preceding put is applied, so that it sees the
+   * put's value.
+   */
   @Test
   void compareAndSwapWaitsForAWriteThatIsUnderWay() {
     regions.holdWrites();
@@ -484,7 +493,7 @@ class WriteSchedulerTest {
     return Bytes.ofUtf8(name).toByteArray();
   }
 
-  /** Finds that it cannot be done. */
+  /** A command whose evaluation always fails with a region error. */
   private record Refused(String name) implements WriteCommand<Long> {
     @Override
     public List<Bytes> latchKeys() {
@@ -502,7 +511,7 @@ class WriteSchedulerTest {
     }
   }
 
-  /** Reads a number and writes the next one. */
+  /** A command that increments a counter. */
   private record Increment(String name) implements WriteCommand<Long> {
     @Override
     public List<Bytes> latchKeys() {

@@ -21,14 +21,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What every engine does; each engine's test extends it. */
+/** Tests that every engine must pass. Each engine's test class extends this class. */
 public abstract class EngineContract {
   protected Engine engine;
 
   /** Opens an engine on data that only this test uses. */
   protected abstract Engine open();
 
-  /** Opens the data of a closed engine again. */
+  /** Reopens the data of a closed engine. */
   protected abstract Engine reopen(Engine closed);
 
   @BeforeEach
@@ -277,7 +277,7 @@ public abstract class EngineContract {
     assertThat(engine.memoryUsage().totalBytes()).isPositive();
   }
 
-  /** The oracle is a TreeMap per run; seeds are fixed so that a failure repeats. */
+  /** Compares the engine with a {@code TreeMap}. Seeds are fixed to make failures reproducible. */
   @Test
   void randomBatchesAgreeWithASortedMap() {
     for (long seed = 1; seed <= 5; seed++) {

@@ -69,7 +69,10 @@ class MemoryEngineTest extends EngineContract {
         .hasMessage("the memory engine is still open: close it first");
   }
 
-  /** Six batches over two families, the first three of them synced. */
+  /**
+   * Returns an engine with six batches written to two column families. Only the first three are
+   * synced.
+   */
   private static MemoryEngine written() {
     MemoryEngine engine = new MemoryEngine();
     for (int i = 0; i < 6; i++) {

@@ -22,7 +22,10 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Changes between two timestamps against an oracle that knows every value of every key. */
+/**
+ * Checks change scans between two timestamps against a reference model that holds every version of
+ * every key.
+ */
 class ChangeScanTest {
   private static final ChangeScan.Limits ROOMY = new ChangeScan.Limits(1 << 20, 1 << 20);
 
@@ -130,8 +133,8 @@ class ChangeScanTest {
 
   @Test
   void aRecordWhoseSuccessorWasCollectedIsNone() {
-    // Rule 34: a late rollback at 6 brought the record back, which a removed DELETE at 8 had
-    // hidden.
+    // Correctness rule 34: a late rollback at 6 restored the record. A DELETE at 8, since garbage
+    // collected, had hidden it.
     write(
         "k",
         6,

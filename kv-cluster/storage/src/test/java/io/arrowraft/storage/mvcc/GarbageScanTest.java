@@ -20,13 +20,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Garbage collection against an oracle that knows every record of every key. */
+/** Checks garbage collection against a reference model that holds every record of every key. */
 class GarbageScanTest {
   private static final GarbageScan.Limits ROOMY = new GarbageScan.Limits(1000, 1000);
 
   private final MemoryEngine engine = new MemoryEngine();
 
-  /** The records of each key by commit timestamp, newest first: what the oracle goes by. */
+  /** The reference model: each key's records by commit timestamp, newest first. */
   private final TreeMap<Bytes, TreeMap<Long, Write>> naive = new TreeMap<>();
 
   private void record(String key, long commitTs, Write write) {
@@ -57,7 +57,10 @@ class GarbageScanTest {
         Bytes.EMPTY);
   }
 
-  /** Visits the whole range, applying page by page; how much garbage may be left. */
+  /**
+   * Collects the whole range page by page and returns the number of remaining records that may be
+   * garbage.
+   */
   private long collect(long safePoint, GarbageScan.Limits limits) {
     long left = 0;
     Optional<GarbageScan.Position> next = Optional.of(GarbageScan.Position.startOf(KeyRange.ALL));
@@ -140,7 +143,8 @@ class GarbageScanTest {
 
   @Test
   void aRecordThatWasFencedAfterItsSuccessorWasCollectedGoesToo() {
-    // Rule 34: a late rollback at 6 has brought the record back, which a removed DELETE had hidden.
+    // Correctness rule 34: a late rollback at 6 restored the record. A DELETE, since garbage
+    // collected, had hidden it.
     record("k", 6, write(WriteType.PUT, 5, true).withOverlappedRollback(9));
 
     assertThat(visible(Bytes.ofUtf8("k"), 20)).contains("Absent");
@@ -176,7 +180,7 @@ class GarbageScanTest {
       GarbageScan.Limits limits =
           new GarbageScan.Limits(random.nextInt(1, 6), random.nextInt(1, 12));
       run.check(seed, safePoint, limits);
-      // A later visit, after further writes, starts from what the first one has left.
+      // A second pass, after more writes, runs on the result of the first.
       run.fillAbove(random, 70);
       run.check(seed, safePoint + random.nextLong(0, 60), limits);
     }
@@ -190,7 +194,10 @@ class GarbageScanTest {
     fill(random, from, from + 60);
   }
 
-  /** Commit timestamps and start timestamps are distinct, as the oracle of timestamps sees to. */
+  /**
+   * Writes random histories. Start and commit timestamps are distinct, as the timestamp oracle
+   * guarantees.
+   */
   private void fill(SplittableRandom random, long from, long to) {
     for (String key : List.of("a", "b", "c", "de", "a-key-of-many-groups", "z")) {
       for (long ts = from + 2; ts < to; ts += random.nextLong(2, 20)) {
@@ -229,7 +236,10 @@ class GarbageScanTest {
     assertThat(left).as("seed %d", seed).isEqualTo(mayBeGarbage);
   }
 
-  /** By the definition: what is above the safe point, and the PUT that a read at it sees. */
+  /**
+   * Returns the commit timestamps that must survive: all records above the safe point, and the PUT
+   * visible at the safe point.
+   */
   private static TreeSet<Long> staying(TreeMap<Long, Write> records, long safePoint) {
     TreeSet<Long> staying = new TreeSet<>();
     boolean decided = false;

@@ -89,7 +89,7 @@ class MvccReaderTest {
     store.succeed(put("k", "new", "p", 30));
 
     assertThat(store.get("k", ReadView.at(29))).isInstanceOf(GetResult.Found.class);
-    // The prewrite says it commits at 31 at the earliest.
+    // The lock's minimum commit timestamp is 31.
     assertThat(store.get("k", ReadView.at(30))).isInstanceOf(GetResult.Found.class);
     GetResult blocked = store.get("k", ReadView.at(31));
     assertThat(blocked)
@@ -153,7 +153,10 @@ class MvccReaderTest {
     assertThat(store.get("s", ReadView.at(Timestamps.MAX))).isInstanceOf(GetResult.Locked.class);
   }
 
-  /** Rule 38: an asynchronous commit may have happened with only the lock to show for it. */
+  /**
+   * Correctness rule 38: an async-commit transaction may already be committed while only its lock
+   * is stored.
+   */
   @Test
   void aReadOfTheLatestDoesNotPassAnAsynchronousPrimary() {
     Lock lock = Lock.twoPhase(LockType.PUT, bytes("p"), 30, 1, bytes("v"), 1, 31);
@@ -181,7 +184,10 @@ class MvccReaderTest {
     assertThat(latest.judge(bytes("p"), async)).isEqualTo(ReadView.Verdict.BLOCKED);
   }
 
-  /** Rule 34: the fence of a rewritten record says that it should be gone with its successor. */
+  /**
+   * Correctness rule 34: the GC fence of a rewritten record shows that it should have been
+   * collected with its successor.
+   */
   @Test
   void aFencedRecordWhoseSuccessorIsGoneIsNotSeen() {
     store.write("k", "v", 10, 20);

@@ -357,7 +357,10 @@ class MvccScannerTest {
     }
   }
 
-  /** Notes the ranges in which locks are searched for; a key with a + is meant inclusively. */
+  /**
+   * Records the ranges that are scanned for locks. A trailing {@code +} marks the position just
+   * after a key.
+   */
   private record LockRanges(EngineSnapshot snapshot, List<String> searched)
       implements EngineReader {
     LockRanges(EngineSnapshot snapshot) {
@@ -424,7 +427,7 @@ class MvccScannerTest {
     return rows;
   }
 
-  /** Long texts are shown as their first letter and length. */
+  /** Formats bytes as a string, abbreviating long strings to their first letter and length. */
   private static String shown(Bytes bytes) {
     String text = new String(bytes.toByteArray(), StandardCharsets.UTF_8);
     return text.length() < 100 ? text : text.charAt(0) + "" + text.length();

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** Golden bytes of TiKV's record formats, worked out by hand from their published description. */
+/**
+ * Checks TiKV's record formats against golden bytes derived by hand from the published format
+ * description.
+ */
 class RecordFormatTest {
   private static final Bytes PRIMARY = Bytes.ofUtf8("pk");
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the log keeps on every engine. */
+/** Tests that the Raft log must pass on every engine. */
 abstract class RaftLogContract {
   private static final long GROUP = 7;
   private static final long NEIGHBOUR = 8;
@@ -37,7 +37,7 @@ abstract class RaftLogContract {
 
   abstract Engine openEngine();
 
-  /** Closes the engine and opens what a restart finds. */
+  /** Closes and reopens the engine, as a restart would. */
   abstract Engine reopen(Engine open);
 
   @BeforeEach

@@ -31,13 +31,13 @@ import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDBException;
 
 /**
- * Who works beside deleted data does not pay for it. RocksDB counts the keys that a call passes
- * over, so nothing here depends on time.
+ * Tests that operations next to deleted data do not pay for skipping its tombstones. The tests use
+ * RocksDB's counters of skipped keys, not timing.
  */
 class DeletedNeighboursTest {
   private static final int DELETED = 20_000;
 
-  /** Of 20,000 keys; a search takes a few steps anyway. */
+  /** Maximum number of skipped keys, out of 20,000 deleted. Any seek skips a few. */
   private static final long STEPS_MAX = 1_100;
 
   private static final int LOCKS_TAKEN = 100_000;
@@ -47,7 +47,7 @@ class DeletedNeighboursTest {
   private RocksMemory memory;
   private RocksEngine engine;
 
-  /** How the neighbours went, and where they are. */
+  /** How the neighboring keys were deleted, and whether they were flushed to table files. */
   enum Deleted {
     ONE_BY_ONE,
     ONE_BY_ONE_IN_TABLES,
@@ -118,12 +118,15 @@ class DeletedNeighboursTest {
 
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (stepsOfLockScan() > LOCKS_TAKEN / 5 && System.nanoTime() < deadline) {
-      Thread.onSpinWait(); // for what is written out and compacted in the background
+      Thread.onSpinWait(); // wait for background flushes and compactions
     }
     assertThat(stepsOfLockScan()).isLessThan(LOCKS_TAKEN / 5);
   }
 
-  /** As two tasks of one statement take them, with compactions that keep up. */
+  /**
+   * Writes locks as two concurrent tasks of one statement would, and lets compaction catch up after
+   * each flush.
+   */
   @Test
   void theLocksOfALargeTransactionAreNotRewrittenWithEachBuffer() throws RocksDBException {
     SplittableRandom random = new SplittableRandom(1);
@@ -230,7 +233,7 @@ class DeletedNeighboursTest {
     }
   }
 
-  /** Keys that RocksDB passes over meanwhile. */
+  /** Returns the number of keys that RocksDB skips while {@code work} runs. */
   private long steps(Runnable work) throws RocksDBException {
     engine.db().setPerfLevel(PerfLevel.ENABLE_COUNT);
     PerfContext counts = engine.db().getPerfContext();

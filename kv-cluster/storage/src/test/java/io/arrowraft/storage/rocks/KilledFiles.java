@@ -8,13 +8,13 @@ import java.util.stream.Stream;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** What a kill leaves of a running engine. */
+/** Copies an engine's files in the state that killing the process would leave. */
 final class KilledFiles {
   private KilledFiles() {}
 
   /**
-   * Copies the files of {@code engine} as they are at this moment: it writes and removes some on
-   * threads of its own, which rest meanwhile.
+   * Copies the current files of a running engine. Background work and file deletion are paused
+   * during the copy.
    */
   static void copy(Engine engine, Path from, Path to) throws IOException {
     RocksDB db = ((RocksEngine) engine).db();
@@ -29,7 +29,7 @@ final class KilledFiles {
     }
   }
 
-  /** Copies the files of an engine that is closed. */
+  /** Copies the files of a closed engine. */
   static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.filter(each -> !each.endsWith("LOCK")).toList()) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What RocksDB's files hold after a kill, a torn write or a full disk. */
+/** Tests RocksDB recovery after a killed process, a torn write or a full disk. */
 class RocksCrashTest {
   private static final int SYNCED = 20;
   private static RocksMemory memory;
@@ -65,7 +65,7 @@ class RocksCrashTest {
         engine.write(new WriteBatch().put(family, key(i), new byte[3_000]), true);
       }
       synced = Files.size(newestLog(origin));
-      // Longer than two blocks of the log, so that it lies there in fragments.
+      // The batch is longer than two WAL blocks, so it is stored in fragments.
       engine.write(
           new WriteBatch()
               .put(DEFAULT, key(SYNCED), key(1))
@@ -82,13 +82,13 @@ class RocksCrashTest {
       }
       check(torn, families, options, family, cut == end);
     }
-    // A power cut may leave out any block of what was not synced, and keep later ones.
+    // A power loss may drop any unsynced block and keep later ones.
     for (long at : new long[] {synced + 3, synced + 100, synced + 33_000, end - 1}) {
       Path garbled = copyOf(killed);
       flip(newestLog(garbled), at);
       check(garbled, families, options, family, false);
     }
-    // Whereas what was synced, and said to be by a later batch, must be there.
+    // In contrast, data that a later batch marks as synced must be intact.
     for (long at : new long[] {3, 20, synced / 2, synced - 1}) {
       Path rotten = copyOf(killed);
       flip(newestLog(rotten), at);
@@ -106,7 +106,7 @@ class RocksCrashTest {
     int batches = 3_000;
     try (Engine engine = RocksEngine.open(origin, families, options, memory)) {
       for (int i = 0; i < batches; i++) {
-        // Every so often a block ends within the head of a batch, or with nothing of it.
+        // Vary the size so that some WAL blocks end inside a batch header or just before it.
         engine.write(new WriteBatch().put(WRITE, key(i), new byte[i % 61]), false);
       }
       engine.write(new WriteBatch().put(WRITE, key(batches), new byte[1]), true);
@@ -119,7 +119,7 @@ class RocksCrashTest {
     }
   }
 
-  /** RocksDB may be killed before it has removed the log that it has recovered from. */
+  /** RocksDB may be killed before it deletes the WAL file that it recovered from. */
   @Test
   void aTornLogOfAnEarlierTimeIsNoDamageOfALaterOne() throws IOException {
     Path origin = root.resolve("origin");
@@ -190,7 +190,7 @@ class RocksCrashTest {
       }
       assertThat(engine.get(family, key(SYNCED)) != null).isEqualTo(whole);
       assertThat(engine.get(DEFAULT, key(SYNCED)) != null).isEqualTo(whole);
-      // And it goes on from there.
+      // The recovered engine accepts new writes.
       engine.write(new WriteBatch().put(family, key(99), key(99)), true);
     }
     try (Engine engine = RocksEngine.open(directory, families, options, memory)) {
@@ -199,7 +199,7 @@ class RocksCrashTest {
     }
   }
 
-  /** A family whose buffer was flushed must not be ahead of one whose was not. */
+  /** After recovery, a flushed column family must not be ahead of one that was not flushed. */
   @Test
   void aKillWithManualFlushKeepsAPrefixAcrossFamiliesThoughOneOfThemWasFlushed()
       throws IOException {
@@ -234,7 +234,7 @@ class RocksCrashTest {
     }
   }
 
-  /** The next log file is a device that is full: what follows is RocksDB's own account of it. */
+  /** Links the next WAL files to {@code /dev/full}, so that the error comes from RocksDB itself. */
   @Test
   void aFullDiskFailsTheWriteByItsNameAndEveryWriteAfterIt() throws IOException {
     Path full = Path.of("/dev/full");

@@ -97,7 +97,10 @@ class RocksEngineTest extends EngineContract {
     }
   }
 
-  /** Rule 54: readers that stay open delay the release of native handles, whatever the deadline. */
+  /**
+   * Correctness rule 54: open readers delay the release of native handles, even past the close
+   * deadline.
+   */
   @Test
   void closingWaitsForReadersAndNeverPullsAHandleFromUnderThem() {
     RocksEngine busy =
@@ -123,7 +126,8 @@ class RocksEngineTest extends EngineContract {
   }
 
   /**
-   * Rule 54: a reader that races with the close gets an answer or an error, never a dead process.
+   * Correctness rule 54: a read that races with close returns a result or an error and never
+   * crashes the process.
    */
   @Test
   void readersThatRaceWithCloseAreAnsweredOrRefused() {
@@ -147,7 +151,7 @@ class RocksEngineTest extends EngineContract {
     }
   }
 
-  /** Rule 54, in all ways in which an engine is used, over and over. */
+  /** Correctness rule 54: repeatedly races every kind of engine operation with close. */
   @Test
   void whatEverRacesWithCloseIsAnsweredOrRefused() throws InterruptedException {
     for (int round = 0; round < 8; round++) {
@@ -199,7 +203,7 @@ class RocksEngineTest extends EngineContract {
     for (int i = 0; i < 3; i++) {
       engine.write(new WriteBatch().put(DEFAULT, bytes("a" + i), bytes("1")), true);
       engine.close();
-      // What was in the log is flushed to a table of its own when the engine recovers.
+      // Recovery flushes the WAL contents to a new table file.
       engine = reopen(engine);
     }
 
@@ -207,7 +211,9 @@ class RocksEngineTest extends EngineContract {
     assertThat(engine.pressure().writesStopped()).isFalse();
   }
 
-  /** A shared pool may have fewer threads than there are readers. */
+  /**
+   * Runs a reader on a dedicated thread, because a shared pool may have fewer threads than readers.
+   */
   private static void onItsOwnThread(Runnable reader) {
     Thread thread = new Thread(reader, "reader");
     thread.setDaemon(true);
@@ -231,7 +237,10 @@ class RocksEngineTest extends EngineContract {
     }
   }
 
-  /** The same histories as in memory: what a scan sees must not depend on the engine. */
+  /**
+   * Writes the same histories to RocksDB and to the memory engine. Scan results must not depend on
+   * the engine.
+   */
   @Test
   void versionedScansSeeTheSameOnDiskAsInMemory() {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(42);
@@ -281,7 +290,10 @@ class RocksEngineTest extends EngineContract {
     }
   }
 
-  /** Rule 55: damage before the tail of the log is an error, not a silently shorter history. */
+  /**
+   * Correctness rule 55: corruption before the tail of the WAL is an error and must not silently
+   * truncate the history.
+   */
   @Test
   void damageInTheMiddleOfTheLogIsCorruption() throws IOException {
     Path origin = directory.resolve("origin");

@@ -81,7 +81,7 @@ class RocksSortedFilesTest extends SortedFilesContract {
     assertThat(engine.sortedFiles().names()).containsExactly("f1");
   }
 
-  /** Ingesting takes sequence numbers that no batch of the log has. */
+  /** Ingestion consumes sequence numbers, which leaves gaps between the batches in the WAL. */
   @Test
   void aTornLogBehindAnIngestedFileIsNotTakenForDamage() throws IOException {
     engine.write(new WriteBatch().put(WRITE, bytes("a"), bytes("old")), true);

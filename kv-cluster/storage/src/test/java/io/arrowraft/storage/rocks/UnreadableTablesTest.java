@@ -63,7 +63,7 @@ class UnreadableTablesTest {
         .toList();
   }
 
-  /** Leaves a table with keys from "b" to "d" that no compaction can read. */
+  /** Creates a corrupt table file with keys "b" to "d" and makes a compaction fail on it. */
   private void meetDamage() throws IOException, RocksDBException {
     String table;
     try (RocksEngine engine = open()) {

@@ -54,7 +54,7 @@ class CheckTxnStatusTest {
     store.succeed(check("k").caller(START + 50).current(START + 60).command());
 
     assertThat(store.lock("k").minCommitTs()).isEqualTo(START + 60);
-    // The second caller finds it pushed far enough.
+    // For the second caller, the minimum commit timestamp is already high enough.
     CommandOutcome<TxnStatus> again = store.evaluate(check("k").caller(START + 55).command());
     assertThat(again.modifications()).isEmpty();
     assertThat(((TxnResult.Success<TxnStatus>) again.result()).value())
@@ -141,7 +141,7 @@ class CheckTxnStatusTest {
     assertThat(outcome.modifications()).isEmpty();
   }
 
-  /** Rule 39: the lock of an asynchronous commit is shown, whatever its age. */
+  /** Correctness rule 39: an async-commit lock is returned to the caller even if it has expired. */
   @Test
   void anAsynchronousPrimaryIsNeitherRolledBackNorPushed() {
     storeLock("k", async());
@@ -156,7 +156,8 @@ class CheckTxnStatusTest {
   }
 
   /**
-   * Rules 33 and 39: a secondary that was found missing stays so, whatever is rolled back later.
+   * Correctness rules 33 and 39: a secondary that was found missing can never be prewritten, even
+   * after later rollbacks on its key.
    */
   @Test
   void theFenceOfAMissingSecondaryOutlivesLaterRollbacks() {
@@ -170,7 +171,10 @@ class CheckTxnStatusTest {
     assertThat(store.fail(put("s", "late", "p", START))).isInstanceOf(TxnError.WriteConflict.class);
   }
 
-  /** Rule 34: a lock that may commit at a computed timestamp remembers a protected rollback. */
+  /**
+   * Correctness rule 34: a lock that may commit at a computed timestamp records protected rollbacks
+   * of other transactions.
+   */
   @Test
   void aProtectedRollbackIsRememberedByAForeignAsynchronousLock() {
     storeLock("k", async());
@@ -185,7 +189,7 @@ class CheckTxnStatusTest {
         .isInstanceOf(TxnError.WriteConflict.class);
   }
 
-  /** Rule 44. */
+  /** Correctness rule 44. */
   @Test
   void anExpiredPessimisticPrimaryIsRolledBackByWhatIsBeingResolved() {
     storeLock("k", pessimistic("k"));
@@ -200,7 +204,7 @@ class CheckTxnStatusTest {
     assertThat(store.records("k").get(START).isProtectedRollback()).isTrue();
   }
 
-  /** Rule 46. */
+  /** Correctness rule 46. */
   @Test
   void aSecondaryAskedAsPrimaryAnswersWithTheRealOne() {
     store.succeed(prewrite("p", START, PrewriteMutation.put(bytes("s"), bytes("v"))));
@@ -212,7 +216,10 @@ class CheckTxnStatusTest {
     assertThat(store.lock("s")).isNotNull();
   }
 
-  /** Rule 46: a stale pessimistic lock from before the primary changed does not speak for it. */
+  /**
+   * Correctness rule 46: a stale pessimistic lock from before the primary key changed does not
+   * determine the transaction's status.
+   */
   @Test
   void aStalePessimisticLockOnThePrimaryIsRemoved() {
     storeLock("k", pessimistic("other"));
@@ -235,7 +242,7 @@ class CheckTxnStatusTest {
     assertThat(store.lock("k")).isNull();
   }
 
-  /** Rule 42: whoever asks has read at its own timestamps. */
+  /** Correctness rule 42: the caller's timestamps count as reads. */
   @Test
   void theTimestampsOfTheCallerAreObserved() {
     store.succeed(put("k", "v", "k", START));
@@ -291,7 +298,7 @@ class CheckTxnStatusTest {
     return new Check(primary, 0, 0, false, false, false);
   }
 
-  /** The many flags of the command, by name. */
+  /** Builder that sets the command's many flags by name. */
   private record Check(
       String primary,
       long callerTs,

@@ -51,13 +51,15 @@ class FlushInterleavingsTest {
 
   private record Writer(Op abandoned, Op successful) {}
 
-  /** The attempt number is the lower half of the generation. */
+  /** A flush request. Its {@code number} is the lower 32 bits of the generation. */
   private record Request(long writer, int number, Op op) {
     private static final int ABANDONED = 2;
     private static final int UNDO = 3;
     private static final int SUCCESSFUL = 4;
 
-    /** The values of writer 0 are too long to be stored in the lock. */
+    /**
+     * Returns the value to write. The values of writer 0 are too long to be inlined in the lock.
+     */
     String value() {
       return (writer + "/" + number + " ").repeat(writer == 0 ? 100 : 1);
     }
@@ -75,8 +77,11 @@ class FlushInterleavingsTest {
   }
 
   /**
-   * @param delivered the requests so far
-   * @param acknowledged for each writer, how many requests of its successful attempt succeeded
+   * One partial interleaving in the search.
+   *
+   * @param delivered the requests delivered so far
+   * @param acknowledged for each writer, how many requests of its successful attempt were
+   *     acknowledged
    */
   private record Path(List<Request> delivered, List<Integer> acknowledged) {}
 
@@ -146,7 +151,10 @@ class FlushInterleavingsTest {
 
     // The requests.
 
-    /** The successful attempt sends each request after the previous one was acknowledged. */
+    /**
+     * Returns the requests of the writer's successful attempt. Each is sent only after the previous
+     * one is acknowledged.
+     */
     List<Request> script(int writer) {
       List<Request> requests = new ArrayList<>();
       if (writers.get(writer).abandoned() != Op.NONE) {
@@ -158,7 +166,7 @@ class FlushInterleavingsTest {
       return requests;
     }
 
-    /** The requests whose responses are ignored. */
+    /** Returns the abandoned and duplicate requests, whose responses are ignored. */
     List<Request> strays(Path path) {
       List<Request> strays = new ArrayList<>();
       for (int writer = 0; writer < writers.size(); writer++) {
@@ -229,7 +237,10 @@ class FlushInterleavingsTest {
       return next;
     }
 
-    /** The store cannot know that a change is abandoned before it is undone. */
+    /**
+     * Returns whether an abandoned change is not yet undone. Until it is, the store treats it as
+     * valid.
+     */
     boolean awaitsUndo(Path path) {
       return path.delivered().stream()
           .filter(request -> request.number() == Request.ABANDONED && request.op().changes())
@@ -240,7 +251,7 @@ class FlushInterleavingsTest {
       assertThat(violatesConstraint()).as(() -> "was not rejected: " + describe(path)).isFalse();
       commit(path, replay(path), expectedValue());
 
-      // An insert by the committing process succeeds if and only if the key is free by now.
+      // An insert by the committing process succeeds if and only if the key has no value by now.
       TestStore store = replay(path);
       Request closing = new Request(CLOSING_WRITER, 1, Op.INSERT);
       boolean inserted = store.run(closing.flush()) instanceof TxnResult.Success;

@@ -22,7 +22,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** One or more tests per rule of the correctness checklist; the rule's number is in the Javadoc. */
+/**
+ * Tests the Percolator rules in the correctness checklist. Each test's Javadoc gives the rule
+ * number.
+ */
 class PercolatorRulesTest {
   private final TestStore store = new TestStore(new MemoryEngine());
 
@@ -54,7 +57,10 @@ class PercolatorRulesTest {
     store.succeed(put("k", "w", "p", 40));
   }
 
-  /** Rule 29: a LOCK record is a commit too, or write skew guards would not guard. */
+  /**
+   * Rule 29: a LOCK record also counts as a commit. Otherwise locking a key would not prevent write
+   * skew.
+   */
   @Test
   void prewriteFailsOnANewerLockRecord() {
     store.succeed(prewrite("k", 30, PrewriteMutation.lock(bytes("k"))));
@@ -63,7 +69,10 @@ class PercolatorRulesTest {
     assertThat(store.fail(put("k", "w", "p", 20))).isInstanceOf(TxnError.WriteConflict.class);
   }
 
-  /** Rule 29: rollbacks of others are no conflict, and what lies below them still is checked. */
+  /**
+   * Rule 29: rollbacks of other transactions are not conflicts, but the older records below them
+   * are still checked.
+   */
   @Test
   void prewritePassesOverNewerRollbacksOfOthers() {
     store.succeed(rollback(30, "k"));
@@ -85,7 +94,7 @@ class PercolatorRulesTest {
                 20, 20, 20, bytes("k"), bytes("p"), TxnError.ConflictReason.SELF_ROLLED_BACK));
   }
 
-  /** Rule 29: a newer rollback on top must not hide the protected one of this transaction. */
+  /** Rule 29: a newer rollback record must not hide this transaction's protected rollback. */
   @Test
   void prewriteFindsItsOwnRollbackBelowANewerOne() {
     store.succeed(new Cleanup(bytes("k"), 20, 0));
@@ -98,7 +107,7 @@ class PercolatorRulesTest {
                 assertThat(conflict.reason()).isEqualTo(TxnError.ConflictReason.SELF_ROLLED_BACK));
   }
 
-  /** Rule 29: all locks in the way are reported at once, and nothing is locked. */
+  /** Rule 29: all conflicting locks are reported in one response, and no key is locked. */
   @Test
   void prewriteReportsEveryForeignLockAndLocksNothing() {
     store.succeed(
@@ -142,7 +151,7 @@ class PercolatorRulesTest {
     assertThat(again.modifications()).isEmpty();
   }
 
-  /** Rule 30: also when someone else has locked, or written, the key meanwhile. */
+  /** Rule 30: this also holds if another transaction has since locked or written the key. */
   @Test
   void aPrewriteRepeatedAfterItsCommitSucceedsUnderAForeignLock() {
     store.write("k", "v", 10, 20);
@@ -168,7 +177,7 @@ class PercolatorRulesTest {
         .isEqualTo(new TxnError.TxnLockNotFound(bytes("k"), 50, 60));
   }
 
-  /** Rule 31: a foreign lock is as good as none, and stays. */
+  /** Rule 31: another transaction's lock is treated as a missing lock and is left in place. */
   @Test
   void commitDoesNotTouchAForeignLock() {
     store.succeed(put("k", "v", "k", 10));
@@ -177,7 +186,10 @@ class PercolatorRulesTest {
     assertThat(store.lock("k").startTs()).isEqualTo(10);
   }
 
-  /** Rule 31: the time to live is a right of others to act, not a limit for the owner. */
+  /**
+   * Rule 31: an expired TTL lets other transactions roll back the lock, but does not stop its owner
+   * from committing.
+   */
   @Test
   void commitAfterExpiryIsLegalWhileTheLockIsThere() {
     store.succeed(put("k", "v", "k", 10));
@@ -247,7 +259,7 @@ class PercolatorRulesTest {
     }
   }
 
-  /** Rule 33: rolling back a secondary's lock collapses what is below it. */
+  /** Rule 33: rolling back a secondary lock collapses the previous rollback record. */
   @Test
   void rollingBackASecondaryLockCollapsesTheOneBefore() {
     store.succeed(rollback(10, "s"));
@@ -293,7 +305,10 @@ class PercolatorRulesTest {
     assertThat(store.succeed(check("k", 20, 0, 0, true))).isEqualTo(new TxnStatus.RolledBack());
   }
 
-  /** Rule 34: the transaction whose rollback is only a mark must not come back. */
+  /**
+   * Rule 34: a transaction whose rollback is recorded only as an overlap flag must not prewrite
+   * again.
+   */
   @Test
   void aPrewriteFindsItsOverlappedRollback() {
     store.write("k", "v1", 10, 20);
@@ -308,7 +323,7 @@ class PercolatorRulesTest {
     assertThat(store.value("k", 30)).isEqualTo("v1");
   }
 
-  /** Rule 34: an unprotected rollback gives way to the commit, whose record must not change. */
+  /** Rule 34: an unprotected rollback must not modify a commit record at the same timestamp. */
   @Test
   void anUnprotectedRollbackLeavesTheOverlappingCommitAlone() {
     store.write("k", "v1", 10, 20);

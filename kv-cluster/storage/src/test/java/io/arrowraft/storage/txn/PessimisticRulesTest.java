@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
-/** Locks that are taken before the prewrite, and what becomes of them. */
+/** Tests acquiring pessimistic locks, rolling them back and converting them in a prewrite. */
 class PessimisticRulesTest {
   private final TestStore store = new TestStore(new MemoryEngine());
 
@@ -200,7 +200,7 @@ class PessimisticRulesTest {
                 10, 11, 12, bytes("k"), bytes("k"), TxnError.ConflictReason.DEFERRED_CHECK));
   }
 
-  /** Rule 30, for keys with a lock of their own and for others. */
+  /** Rule 30, for keys with and without a pessimistic lock. */
   @Test
   void aPrewriteRepeatedAfterItsCommitSucceedsWithoutLockingAgain() {
     for (PessimisticGuard guard :
@@ -257,7 +257,7 @@ class PessimisticRulesTest {
         .pessimistic(forUpdateTs);
   }
 
-  /** Early locks of a store without readers. */
+  /** An {@code EarlyLocks} stub for a store that has served no reads. */
   private static final class NobodyReads implements EarlyLocks {
     @Override
     public Lock hold(Bytes key, LongFunction<Lock> lock) {
@@ -266,11 +266,11 @@ class PessimisticRulesTest {
 
     @Override
     public void release() {
-      // Nothing is kept.
+      // There is nothing to release.
     }
   }
 
-  /** A request, with what most tests leave at its default. */
+  /** Builder for a pessimistic lock request, with the defaults that most tests use. */
   private record Acquire(
       String names,
       long startTs,

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Runs commands against an engine one after the other, as a single-node store would. */
+/** Runs transaction commands sequentially against an engine, as a single-node store would. */
 public final class TestStore {
   public static final long TTL = 3_000;
 
@@ -40,7 +40,7 @@ public final class TestStore {
     return engine;
   }
 
-  /** Evaluates without applying. */
+  /** Evaluates a command without applying its modifications. */
   public <V> CommandOutcome<V> evaluate(Command<V> command) {
     return read(command::evaluate);
   }
@@ -114,7 +114,7 @@ public final class TestStore {
     return read(reader -> reader.get(bytes(key), view));
   }
 
-  /** The value at a timestamp, or null. */
+  /** Returns the value at a timestamp, or null if the key is absent. */
   public String value(String key, long ts) {
     GetResult result = get(key, ReadView.at(ts));
     if (result instanceof GetResult.Found found) {
@@ -128,7 +128,7 @@ public final class TestStore {
     return read(reader -> reader.lock(bytes(key)));
   }
 
-  /** The write records of a key, oldest first. */
+  /** Returns the write records of a key by commit timestamp, oldest first. */
   public TreeMap<Long, Write> records(String key) {
     byte[] encoded = Memcomparable.encode(bytes(key));
     TreeMap<Long, Write> records = new TreeMap<>();
@@ -143,7 +143,7 @@ public final class TestStore {
     return records;
   }
 
-  /** How many keys a family holds. */
+  /** Returns the number of keys in a column family. */
   public int count(ColumnFamily family) {
     int count = 0;
     try (EngineIterator iterator = engine.iterator(family, IterateOptions.all())) {

@@ -30,15 +30,15 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Random transactions against a deliberately naive map from key and commit timestamp to value. The
- * oracle knows nothing of records: it predicts the outcome of each step from the textbook rules and
- * compares every read with the engine's.
+ * Checks random transactions against a simple reference model, a map from key and commit timestamp
+ * to value. The model is independent of the record formats. It predicts each step's outcome from
+ * the textbook Percolator rules, and every read is compared with it.
  */
 class TransactionOracleTest {
   private static final int KEYS = 8;
   private static final int STEPS = 60;
 
-  /** A transaction as the oracle sees it. */
+  /** The reference model's state for one transaction. */
   private static final class Txn {
     final long startTs;
     final Map<String, String> writes = new LinkedHashMap<>();
@@ -172,7 +172,7 @@ class TransactionOracleTest {
           store.run(
               new Rollback(txn.writes.keySet().stream().map(Bytes::ofUtf8).toList(), txn.startTs));
     } else {
-      // The way of a stranger: the primary decides, then the other keys follow.
+      // Roll back as another transaction would: the primary first, then the remaining keys.
       result = store.run(new Cleanup(bytes(txn.primary), txn.startTs, 0));
       if (result instanceof TxnResult.Success) {
         result =
@@ -187,8 +187,8 @@ class TransactionOracleTest {
       return;
     }
     assertThat(result).isInstanceOf(TxnResult.Success.class);
-    // Without a lock on its primary the rollback record may be collapsed, which the oracle does not
-    // model: such a transaction is left out from here on.
+    // If the primary was never locked, its rollback record may be collapsed. The model does not
+    // cover that, so drop the transaction.
     if (!txn.prewritten) {
       transactions.remove(txn);
     }
@@ -202,7 +202,9 @@ class TransactionOracleTest {
     assertThat(store.run(primaryOnly(txn))).isInstanceOf(TxnResult.Failure.class);
   }
 
-  /** A late repetition of the prewrite of the primary, which must find its rollback. */
+  /**
+   * Returns a delayed duplicate of the primary's prewrite, which must fail on the rollback record.
+   */
   private static Prewrite primaryOnly(Txn txn) {
     return TestStore.put(txn.primary, "late", txn.primary, txn.startTs);
   }

@@ -13,14 +13,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Operators who look at everything, and change what may be changed while a cluster runs: settings,
- * schedulers, rules, labels, weights and limits of stores, and who leads the placement driver. At
- * the end all is set back, so that the cluster can come to rest.
+ * Exercises the administrative HTTP API. Queries cluster state and changes settings, schedulers,
+ * placement rules, store labels, weights and limits, and the placement driver leader. Disruptive
+ * changes are reverted at the end so that the cluster can stabilize.
  */
 public final class AdminApiWorkload implements Workload {
   private static final int REGIONS_MAX = 1_000;
 
-  /** {@code S}, {@code R} and {@code K} stand for a store, a region and a key. */
+  /**
+   * Query paths. {@code S}, {@code R} and {@code K} are placeholders for a store, region and key.
+   */
   private static final List<String> QUESTIONS =
       List.of(
           "/stores",
@@ -66,7 +68,7 @@ public final class AdminApiWorkload implements Workload {
           "/leader",
           "/version");
 
-  /** One replica more than needed, which may have a place or a range of its own. */
+  /** Start of a placement rule that adds one learner, optionally limited by labels or key range. */
   private static final String READER =
       "{\"group_id\":\"pd\",\"id\":\"reader\",\"role\":\"learner\",\"count\":1";
 
@@ -138,7 +140,7 @@ public final class AdminApiWorkload implements Workload {
           storeConfig("\"log.level\":\"loud\""),
           storeConfig("\"no.such.setting\":1"));
 
-  /** What keeps a cluster from coming to rest, undone. */
+  /** Requests that revert the changes that would keep the cluster from stabilizing. */
   private static final List<OperatorDesk.Request> CALM =
       List.of(
           config("\"halt-scheduling\":false,\"enable-joint-consensus\":true"),
@@ -214,7 +216,8 @@ public final class AdminApiWorkload implements Workload {
                     .thenAccept(
                         regions -> {
                           if (!stores.isEmpty() && !regions.isEmpty()) {
-                            // Nobody waits: the desk may be down before the answer comes.
+                            // Do not wait: the sending machine may crash before the response
+                            // arrives.
                             desk.ask(filledIn(request, stores, regions, random));
                           }
                         }));

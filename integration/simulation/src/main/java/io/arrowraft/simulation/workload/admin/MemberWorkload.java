@@ -19,36 +19,38 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Operators who look after the members of the placement driver: they rank them, let leadership go
- * from one to another, and replace one after the other, in good order or after it has lost all it
- * had. The next one goes only when all members say that the newcomer has its vote: before that, the
- * loss of one more could leave those without a majority who have not heard of it.
+ * Administers placement driver members: sets leader priorities, transfers leadership and replaces
+ * members one at a time, either gracefully or after data loss.
+ *
+ * <p>The next replacement starts only after all members report the new member as a voter. Before
+ * that, removing another member could leave members with an outdated membership unable to form a
+ * quorum.
  */
 public final class MemberWorkload implements Workload {
-  /** Where a member runs. */
+  /** A machine that runs a member. */
   public interface Machine {
     String name();
 
-    /** The id under which its process takes part, or last did; 0 if it has none yet. */
+    /** Returns the member id of the current or most recent process, or 0 if it has none yet. */
     long memberId();
 
-    /** The member is to go: from now on the group may refuse its process. */
+    /** Marks the member for removal. From now on the group may reject its process. */
     void dismiss();
 
     /**
-     * Puts empty disks into the machine, and starts the member on them as if nothing had happened;
-     * no if it joined the others, as it would do that again.
+     * Wipes the disks and restarts the member with its original configuration. Does nothing and
+     * returns false if the member joined an existing group, because it would simply join again.
      */
     boolean loseDisks();
 
-    /** Puts empty disks into the machine, and starts a newcomer on it. */
+    /** Wipes the disks and starts a new member that joins the group. */
     void replace();
 
-    /** The newcomer has its vote: nobody may refuse it any more. */
+    /** Marks the new member as a voter, which the group must no longer reject. */
     void keep();
   }
 
-  /** Fewer members cannot spare one. */
+  /** A smaller group cannot tolerate the loss of a member. */
   private static final int MEMBERS_MIN = 3;
 
   private static final int PRIORITY_MAX = 3;
@@ -57,27 +59,27 @@ public final class MemberWorkload implements Workload {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private enum Stage {
-    /** The group is asked to remove the member. */
+    /** The removal of the member is being requested. */
     REMOVE,
-    /** The member is no longer one, and may find out by itself. */
+    /** The member has been removed; its process may still be running and detect this itself. */
     REMOVED,
-    /** A newcomer on its machine learns what there is. */
+    /** A new member on the same machine is joining and catching up. */
     JOIN
   }
 
-  /** One member that goes, and what comes in its place. */
+  /** State of one member replacement. */
   private static final class Replacement {
     private final Machine machine;
     private final long formerId;
     private final boolean lost;
 
-    /** Its process runs on empty disks, and takes itself for the member that it was. */
+    /** True if the process was restarted on empty disks with its original configuration. */
     private final boolean wiped;
 
     private Stage stage = Stage.REMOVE;
     private String refusal = "";
 
-    /** Members that know that the newcomer has its vote. */
+    /** Members that report the new member as a voter. */
     private final Set<Integer> witnesses = new TreeSet<>();
 
     private Replacement(Machine machine, long formerId, boolean lost, boolean wiped) {
@@ -110,7 +112,10 @@ public final class MemberWorkload implements Workload {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Nobody waits: the machine of the desk may be down before the answer comes. */
+  /**
+   * Sends a request without waiting, because the sending machine may crash before the response
+   * arrives.
+   */
   @Override
   public CompletableFuture<Void> operate(ArrowraftClient client, RandomGenerator random) {
     String member = machines.get(random.nextInt(machines.size())).name();
@@ -160,7 +165,7 @@ public final class MemberWorkload implements Workload {
     switch (under.stage) {
       case REMOVE -> remove(under);
       case REMOVED -> {
-        // Else the process runs on, until it hears or asks that it is no member any more.
+        // Otherwise leave the process running, so that it can detect its own removal.
         if (!patient) {
           under.stage = Stage.JOIN;
           under.machine.replace();
@@ -183,12 +188,12 @@ public final class MemberWorkload implements Workload {
             });
   }
 
-  /** An earlier answer may have been lost. */
+  /** Returns whether the member is already gone, as happens if an earlier response was lost. */
   private static boolean isUnknown(HttpReply reply, String id) {
     return reply.getStatus() == NOT_FOUND && reply.getBody().contains("there is no member " + id);
   }
 
-  /** Every member says for itself who is there. */
+  /** Fetches and checks each member's own view of the membership. */
   private void look() {
     for (int i = 0; i < machines.size(); i++) {
       int witness = i;
@@ -196,7 +201,10 @@ public final class MemberWorkload implements Workload {
     }
   }
 
-  /** An id belongs to one member for ever. A newcomer that was not given one yet shows none. */
+  /**
+   * Checks that member ids are never reused, and completes the replacement once all members report
+   * the new voter. A new member that has no id yet is listed with id 0.
+   */
   private void judge(int witness, JsonNode seen) {
     for (JsonNode member : seen.path("members")) {
       String name = member.path("name").asText();
@@ -227,7 +235,7 @@ public final class MemberWorkload implements Workload {
     replaced++;
   }
 
-  /** How many members have been replaced so far. */
+  /** Returns the number of completed replacements. */
   public int replaced() {
     return replaced;
   }
@@ -253,7 +261,8 @@ public final class MemberWorkload implements Workload {
   }
 
   /**
-   * Ends the replacement that is under way; then all have to be well, and the first one to lead.
+   * Completes any replacement in progress, then checks that all members are healthy and that the
+   * first one is the leader.
    */
   @Override
   public CompletableFuture<Void> settle(ArrowraftClient client) {

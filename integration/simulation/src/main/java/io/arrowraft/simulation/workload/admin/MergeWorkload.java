@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Makes regions parts of their neighbours, while others split and move them. Most orders come to
- * nothing, since replicas lag, are elsewhere, or the regions have changed: that is no failure.
+ * Merges adjacent regions while other workloads split and move them. Most merge requests have no
+ * effect because replicas lag, are on different stores or the regions have changed; this is not a
+ * failure.
  */
 public final class MergeWorkload implements Workload {
   private static final RpcMethod<MergeRegionRequest, MergeRegionResponse> MERGE_REGION =
@@ -32,7 +33,9 @@ public final class MergeWorkload implements Workload {
   private final Supplier<RpcClient> rpc;
 
   /**
-   * @param rpc the way to the stores, of a machine that may have restarted
+   * Creates the workload.
+   *
+   * @param rpc supplies the current RPC client of a machine that may have restarted
    */
   public MergeWorkload(Supplier<RpcClient> rpc) {
     this.rpc = rpc;
@@ -81,11 +84,11 @@ public final class MergeWorkload implements Workload {
             store ->
                 store.ifPresent(
                     found ->
-                        // Nobody waits: the machine that asks may be down before the answer comes.
+                        // Do not wait: this machine may crash before the response arrives.
                         rpc.get().call(found.address(), MERGE_REGION, request, TIMEOUT)));
   }
 
-  /** A merge shows in what the other workloads see. */
+  /** Returns no violations: an incorrect merge is detected by the other workloads. */
   @Override
   public List<Violation> check() {
     return List.of();

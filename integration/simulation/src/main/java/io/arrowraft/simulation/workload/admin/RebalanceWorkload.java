@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Operators who let replicas and leaderships move all the time, and have stores emptied, which then
- * leave and join anew, or are kept after all. Regions have three voters at least at all times, as
- * careful operators see to. Many orders are refused: that is no failure.
+ * Continuously moves replicas and leaders, and drains stores, which then either rejoin as new
+ * stores or are brought back up. It never requests fewer than three voters for a region. Many
+ * requests are rejected; this is not a failure.
  */
 public final class RebalanceWorkload implements Workload {
   private static final int REGIONS_MAX = 1_000;
@@ -58,7 +58,10 @@ public final class RebalanceWorkload implements Workload {
                         }));
   }
 
-  /** Nobody waits: the machine of the desk may be down before the answer comes. */
+  /**
+   * Sends a random request without waiting, because the sending machine may crash before the
+   * response arrives.
+   */
   private void order(List<StoreInfo> stores, RegionInfo region, RandomGenerator random) {
     int dice = random.nextInt(100);
     if (dice < 35) {
@@ -100,7 +103,7 @@ public final class RebalanceWorkload implements Workload {
                                     .formatted(from.getStoreId(), to.id()))));
   }
 
-  /** To any stores; one of them is to lead, and one more than needed may learn. */
+  /** Moves a region to random stores, with a designated leader and sometimes an extra learner. */
   private void moveRegion(List<StoreInfo> stores, RegionInfo region, RandomGenerator random) {
     if (stores.size() < VOTERS) {
       return;
@@ -146,7 +149,7 @@ public final class RebalanceWorkload implements Workload {
     return list.isEmpty() ? Optional.empty() : Optional.of(list.get(random.nextInt(list.size())));
   }
 
-  /** Keeps all stores that are left. */
+  /** Sets all remaining stores to Up, which cancels any drain. */
   @Override
   public CompletableFuture<Void> settle(ArrowraftClient client) {
     return client
@@ -156,7 +159,7 @@ public final class RebalanceWorkload implements Workload {
             stores -> desk.askAll(stores.stream().map(store -> state(store.id(), "Up")).toList()));
   }
 
-  /** What moves and leaves shows in what the other workloads see. */
+  /** Returns only request violations: incorrect moves are detected by the other workloads. */
   @Override
   public List<Violation> check() {
     return desk.violations();

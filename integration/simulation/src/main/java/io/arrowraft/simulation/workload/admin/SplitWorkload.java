@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** Splits and scatters regions under the other workloads' feet, at keys of theirs. */
+/** Splits regions at keys used by the other workloads, and scatters regions, while they run. */
 public final class SplitWorkload implements Workload {
   private static final int REGIONS_MAX = 1_000;
 
@@ -52,7 +52,7 @@ public final class SplitWorkload implements Workload {
           client.split(
               KeySpace.TRANSACTIONAL, List.of(Bytes.ofUtf8("set/" + (1 + random.nextInt(7)))));
       case 3 -> {
-        // Where keys lie of which a transaction writes or reads several.
+        // Separates keys that a single transaction reads or writes together.
         String at = Character.toString('a' + random.nextInt(26));
         yield client.split(KeySpace.TRANSACTIONAL, List.of(Bytes.ofUtf8(at + "/")));
       }
@@ -62,7 +62,7 @@ public final class SplitWorkload implements Workload {
     };
   }
 
-  /** Asks the placement driver to move some of the regions, leaders first of all. */
+  /** Requests a scatter of some regions, which mainly moves their leaders. */
   private static CompletableFuture<Void> scatter(ArrowraftClient client, RandomGenerator random) {
     return client
         .placement()
@@ -80,7 +80,7 @@ public final class SplitWorkload implements Workload {
             });
   }
 
-  /** A split shows in what the other workloads see. */
+  /** Returns no violations: an incorrect split is detected by the other workloads. */
   @Override
   public List<Violation> check() {
     return List.of();

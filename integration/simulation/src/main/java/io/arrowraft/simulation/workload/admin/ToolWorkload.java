@@ -16,14 +16,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Workload of what tools and services ask of the placement driver: regions by key and id,
- * statistics, ids, splits, and the safe points of garbage collection, which never go back.
+ * Exercises the placement driver calls used by tools and services: region lookups by key and id,
+ * statistics, id allocation, splits and GC safe points, which must never decrease.
  */
 public final class ToolWorkload implements Workload {
   private static final int REGIONS_MAX = 1_000;
   private static final Duration HOLD = Duration.ofSeconds(4);
 
-  /** Readers of this simulation read older times than a safe point would leave them. */
+  /**
+   * Offsets for safe points. Valid ones are far in the past because other workloads read at old
+   * timestamps.
+   */
   private static final long DAY_MILLIS = 86_400_000;
 
   private static final long FAR_PAST_MILLIS = 3_600_000;
@@ -140,7 +143,10 @@ public final class ToolWorkload implements Workload {
         .thenAccept(held -> {});
   }
 
-  /** Every other tool has a clock that is a day fast: it may be refused, but never believed. */
+  /**
+   * Advances the GC safe point. Every second call simulates a clock that is one day fast; that
+   * request may be rejected and must never move the safe point into the future.
+   */
   private CompletableFuture<Void> advance(PdClient placement) {
     long before = safePoint;
     boolean fastClock = advances++ % 2 == 1;

@@ -1,7 +1,7 @@
 /**
- * Workloads of the cluster's operators and their tools: splits, merges, moves of replicas, members
- * of the placement driver. The rules of {@link io.arrowraft.simulation.workload} hold.
+ * Administrative workloads: splits, merges, replica moves and placement driver membership changes.
+ * The rules of {@link io.arrowraft.simulation.workload} apply.
  *
- * <p>Threading: confined to the thread that runs the world.
+ * <p>Threading: confined to the simulation thread.
  */
 package io.arrowraft.simulation.workload.admin;

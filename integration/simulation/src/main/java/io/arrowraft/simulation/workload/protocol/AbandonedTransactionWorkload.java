@@ -24,21 +24,21 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Transactions whose clients are gone before they have committed, or before they have said so to
- * all of their keys. Whoever meets the locks has to find out: other clients, or garbage collection.
- * Of both keys of a transaction one never is there without the other, and both are if it committed.
+ * Abandons two-key transactions before they commit or before all their keys are committed, leaving
+ * locks for other clients or garbage collection to resolve. Either both keys or neither must be
+ * visible, and both must be if the transaction committed.
  */
 public final class AbandonedTransactionWorkload implements Workload {
   private static final int ORPHANS_MAX = 60;
   private static final int TTL_MAX_MILLIS = 1_500;
 
-  /** How far the client of a transaction comes. */
+  /** The point at which a transaction is abandoned. */
   private enum End {
     /** Only the first key is prewritten. */
     HALF,
-    /** Both are. */
+    /** Both keys are prewritten. */
     PREWRITTEN,
-    /** Both are, in the way that commits the transaction. */
+    /** Both keys are prewritten with async commit, which commits the transaction. */
     COMMITTED_AT_ONCE,
     /** The first key is committed. */
     COMMITTED_FIRST
@@ -46,13 +46,15 @@ public final class AbandonedTransactionWorkload implements Workload {
 
   private final DirectCalls calls;
 
-  /** Those that were told that they committed. */
+  /** Transactions whose commit was acknowledged. */
   private final Set<Integer> committed = new TreeSet<>();
 
   private int orphans;
 
   /**
-   * @param rpc the way to the stores, of a machine that may have restarted
+   * Creates the workload.
+   *
+   * @param rpc supplies the current RPC client of a machine that may have restarted
    */
   public AbandonedTransactionWorkload(Supplier<RpcClient> rpc) {
     this.calls = new DirectCalls("orphans", rpc);
@@ -99,7 +101,7 @@ public final class AbandonedTransactionWorkload implements Workload {
                                     })));
   }
 
-  /** One transaction; nobody waits for it. */
+  /** One transaction, which runs in the background. */
   private final class Orphan {
     private final int number;
     private final End end;
@@ -128,7 +130,7 @@ public final class AbandonedTransactionWorkload implements Workload {
       if (isRefused(two)) {
         return;
       }
-      // A store may take a prewrite as one of a transaction that has yet to commit.
+      // A store may fall back from async commit to two-phase commit.
       boolean atOnce = one.getMinCommitTs() != 0 && two.getMinCommitTs() != 0;
       if (end == End.COMMITTED_AT_ONCE && atOnce) {
         committed.add(number);
@@ -229,7 +231,7 @@ public final class AbandonedTransactionWorkload implements Workload {
     return ByteString.copyFrom(bytes.toByteArray());
   }
 
-  /** The sides lie far apart, so that splits part them. */
+  /** Places the two keys far apart, so that splits put them in different regions. */
   private static Bytes key(int number, int side) {
     return Bytes.ofUtf8((side == 0 ? "a/orphan/" : "x/orphan/") + "%03d".formatted(number));
   }

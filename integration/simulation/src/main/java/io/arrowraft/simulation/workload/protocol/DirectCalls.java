@@ -19,14 +19,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Speaks to servers as clients of other makes do, call by call, with all that the protocol has. An
- * answer never comes if the machine that asks has died meanwhile: no operation may wait for one.
+ * Sends individual RPCs directly to servers, as third-party clients do, with access to the whole
+ * protocol. A call never completes if the calling machine crashes, so workload operations must not
+ * wait for one.
  */
 final class DirectCalls {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int VIOLATIONS_MAX = 10;
 
-  /** Who leads the region of a key, as the placement driver knows it. */
+  /** The leader of a key's region, according to the placement driver. */
   record Leader(String address, Context context) {}
 
   private final String workload;
@@ -34,15 +35,17 @@ final class DirectCalls {
   private final List<Violation> violations = new ArrayList<>();
 
   /**
-   * @param workload that asks
-   * @param rpc the way from a machine that may have restarted
+   * Creates a caller.
+   *
+   * @param workload name of the calling workload
+   * @param rpc supplies the current RPC client of a machine that may have restarted
    */
   DirectCalls(String workload, Supplier<RpcClient> rpc) {
     this.workload = workload;
     this.rpc = rpc;
   }
 
-  /** Looks up where a transactional key is; empty if nobody is known to lead there now. */
+  /** Looks up the leader for a transactional key. The result is empty if no leader is known. */
   CompletableFuture<Optional<Leader>> leaderOf(ArrowraftClient client, Bytes key) {
     return client
         .placement()
@@ -66,7 +69,10 @@ final class DirectCalls {
             });
   }
 
-  /** Calls once. A server may refuse, or not be there, but must not break. */
+  /**
+   * Sends one request without retries. The server may reject it or be unavailable, but an internal
+   * error is a violation.
+   */
   <Q, R> CompletableFuture<R> call(String address, RpcMethod<Q, R> method, Q request) {
     return rpc.get()
         .call(address, method, request, TIMEOUT)
@@ -85,7 +91,7 @@ final class DirectCalls {
         || refused.status() == RpcStatus.UNIMPLEMENTED;
   }
 
-  /** Something was answered that is not true. */
+  /** Records a violation for an incorrect response. */
   void broken(String what) {
     if (violations.size() < VIOLATIONS_MAX) {
       violations.add(new Violation(workload, what));

@@ -51,9 +51,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Workload of what tools and other clients ask stores for, call by call: checksums, batches of raw
- * keys and ranges, what stands of a key's versions and locks, comparisons of replicas, plans over
- * several regions. A store may refuse any of them, but must not break on it.
+ * Sends the individual store requests used by tools and third-party clients: checksums, raw batch
+ * gets and scans, MVCC and lock inspection, consistency checks and multi-region plans. A store may
+ * reject any of them but must not fail with an internal error.
  */
 public final class ProbeWorkload implements Workload {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -65,7 +65,9 @@ public final class ProbeWorkload implements Workload {
   private final List<Violation> violations = new ArrayList<>();
 
   /**
-   * @param rpc the way to the stores, of a machine that may have restarted
+   * Creates the workload.
+   *
+   * @param rpc supplies the current RPC client of a machine that may have restarted
    */
   public ProbeWorkload(Supplier<RpcClient> rpc) {
     this.rpc = rpc;
@@ -97,11 +99,11 @@ public final class ProbeWorkload implements Workload {
                         .store(target.leader().get().getStoreId())
                         .thenAccept(
                             store ->
-                                // Nobody waits: the machine that asks may be down by then.
+                                // Do not wait: this machine may crash before the response arrives.
                                 store.ifPresent(found -> probe(found.address(), target, random))));
   }
 
-  /** A region, with the keys at which it is looked at. */
+  /** A region to probe and the keys to use. */
   private static final class Target {
     private final Timestamp now;
     private final List<RegionInfo> regions;
@@ -133,7 +135,7 @@ public final class ProbeWorkload implements Workload {
           .build();
     }
 
-    /** The region as raw keys. */
+    /** Returns the region's range as raw keys. */
     private KeyRange range() {
       return KeyRange.newBuilder()
           .setStartKey(region.meta().getStartKey())
@@ -141,7 +143,7 @@ public final class ProbeWorkload implements Workload {
           .build();
     }
 
-    /** Where the region begins, as a transaction's key. */
+    /** Returns the region's start as a transactional key. */
     private ByteString plainStart() {
       return ByteString.copyFrom(KeySpace.TRANSACTIONAL.keyAt(region.startKey()).toByteArray());
     }
@@ -258,7 +260,7 @@ public final class ProbeWorkload implements Workload {
                   .setSampleStep(random.nextInt(3))
                   .build());
       case 11 ->
-          // A replica that differs is given up, which is seen where nothing has rotted.
+          // A divergent replica is marked as corrupt, which is a violation on an intact disk.
           call(
               address,
               RpcMethods.of(StoreAdminGrpc.getCheckConsistencyMethod()),

@@ -30,14 +30,13 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Workload of what clients of other makes ask of the placement driver: the smallest time that all
- * have reached, the regions of several ranges, what is done to a region, and what the cluster is
- * told to be.
+ * Sends the placement driver requests used by third-party clients: minimum timestamp, batch region
+ * scan, operator status and cluster configuration.
  */
 public final class QuestionWorkload implements Workload {
   private static final int REGIONS_MAX = 1_000;
 
-  /** Replicas of each region; for a while there may be more, but never fewer. */
+  /** The normal replica count. The workload may raise it temporarily but never lowers it. */
   private static final int PEERS = 3;
 
   private static final int PEERS_MAX = 5;
@@ -48,8 +47,10 @@ public final class QuestionWorkload implements Workload {
   private boolean peerCountTaken;
 
   /**
-   * @param rpc the way from a machine that may have restarted
-   * @param members addresses of the placement driver's
+   * Creates the workload.
+   *
+   * @param rpc supplies the current RPC client of a machine that may have restarted
+   * @param members addresses of the placement driver members
    */
   public QuestionWorkload(Supplier<RpcClient> rpc, List<String> members) {
     this.calls = new DirectCalls("questions", rpc);
@@ -66,7 +67,7 @@ public final class QuestionWorkload implements Workload {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Most members refuse, since one leads. Nobody waits for the answers. */
+  /** Sends a request to a random member without waiting for the response. Followers reject it. */
   @Override
   public CompletableFuture<Void> operate(ArrowraftClient client, RandomGenerator random) {
     String member = members.get(random.nextInt(members.size()));
@@ -123,7 +124,7 @@ public final class QuestionWorkload implements Workload {
     }
   }
 
-  /** The answer has to cover all that was asked for. */
+  /** Checks that a batch region scan covers all requested ranges. */
   private void ranges(String member, RequestHeader header, RandomGenerator random) {
     int middle = random.nextInt(1, 99);
     List<KeyRange> wanted =
@@ -197,7 +198,10 @@ public final class QuestionWorkload implements Workload {
             });
   }
 
-  /** What has been taken is there from then on, or what somebody else has asked for since. */
+  /**
+   * Sets or reads the replica count. After a successful update, reads must return one of the
+   * requested values.
+   */
   private void settings(String member, RequestHeader header, RandomGenerator random) {
     boolean taken = peerCountTaken;
     if (random.nextBoolean()) {
@@ -233,7 +237,7 @@ public final class QuestionWorkload implements Workload {
         .thenAccept(answer -> peerCountTaken |= !answer.getHeader().hasError());
   }
 
-  /** Sets back what keeps the cluster from coming to rest, at the member that leads. */
+  /** Resets the replica count on the leader so that the cluster can stabilize. */
   @Override
   public CompletableFuture<Void> settle(ArrowraftClient client) {
     return whoLeads(0)
@@ -247,7 +251,10 @@ public final class QuestionWorkload implements Workload {
                     PEERS));
   }
 
-  /** As the first member says that knows: one that is being replaced knows nobody, or is away. */
+  /**
+   * Returns the response of the first member that reports a leader. A member that is being replaced
+   * may be down or have no leader.
+   */
   private CompletableFuture<GetMembersResponse> whoLeads(int member) {
     if (member == members.size()) {
       return CompletableFuture.failedFuture(new IllegalStateException("no member knows who leads"));

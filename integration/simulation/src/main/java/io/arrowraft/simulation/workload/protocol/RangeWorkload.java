@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Ranges of data that nobody needs any more and that are destroyed as a whole, each once, as those
- * of dropped tables are: region by region, or by asking all stores. Until that begins all of a
- * range is there, and when it has been acknowledged nothing of it is, then and later.
+ * Destroys whole key ranges, as for dropped tables, either region by region or with a request to
+ * every store. A range must be intact until its destruction starts, and must stay empty once the
+ * destruction is acknowledged.
  */
 public final class RangeWorkload implements Workload {
   private static final int RANGES = 10;
@@ -39,7 +39,9 @@ public final class RangeWorkload implements Workload {
   private final State[] states = new State[RANGES];
 
   /**
-   * @param rpc the way to the stores, of a machine that may have restarted
+   * Creates the workload.
+   *
+   * @param rpc supplies the current RPC client of a machine that may have restarted
    */
   public RangeWorkload(Supplier<RpcClient> rpc) {
     this.calls = new DirectCalls("ranges", rpc);
@@ -67,7 +69,7 @@ public final class RangeWorkload implements Workload {
   @Override
   public CompletableFuture<Void> operate(ArrowraftClient client, RandomGenerator random) {
     int range = random.nextInt(RANGES);
-    // The last one stays, so that there is always something to lose.
+    // The last range is never destroyed, so that data loss can always be detected.
     if (range == RANGES - 1 || random.nextInt(100) < 85) {
       return read(client, range);
     }
@@ -114,7 +116,10 @@ public final class RangeWorkload implements Workload {
             });
   }
 
-  /** Nobody waits: the machine that asks may be down before the answers come. */
+  /**
+   * Sends the request to all stores without waiting, because this machine may crash before the
+   * responses arrive.
+   */
   private void destroyEverywhere(List<StoreInfo> stores, int range) {
     UnsafeDestroyRangeRequest request =
         UnsafeDestroyRangeRequest.newBuilder()
@@ -137,7 +142,7 @@ public final class RangeWorkload implements Workload {
             });
   }
 
-  /** Ends what has begun. */
+  /** Completes any destruction in progress and reads all ranges. */
   @Override
   public CompletableFuture<Void> readAll(ArrowraftClient client) {
     CompletableFuture<Void> all = CompletableFuture.completedFuture(null);

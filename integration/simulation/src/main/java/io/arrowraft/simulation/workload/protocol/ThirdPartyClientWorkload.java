@@ -37,9 +37,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Clients of other makes, which assert what they know, insert, check, lock in their own ways and
- * look at the history of keys. Half of their keys are there and never change, the others are never
- * there: so it is known what each answer has to be, if it is one.
+ * Sends requests typical of third-party clients: assertions, inserts, existence checks, pessimistic
+ * lock variants and MVCC inspection. Half of the keys exist and never change and the others never
+ * exist, so the correct result of every request is known.
  */
 public final class ThirdPartyClientWorkload implements Workload {
   private static final int KEYS = 4;
@@ -49,7 +49,9 @@ public final class ThirdPartyClientWorkload implements Workload {
   private final DirectCalls calls;
 
   /**
-   * @param rpc the way to the stores, of a machine that may have restarted
+   * Creates the workload.
+   *
+   * @param rpc supplies the current RPC client of a machine that may have restarted
    */
   public ThirdPartyClientWorkload(Supplier<RpcClient> rpc) {
     this.calls = new DirectCalls("guests", rpc);
@@ -88,7 +90,7 @@ public final class ThirdPartyClientWorkload implements Workload {
                                 at -> ask(new Question(at, now.value(), there, number), random))));
   }
 
-  /** One key, and a time that no other transaction has. */
+  /** The key for a request, and a timestamp that no other transaction uses. */
   private record Question(Leader leader, long now, boolean there, int number) {
     ByteString key() {
       return wire(ThirdPartyClientWorkload.key(there, number));
@@ -103,7 +105,7 @@ public final class ThirdPartyClientWorkload implements Workload {
   private void ask(Question about, RandomGenerator random) {
     switch (random.nextInt(7)) {
       case 0 ->
-          // The assertion does not hold: such a transaction rests on something that is not so.
+          // A prewrite with a false assertion must be rejected.
           mustFail(
               about, Op.Put, about.there() ? Assertion.NotExist : Assertion.Exist, "an assertion");
       case 1 -> {
@@ -157,7 +159,7 @@ public final class ThirdPartyClientWorkload implements Workload {
             });
   }
 
-  /** Locks, hears what is under the lock, and lets go. */
+  /** Acquires a pessimistic lock, checks the returned value and releases the lock. */
   private void lock(Question about, RandomGenerator random) {
     boolean through = random.nextBoolean();
     PessimisticLockRequest request =
@@ -216,7 +218,7 @@ public final class ThirdPartyClientWorkload implements Workload {
                     .forEach(error -> calls.broken("%s stays locked: %s".formatted(about, error))));
   }
 
-  /** Nothing was prewritten at this time, so nothing can be committed. */
+  /** Checks that a commit without a prewrite is rejected. */
   private void commitOfNothing(Question about) {
     calls
         .call(
@@ -237,8 +239,9 @@ public final class ThirdPartyClientWorkload implements Workload {
   }
 
   /**
-   * Asks as if nothing had been split since. Raw keys lie between those of transactions and are
-   * split at, but whoever reads encoded keys can read no other bound.
+   * Sends a request with a stale region epoch and checks that the returned region boundaries are
+   * encoded keys. Regions also split at raw keys, but transactional clients can only decode encoded
+   * boundaries.
    */
   private void oldRoute(Question about) {
     Context.Builder old = about.leader().context().toBuilder();
@@ -301,7 +304,10 @@ public final class ThirdPartyClientWorkload implements Workload {
             });
   }
 
-  /** Whoever commits asynchronously may end before its locks have become commits. */
+  /**
+   * Returns whether a lock holds the value. An async commit can be acknowledged before its locks
+   * are replaced by commit records.
+   */
   private static boolean isLockedWith(ByteString value, MvccInfo history) {
     MvccLock lock = history.getLock();
     return lock.getType() == Op.Put
@@ -316,7 +322,10 @@ public final class ThirdPartyClientWorkload implements Workload {
         .orElse(shortValue);
   }
 
-  /** What is committed cannot be rolled back: whoever tries hears when it was committed. */
+  /**
+   * Checks that a cleanup of a committed transaction returns its commit timestamp instead of
+   * rolling it back.
+   */
   private void cleanUp(Question about, MvccWrite committed) {
     calls
         .call(
@@ -337,7 +346,7 @@ public final class ThirdPartyClientWorkload implements Workload {
             });
   }
 
-  /** What is there is as it was, and the rest is not there. */
+  /** Checks that the existing keys are unchanged and that the others are still absent. */
   @Override
   public CompletableFuture<Void> readAll(ArrowraftClient client) {
     List<Bytes> keys = new ArrayList<>();
@@ -372,7 +381,7 @@ public final class ThirdPartyClientWorkload implements Workload {
     return Bytes.ofUtf8("guest/" + (there ? "there" : "never") + number);
   }
 
-  /** Every other one is too long to be kept with its commit. */
+  /** Returns a key's value. Every second value is too long to be inlined in the commit record. */
   private static Bytes value(int number) {
     return Bytes.ofUtf8("value" + number + "-".repeat(number % 2 * LONG_VALUE));
   }

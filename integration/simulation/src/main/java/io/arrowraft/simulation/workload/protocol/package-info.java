@@ -1,7 +1,7 @@
 /**
- * Workloads that send requests of TiKV's protocol to stores themselves, as other clients than ours
- * do. The rules of {@link io.arrowraft.simulation.workload} hold.
+ * Workloads that send TiKV protocol requests directly to stores, as third-party clients do. The
+ * rules of {@link io.arrowraft.simulation.workload} apply.
  *
- * <p>Threading: confined to the thread that runs the world.
+ * <p>Threading: confined to the simulation thread.
  */
 package io.arrowraft.simulation.workload.protocol;

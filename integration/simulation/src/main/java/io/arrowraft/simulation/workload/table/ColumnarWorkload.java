@@ -42,9 +42,11 @@ import java.util.random.RandomGenerator;
 import org.apache.arrow.vector.FieldVector;
 
 /**
- * Columns and rows are asked side by side, now and at earlier timestamps: of a table that this
- * workload changes, and of those that the others import, alter, empty and drop. Rows are asked a
- * second time where the two differ, since an import changes what its timestamp sees as it goes.
+ * Compares columnar scans with row scans at current and older timestamps. It reads a table that it
+ * updates itself, and tables that other workloads import, alter, truncate and drop.
+ *
+ * <p>If the results differ, the row scan is repeated, because a running import changes the data
+ * visible at a fixed timestamp.
  */
 public final class ColumnarWorkload implements Workload {
   private static final String NAME = "columns";
@@ -113,7 +115,9 @@ public final class ColumnarWorkload implements Workload {
         : client.timestamp().thenCompose(reading);
   }
 
-  /** Fails, to be asked again, until chunks answer. */
+  /**
+   * Compares the scans, and fails so that it is retried until some rows come from column chunks.
+   */
   @Override
   public CompletableFuture<Void> readAll(ArrowraftClient client) {
     return client
@@ -170,7 +174,7 @@ public final class ColumnarWorkload implements Workload {
     return client
         .tables()
         .schema(client.snapshotAt(at), table)
-        // It may be younger than the timestamp.
+        // The table may have been created after the timestamp.
         .exceptionallyCompose(
             failure ->
                 Async.cause(failure) instanceof ArrowraftException refused
@@ -197,7 +201,7 @@ public final class ColumnarWorkload implements Workload {
     return columns;
   }
 
-  /** Some of the columns, as rows or as groups with their sizes. */
+  /** Builds a plan that scans random columns and optionally groups by them with a count. */
   private static PlanRequest plan(TableSchema schema, RandomGenerator random) {
     int surely = random.nextInt(schema.columns().size());
     List<ScanColumn> columns = new ArrayList<>();
@@ -217,7 +221,7 @@ public final class ColumnarWorkload implements Workload {
     return PlanRequest.of(plan).withBatchRowsMax(random.nextInt(8, ROWS));
   }
 
-  /** Rows in the order in which they come; groups as their rows, sorted. */
+  /** Runs the plan and returns the rows in scan order. Groups are expanded into rows and sorted. */
   private static Answer pull(TableReaders tableReaders, PlanRequest plan, Timestamp at) {
     TableScan scan = plan.plan().scan();
     boolean grouped = !plan.plan().steps().isEmpty();

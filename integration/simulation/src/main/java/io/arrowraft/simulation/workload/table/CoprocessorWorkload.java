@@ -43,9 +43,9 @@ import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.FieldVector;
 
 /**
- * Money moves between rows of a table, and is added up by plans that run next to the data: as sums
- * of each region, and as rows, which have to be those that the client's own scan finds at the same
- * timestamp. Plans are run by the reader that the connector uses.
+ * Transfers money between table rows and reads the balances with coprocessor plans, as per-region
+ * sums and as rows. The results must match the client's own scan at the same timestamp. Plans run
+ * through the same reader that the connector uses.
  */
 public final class CoprocessorWorkload implements Workload {
   private static final String NAME = "coprocessor";
@@ -54,15 +54,15 @@ public final class CoprocessorWorkload implements Workload {
   private static final int PAGE = 7;
   private static final Duration PATIENCE = Duration.ofSeconds(4);
 
-  /** Few rows to a batch and little prefetched, so that streams are under way for long. */
+  /** Small batches and little prefetching keep streams open for a long time. */
   private static final int BATCH_ROWS = 4;
 
   private static final ReadLimits LIMITS =
       new ReadLimits(1, 2, 2, 1 << 20, PATIENCE, PATIENCE, PATIENCE);
 
-  /** Runs programs that read by plans, and wait for what they read. */
+  /** Runs blocking code that reads the results of plans. */
   public interface Readers {
-    /** Runs a program of a client's process, after those that wait already. */
+    /** Queues a task to run as part of a client's process. */
     <T> CompletableFuture<T> run(ArrowraftClient client, Function<TableReaders, T> program);
   }
 
@@ -209,7 +209,10 @@ public final class CoprocessorWorkload implements Workload {
                 CompletableFuture.failedFuture(typed(failure, text -> history.broken("%s", text))));
   }
 
-  /** A reader has reasons of its own; one that a plan may not have is a violation. */
+  /**
+   * Converts a reader failure to a client exception. Reports a violation unless it is a timeout or
+   * a safe point error.
+   */
   static Throwable typed(Throwable failure, Consumer<String> violations) {
     Throwable cause = Async.cause(failure);
     if (!(cause instanceof ReadFailedException failed)) {
@@ -238,7 +241,7 @@ public final class CoprocessorWorkload implements Workload {
                         AggregateCall.min(balance))));
     List<List<Long>> parts =
         pull(tableReaders, table, at, PlanRequest.of(plan)).stream()
-            // A region without rows has nothing to add up, which is NULL.
+            // The aggregates of an empty region are NULL.
             .filter(part -> part.get(0) > 0)
             .toList();
     return new CoprocessorHistory.Sums(
@@ -266,7 +269,7 @@ public final class CoprocessorWorkload implements Workload {
     return Plan.of(new TableScan(table.schema().tableId(), wanted, false));
   }
 
-  /** All rows of the result, of numbers alone; null is 0. */
+  /** Returns all rows of a result with only numeric columns. Nulls become 0. */
   private List<List<Long>> pull(
       TableReaders tableReaders, TableHandle table, Timestamp at, PlanRequest plan) {
     List<List<Long>> rows = new ArrayList<>();

@@ -42,11 +42,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * A table that is emptied, whose columns are renamed, dropped and added anew, and that gets and
- * loses a unique index, all under writers who may stand in its way. Whenever somebody looks, a row
- * has the values that its last writer gave it under whatever names they have now, a column that is
- * new says nothing of the one that it replaces, and the index fits the rows. Of what was dropped
- * nothing is left in the end.
+ * Truncates a table, renames, drops and re-adds its columns, and adds and drops a unique index, all
+ * with concurrent and possibly conflicting writes.
+ *
+ * <p>In every snapshot, each row must have its last written values under the current column names,
+ * a re-added column must not expose the values of the dropped one, and the index must match the
+ * rows. At the end, no dropped data may remain.
  */
 public final class DefinitionWorkload implements Workload {
   private static final TableName TABLE = new TableName("simulation", "shifting");
@@ -57,7 +58,7 @@ public final class DefinitionWorkload implements Workload {
       new IndexDefinition("by_code", true, List.of("code"));
   private static final int ROWS = 16;
 
-  /** So many that two rows seldom want the same. */
+  /** Large enough that two rows rarely get the same code. */
   private static final int CODES = 200;
 
   private static final int PAGE = 10;
@@ -69,13 +70,15 @@ public final class DefinitionWorkload implements Workload {
   private final Remembered remembered = new Remembered();
   private final List<Violation> violations = new ArrayList<>();
 
-  /** The id of the extra column that each writer has filled; none for those that left it out. */
+  /** Id of the extra column that each writer set. Writers that omitted the column have no entry. */
   private final Map<Long, Long> extras = new TreeMap<>();
 
   private long nextWriter = VersionHistory.ABSENT + 1;
 
   /**
-   * @param collects whether garbage is collected within seconds, and with it what was dropped
+   * Creates the workload.
+   *
+   * @param collects whether garbage, including dropped data, is collected within seconds
    */
   public DefinitionWorkload(boolean collects) {
     this.jobs = new SchemaJobs(CHANGES_MAX, collects);
@@ -119,7 +122,10 @@ public final class DefinitionWorkload implements Workload {
         : client.snapshot().thenCompose(snapshot -> look(client, snapshot, down));
   }
 
-  /** Ends all changes first. What was dropped goes once garbage collection has passed it. */
+  /**
+   * Completes all schema changes and verifies the table. Dropped data is deleted once the GC safe
+   * point has passed it.
+   */
   @Override
   public CompletableFuture<Void> readAll(ArrowraftClient client) {
     return jobs.endAll(client)
@@ -260,9 +266,7 @@ public final class DefinitionWorkload implements Workload {
     return row.build();
   }
 
-  /**
-   * Replaces a row, adds it if nothing is in its way, deletes it, or gives it another one's code.
-   */
+  /** Upserts a row, inserts it unless it conflicts, deletes it, or gives it another row's code. */
   private CompletableFuture<Void> write(
       TableHandle table, WritableTransaction transaction, TableSchema schema, Row row, int dice) {
     long writer = row.getLong("writer");
@@ -306,7 +310,7 @@ public final class DefinitionWorkload implements Workload {
     return (row.getLong("id") + 1) % ROWS;
   }
 
-  /** Gives a row the code of its neighbour and the neighbour the row's, in either order. */
+  /** Gives the row its neighbor's code and the neighbor the row's new code, in either order. */
   private static CompletableFuture<Void> takeCode(
       TableHandle table, WritableTransaction transaction, Row row) {
     long neighbour = neighbour(row);
@@ -333,16 +337,21 @@ public final class DefinitionWorkload implements Workload {
     return changed.build();
   }
 
-  /** That another row has the code already is an answer, and stays one however often one asks. */
+  /**
+   * Returns whether the code is already in use. This is a valid result that a retry would not
+   * change.
+   */
   private static boolean isTaken(Throwable failure) {
     return failure instanceof InvalidRequestException refused
         && refused.code() == ErrorCode.KEY_EXISTS;
   }
 
-  // Looking.
+  // Verification.
 
   /**
-   * @param down whether the rows are read from the last one on
+   * Reads and verifies the table at a snapshot.
+   *
+   * @param down whether to scan in reverse
    */
   private CompletableFuture<Void> look(ArrowraftClient client, Snapshot snapshot, boolean down) {
     List<Row> found = new ArrayList<>();

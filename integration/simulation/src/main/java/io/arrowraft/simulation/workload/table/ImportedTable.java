@@ -27,19 +27,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * A table that is filled by imports of the same rows, and what is seen of it: nothing before the
- * first import began, each row once at most until one was acknowledged, all of them from then on;
- * after that, what transactions have made of them. The indexes fit the rows at all times but while
- * an import is under way.
+ * Model of a table that is filled by repeated imports of the same rows.
+ *
+ * <p>The table must be empty before the first import, contain each row at most once until an import
+ * is acknowledged, and contain all rows from then on, as modified by later transactions. The
+ * indexes must match the rows except during an import.
  */
 final class ImportedTable {
-  /** How rows come by their keys. */
+  /** How rows get their primary keys. */
   enum Keys {
-    /** Each names its own. */
+    /** Each row specifies its key. */
     GIVEN,
-    /** As well, but who leaves it out gets the next number. */
+    /** A row may specify its key; otherwise it gets the next auto-increment value. */
     COUNTED,
-    /** They have none that anybody sees. */
+    /** The table has no declared primary key and uses a hidden one. */
     HIDDEN
   }
 
@@ -91,7 +92,7 @@ final class ImportedTable {
     return table.build();
   }
 
-  /** The same each time they are asked for. */
+  /** Returns the rows to import, which are the same on every call. */
   List<Row> rows() {
     List<Row> rows = new ArrayList<>();
     for (int id = 1; id <= rowCount; id++) {
@@ -108,7 +109,7 @@ final class ImportedTable {
         .build();
   }
 
-  // How far it is.
+  // Import progress.
 
   Optional<ArrowraftClient> importer() {
     return importer;
@@ -130,7 +131,7 @@ final class ImportedTable {
     return madeAt.orElseThrow();
   }
 
-  /** The table is there, and as of {@code now} nothing has been brought. */
+  /** Records that the table exists and is still empty at {@code now}. */
   void madeBefore(Timestamp now) {
     madeAt = Optional.of(now);
   }
@@ -151,7 +152,7 @@ final class ImportedTable {
     return completeAt.isPresent();
   }
 
-  /** An import was acknowledged before {@code now}. */
+  /** Records that an import was acknowledged before {@code now}. */
   void completed(long count, Timestamp now) {
     if (count != rowCount) {
       violation("%d rows came in of %d".formatted(count, rowCount));
@@ -161,7 +162,7 @@ final class ImportedTable {
     history.committed(IMPORT, now.value());
   }
 
-  // What is seen.
+  // Verification.
 
   CompletableFuture<Void> look(ArrowraftClient client, Snapshot snapshot) {
     Timestamp at = snapshot.timestamp();
@@ -217,9 +218,9 @@ final class ImportedTable {
     violations.add(new Violation("import", name() + ": " + text));
   }
 
-  // What transactions do to it.
+  // Transactional writes.
 
-  /** Changes or deletes a row, or adds one that gets its key from the table. */
+  /** Updates or deletes a row, or inserts one with a generated key. */
   CompletableFuture<Void> change(ArrowraftClient client, RandomGenerator random) {
     if (keys == Keys.HIDDEN) {
       return client.snapshot().thenCompose(snapshot -> look(client, snapshot));

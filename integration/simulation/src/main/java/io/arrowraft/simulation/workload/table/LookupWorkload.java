@@ -35,11 +35,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * People who are known by their names and found by them, while the table gives their rows keys.
- * Transactions lock a name, whether anybody has it or not, and add, move or remove its person, at
- * times after second thoughts; some give up before they have the lock. One name never has two rows,
- * at any timestamp every way to ask an index finds what a scan of the rows finds, and in the end
- * nobody holds a lock.
+ * Looks up people by a unique name index in a table with generated primary keys.
+ *
+ * <p>Transactions lock a name, whether or not it exists, and insert, update or delete its row,
+ * sometimes after a rollback to a savepoint. Some are cancelled while waiting for the lock. A name
+ * must never have two rows, every kind of index lookup must match a table scan at the same
+ * timestamp, and no locks may remain at the end.
  */
 public final class LookupWorkload implements Workload {
   private static final TableName TABLE = new TableName("simulation", "people");
@@ -60,7 +61,7 @@ public final class LookupWorkload implements Workload {
   private static final int ALL = 100;
   private static final int IMPATIENCE_MAX_MILLIS = 30;
 
-  /** How an index is asked. */
+  /** The kind of index lookup. */
   private enum Way {
     UPWARDS,
     DOWNWARDS,
@@ -112,7 +113,8 @@ public final class LookupWorkload implements Workload {
   }
 
   /**
-   * Locks of clients that died have to expire first; those that live must have let go of theirs.
+   * Locks all names, which succeeds only if running clients released their locks and the locks of
+   * crashed clients have expired.
    */
   private static CompletableFuture<Void> lockAll(ArrowraftClient client) {
     return client
@@ -142,7 +144,7 @@ public final class LookupWorkload implements Workload {
 
   // Writing.
 
-  /** Waits for a name, or has it, and goes away. */
+  /** Requests the lock on a name and rolls back after a delay, whether or not it was granted. */
   private static CompletableFuture<Void> giveUp(ArrowraftClient client, long name, int millis) {
     return client
         .tables()
@@ -209,7 +211,9 @@ public final class LookupWorkload implements Workload {
   }
 
   /**
-   * @param at empty if there was nothing to write
+   * Records the outcome of a transaction.
+   *
+   * @param at commit timestamp, or empty if there was nothing to write
    */
   private Throwable ended(long writer, Optional<Timestamp> at, Throwable failure) {
     Outcome outcome = Outcomes.of(failure);
@@ -221,7 +225,7 @@ public final class LookupWorkload implements Workload {
     return failure;
   }
 
-  /** Sends a person away, thinks better of it, and removes the row; whether there was one. */
+  /** Updates the row, rolls back to a savepoint and deletes the row. Returns whether it existed. */
   private static CompletableFuture<Boolean> remove(
       TableHandle table, PessimisticTransaction transaction, Optional<Row> found) {
     if (found.isEmpty()) {
@@ -262,7 +266,7 @@ public final class LookupWorkload implements Workload {
     return true;
   }
 
-  // Looking.
+  // Verification.
 
   private CompletableFuture<Void> look(
       ArrowraftClient client, Snapshot snapshot, Way way, long number) {
@@ -334,7 +338,7 @@ public final class LookupWorkload implements Workload {
     }
   }
 
-  /** All rows of a range of an index, page by page. */
+  /** Reads all rows in an index range, page by page. */
   private static CompletableFuture<List<Row>> all(
       IndexHandle index, Snapshot snapshot, IndexRange range, boolean down) {
     return (down ? index.scanDown(snapshot, range, PAGE) : index.scan(snapshot, range, PAGE))

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Schema changes as clients ask for them: one at a time, so that they end soon. Whoever asks does
- * not wait, and may die; others carry out what is left.
+ * Submits schema changes one at a time, so that they finish quickly. The submitting client does not
+ * wait and may crash; other clients then complete the change.
  */
 final class SchemaJobs {
   private final int changesMax;
@@ -26,15 +26,20 @@ final class SchemaJobs {
   private boolean changesEnded;
 
   /**
-   * @param changesMax how many are asked for in all
-   * @param collects whether garbage is collected within seconds, and with it what was dropped
+   * Creates the job tracker.
+   *
+   * @param changesMax total number of changes to submit
+   * @param collects whether garbage, including dropped data, is collected within seconds
    */
   SchemaJobs(int changesMax, boolean collects) {
     this.changesMax = changesMax;
     this.collects = collects;
   }
 
-  /** Asks for a change if none is under way; else helps with those that are. */
+  /**
+   * Submits a change unless one is active. Once the limit is reached, only helps with active
+   * changes.
+   */
   CompletableFuture<Void> begin(
       ArrowraftClient client,
       boolean cancels,
@@ -62,7 +67,9 @@ final class SchemaJobs {
             });
   }
 
-  /** Carries out, without waiting, what others have begun and perhaps left behind. */
+  /**
+   * Starts executing all active changes, which may have been abandoned, without waiting for them.
+   */
   CompletableFuture<Void> help(ArrowraftClient client) {
     return client
         .tables()
@@ -72,7 +79,9 @@ final class SchemaJobs {
             active -> active.forEach(job -> watch(client.tables().changes().carryOut(job.id()))));
   }
 
-  /** A change may fail, but only as the client says. */
+  /**
+   * Records a violation if the change fails with an exception that is not part of the client API.
+   */
   private void watch(CompletableFuture<Void> change) {
     change.whenComplete(
         (done, failure) -> {
@@ -86,10 +95,10 @@ final class SchemaJobs {
   }
 
   /**
-   * Ends all changes. Fails, to be asked again, until they have ended and what was dropped had the
-   * time to go.
+   * Completes all changes. Fails, so that the caller retries, until they have finished and dropped
+   * data has had time to be deleted.
    *
-   * @return whether nothing is left of what was dropped
+   * @return whether all dropped data has been deleted
    */
   CompletableFuture<Boolean> endAll(ArrowraftClient client) {
     changes = changesMax;

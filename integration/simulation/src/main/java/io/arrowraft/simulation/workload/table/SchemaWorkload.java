@@ -33,10 +33,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * A table whose indexes and columns come and go while rows are written, by transactions that are
- * quick or slow and by clients that have heard of the changes or not. Several clients carry out the
- * same changes, and those that die leave theirs to the others. Whenever somebody looks, the indexes
- * fit the rows, and the rows are those that were committed.
+ * Adds and drops indexes and columns while fast and slow transactions write rows, from clients with
+ * current or stale schemas.
+ *
+ * <p>Several clients execute the same schema changes and take over from crashed clients. In every
+ * snapshot, the indexes must match the rows and the rows must match the committed writes.
  */
 public final class SchemaWorkload implements Workload {
   private static final TableName TABLE = new TableName("simulation", "changing");
@@ -59,7 +60,7 @@ public final class SchemaWorkload implements Workload {
   private static final int TAGS = 4;
   private static final int CHANGES_MAX = 12;
 
-  /** Longer than two steps of a change take. */
+  /** Longer than two steps of a schema change. */
   private static final Duration SLOW_MAX = Duration.ofSeconds(7);
 
   private final IndexHistory indexes = new IndexHistory();
@@ -70,22 +71,24 @@ public final class SchemaWorkload implements Workload {
   private final int slowMaxMillis;
   private long nextWriter = VersionHistory.ABSENT + 1;
 
-  /** What a transaction does to a row. */
+  /** A transaction's write to a row. */
   private interface Writing {
-    /** Whether there was anything to write: a row that is not there cannot be deleted. */
+    /** Runs the write and returns whether it changed anything. Deleting a missing row does not. */
     CompletableFuture<Boolean> run(WritableTransaction transaction);
   }
 
-  /** The table as a client has opened it, which may have died since. */
+  /** A table handle and the client that opened it, which may have crashed. */
   private record Opened(ArrowraftClient client, TableHandle table) {}
 
-  /** How a transaction ended well. */
+  /** Result of a successful transaction. */
   private record Committed(boolean wrote, Timestamp timestamp) {}
 
   /**
-   * @param lifeTime of old versions, if garbage is collected within seconds, and with it what was
-   *     dropped. A transaction that takes longer may be refused as too old, however often it is
-   *     tried, so none lingers for more than half of it
+   * Creates the workload.
+   *
+   * @param lifeTime GC life time, if garbage and dropped data are collected within seconds. A
+   *     longer transaction may be rejected as too old on every retry, so delays are limited to half
+   *     of it.
    */
   public SchemaWorkload(Optional<Duration> lifeTime) {
     this.jobs = new SchemaJobs(CHANGES_MAX, lifeTime.isPresent());
@@ -121,7 +124,10 @@ public final class SchemaWorkload implements Workload {
         : client.snapshot().thenCompose(snapshot -> look(client, snapshot));
   }
 
-  /** Ends all changes first. What was dropped goes once garbage collection has passed it. */
+  /**
+   * Completes all schema changes and verifies the table. Dropped data is deleted once the GC safe
+   * point has passed it.
+   */
   @Override
   public CompletableFuture<Void> readAll(ArrowraftClient client) {
     return jobs.endAll(client)
@@ -154,7 +160,7 @@ public final class SchemaWorkload implements Workload {
     return all;
   }
 
-  // Changes.
+  // Schema changes.
 
   private CompletableFuture<Void> change(ArrowraftClient client, RandomGenerator random) {
     int what = random.nextInt(INDEXES.size() + 1);
@@ -185,7 +191,9 @@ public final class SchemaWorkload implements Workload {
 
   // Rows.
 
-  /** As programs do it: once, whatever happens to the table later. */
+  /**
+   * Opens the table once per client and keeps the handle across schema changes, as applications do.
+   */
   private CompletableFuture<TableHandle> opened(ArrowraftClient client) {
     Optional<Opened> known = opened.stream().filter(each -> each.client() == client).findFirst();
     return known.isPresent()
@@ -236,7 +244,7 @@ public final class SchemaWorkload implements Workload {
     return row.build();
   }
 
-  /** Changes the row that is there, or adds one. */
+  /** Updates the row if it exists, and inserts it otherwise. */
   private static CompletableFuture<Void> put(
       TableHandle table, WritableTransaction transaction, Row row) {
     return table

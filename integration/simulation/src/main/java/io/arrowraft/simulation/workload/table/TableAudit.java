@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads a table's rows and the entries of its indexes as they are stored, all at one timestamp, and
- * tells a history how they compare.
+ * Reads a table's stored rows and index entries at one timestamp and records them in an {@link
+ * IndexHistory} for comparison.
  */
 final class TableAudit {
   private static final int PAGE = 30;
@@ -32,11 +32,13 @@ final class TableAudit {
   private final Snapshot snapshot;
   private final TableSchema schema;
 
-  /** Rows as of the snapshot, with where they are stored; values in the order of the columns. */
+  /** A row at the snapshot: its stored key and its values in column order. */
   record StoredRow(Bytes key, Object[] values) {}
 
   /**
-   * @param schema of the table as of the snapshot
+   * Creates an audit.
+   *
+   * @param schema the table's schema at the snapshot
    */
   TableAudit(IndexHistory history, Snapshot snapshot, TableSchema schema) {
     this.history = history;
@@ -47,7 +49,7 @@ final class TableAudit {
   /**
    * Compares every index with the rows.
    *
-   * @return the rows, by {@link TableSchema#asWritten()}
+   * @return the rows, decoded with {@link TableSchema#asWritten()}
    */
   CompletableFuture<List<StoredRow>> compare() {
     TableSchema written = schema.asWritten();
@@ -93,7 +95,7 @@ final class TableAudit {
                     stored));
   }
 
-  /** Looks for what dropped indexes have left, once no change is under way. */
+  /** Checks that dropped indexes have no entries left. No schema change may be in progress. */
   CompletableFuture<Void> lookForRemains() {
     CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
     for (long id = 1; id <= schema.evolution().lastIndexId(); id++) {

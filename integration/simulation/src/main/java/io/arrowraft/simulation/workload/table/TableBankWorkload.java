@@ -25,9 +25,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 
 /**
- * Money moves between accounts of several tables, each of which begins with a region of its own;
- * the rows of empty accounts are deleted. Readers add up all tables, by scans or by keys, now and
- * again at an older time.
+ * Transfers money between accounts in several tables, each initially in a separate region, and
+ * deletes empty accounts. Readers sum all tables with scans or key lookups, sometimes at an older
+ * timestamp.
  */
 public final class TableBankWorkload implements Workload {
   private static final int TABLES = 3;

@@ -18,9 +18,10 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Tables that are filled past transactions and then changed by them. An import that fails or loses
- * its client is resumed by whoever comes, or begun anew in another table where rows have no keys.
- * {@link ImportedTable} says what a reader may find.
+ * Imports rows into tables, bypassing transactions, and then updates them with transactions. Any
+ * client may resume an import that failed or lost its client. If the table has no primary key, it
+ * is dropped and the import starts over in another table. {@link ImportedTable} defines the valid
+ * read results.
  */
 public final class TableImportWorkload implements Workload {
   private static final int TABLES_MAX = 3;
@@ -30,7 +31,9 @@ public final class TableImportWorkload implements Workload {
   private final List<ImportedTable> tables = new ArrayList<>();
 
   /**
-   * @param lives whether a client has not died
+   * Creates the workload.
+   *
+   * @param lives tests whether a client is still running
    */
   public TableImportWorkload(Predicate<ArrowraftClient> lives) {
     this.lives = lives;
@@ -69,7 +72,7 @@ public final class TableImportWorkload implements Workload {
     return dice < 75 ? lookBack(client, table) : look(client, table);
   }
 
-  /** Completes what is left, then reads all. */
+  /** Completes the remaining imports and then verifies all tables. */
   @Override
   public CompletableFuture<Void> readAll(ArrowraftClient client) {
     Optional<ImportedTable> left = left();
@@ -90,7 +93,7 @@ public final class TableImportWorkload implements Workload {
     return all;
   }
 
-  /** One that is not complete, and that nobody is at. */
+  /** Returns an incomplete table that no running client is importing. */
   private Optional<ImportedTable> left() {
     return tables.stream()
         .filter(table -> table.isWanted() && table.importer().filter(lives).isEmpty())
@@ -109,7 +112,9 @@ public final class TableImportWorkload implements Workload {
   }
 
   /**
-   * @param anew as if nobody had tried before; it is refused if anything is there
+   * Continues an incomplete import.
+   *
+   * @param anew whether to start over instead of resuming, which is rejected if the table has data
    */
   private CompletableFuture<Void> goOn(ArrowraftClient client, ImportedTable table, boolean anew) {
     if (!table.isMade()) {
@@ -125,7 +130,9 @@ public final class TableImportWorkload implements Workload {
     return going.whenComplete((done, failure) -> table.letGo());
   }
 
-  /** Nobody could tell which rows are there, so they all go. */
+  /**
+   * Drops a table without a primary key, because the rows already imported cannot be identified.
+   */
   private static CompletableFuture<Void> giveUp(ArrowraftClient client, ImportedTable table) {
     return client
         .tables()
@@ -175,13 +182,13 @@ public final class TableImportWorkload implements Workload {
     }
     CompletableFuture<Void> seen =
         client.snapshot().thenCompose(snapshot -> table.look(client, snapshot));
-    // Whoever gave it up may have died before it could say so.
+    // A client may have dropped the table and crashed before recording that.
     return table.isWanted() && table.keys() == ImportedTable.Keys.HIDDEN
         ? allowing(ErrorCode.UNKNOWN_TABLE, seen)
         : seen;
   }
 
-  /** As of before the import: it is never seen there, or that is too long ago. */
+  /** Reads at a timestamp before the import. The table must be empty, or the timestamp too old. */
   private static CompletableFuture<Void> lookBack(ArrowraftClient client, ImportedTable table) {
     if (!table.isMade() || table.isDropped()) {
       return CompletableFuture.completedFuture(null);

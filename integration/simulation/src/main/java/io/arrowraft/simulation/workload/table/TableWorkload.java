@@ -28,8 +28,8 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Rows of a table: added singly, together and in bulk, changed in a column that nobody else looks
- * at, and read by key and by scan. What was added stays, so the rows are a set.
+ * Inserts table rows singly, in batches and in bulk, updates an unchecked column, and reads rows by
+ * key and by scan. Rows are never deleted, so they are checked as a grow-only set.
  */
 public final class TableWorkload implements Workload {
   private static final String TABLE = "simulation.things";
@@ -51,8 +51,10 @@ public final class TableWorkload implements Workload {
   private int nextNamespace;
 
   /**
-   * @param clock the world's, for the order of operations
-   * @param rowsMax additions beyond it become readings
+   * Creates the workload.
+   *
+   * @param clock simulated clock, used to order operations
+   * @param rowsMax maximum number of rows, after which inserts stop
    */
   public TableWorkload(LongSupplier clock, int rowsMax) {
     this.clock = clock;
@@ -119,7 +121,7 @@ public final class TableWorkload implements Workload {
 
   @Override
   public List<Violation> check() {
-    // Those that a client left behind when it died.
+    // Inserts of crashed clients have an unknown outcome.
     pending.forEach((row, at) -> history.added(row, at, clock.getAsLong(), Outcome.UNKNOWN));
     pending.clear();
     List<Violation> all = new ArrayList<>(violations);
@@ -169,7 +171,7 @@ public final class TableWorkload implements Workload {
         .load(rows.iterator(), LoadOptions.defaults(), done -> {})
         .handle(
             (loaded, failure) -> {
-              // One that failed may have been carried out in part.
+              // A failed load may have been partly applied.
               Outcome outcome = failure == null ? Outcome.OK : Outcome.UNKNOWN;
               for (Row row : rows) {
                 pending.remove(row.getLong("id"));
@@ -230,7 +232,7 @@ public final class TableWorkload implements Workload {
         .thenAccept(found -> found.ifPresent(this::checked));
   }
 
-  /** What tools ask, and a table that is there already. */
+  /** Lists namespaces and tables, and checks that creating an existing table fails. */
   private static CompletableFuture<Void> look(ArrowraftClient client) {
     return client
         .tables()
@@ -249,7 +251,7 @@ public final class TableWorkload implements Workload {
         .thenCompose(TableWorkload::passOn);
   }
 
-  /** A namespace that nobody else knows, with one table for a while. */
+  /** Creates a private namespace with one table, then drops both. */
   private CompletableFuture<Void> comeAndGo(ArrowraftClient client, String namespace) {
     String name = namespace + ".things";
     Tables tables = client.tables();

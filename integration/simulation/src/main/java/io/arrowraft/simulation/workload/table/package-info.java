@@ -1,7 +1,7 @@
 /**
- * Workloads on tables: rows and indexes, changes of schemas, plans for the coprocessor, imports.
- * The rules of {@link io.arrowraft.simulation.workload} hold.
+ * Table workloads: rows and indexes, schema changes, coprocessor plans and imports. The rules of
+ * {@link io.arrowraft.simulation.workload} apply.
  *
- * <p>Threading: confined to the thread that runs the world.
+ * <p>Threading: confined to the simulation thread.
  */
 package io.arrowraft.simulation.workload.table;
