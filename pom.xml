@@ -41,6 +41,9 @@
     <module>kv-cluster/backup</module>
     <module>integration/testing/simulation</module>
     <module>integration/tpch</module>
+    <module>integration/sql/engine</module>
+    <module>integration/sql/mysql</module>
+    <module>integration/sql/flight</module>
     <module>integration/cli</module>
     <module>integration/examples</module>
     <module>integration/testing/e2e</module>
@@ -69,6 +72,10 @@
     <micrometer.version>1.17.2</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.2</progressbar.version>
+    <druid.version>1.2.28</druid.version>
+    <caffeine.version>3.2.4</caffeine.version>
+    <flight-sql.version>18.3.0</flight-sql.version>
+    <jline.version>4.6.0</jline.version>
     <tpch.version>1.2</tpch.version>
     <tpcds.version>1.4</tpcds.version>
 
@@ -81,6 +88,8 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <rheakv.version>1.3.15</rheakv.version>
     <duckdb.version>1.5.6.0</duckdb.version>
+    <mysql-connector.version>9.7.0</mysql-connector.version>
+    <hibernate.version>7.4.17.Final</hibernate.version>
     <postgresql.version>42.7.15</postgresql.version>
 
     <record-builder.version>52</record-builder.version>
@@ -141,6 +150,10 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tpch</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-examples</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-engine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-mysql</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-flight</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-cli</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
@@ -160,6 +173,13 @@
       <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>${log4j.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>me.tongfei</groupId><artifactId>progressbar</artifactId><version>${progressbar.version}</version></dependency>
+      <dependency><groupId>com.alibaba</groupId><artifactId>druid</artifactId><version>${druid.version}</version></dependency>
+      <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
+      <dependency><groupId>org.apache.arrow</groupId><artifactId>flight-core</artifactId><version>${arrow.version}</version></dependency>
+      <dependency><groupId>org.apache.arrow</groupId><artifactId>flight-sql</artifactId><version>${flight-sql.version}</version></dependency>
+      <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
+      <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><version>${mysql-connector.version}</version></dependency>
+      <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version></dependency>
       <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId><version>${tpch.version}</version></dependency>
       <dependency><groupId>io.trino.tpcds</groupId><artifactId>tpcds</artifactId><version>${tpcds.version}</version></dependency>
       <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version></dependency>
@@ -348,6 +368,7 @@
               <exclude>io/arrowraft/**/main/**</exclude>
               <exclude>io/arrowraft/proto/**</exclude>
               <exclude>io/arrowraft/embedded/**</exclude>
+              <exclude>io/arrowraft/sql/**</exclude>
               <exclude>io/arrowraft/cli/**</exclude>
               <exclude>io/arrowraft/examples/**</exclude>
               <exclude>io/arrowraft/e2e/**</exclude>

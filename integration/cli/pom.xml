@@ -31,6 +31,9 @@
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId></dependency>
     <!-- After Spark, so that Spark's versions of Parquet's dependencies take precedence. -->
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-backup</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-mysql</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-flight</artifactId></dependency>
+    <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
 

@@ -1,0 +1,13 @@
+package io.arrowraft.sql;
+
+import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.sql.text.SqlText;
+import java.util.List;
+
+/**
+ * A prepared statement. It holds no resources, and is planned again if a schema changes.
+ *
+ * @param columns the expected result columns, whose types can still depend on the arguments; empty
+ *     if the statement returns no rows or is not a query
+ */
+public record PreparedSql(SqlText text, List<ResultColumn> columns) {}

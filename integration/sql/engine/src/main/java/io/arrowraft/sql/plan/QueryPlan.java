@@ -1,0 +1,20 @@
+package io.arrowraft.sql.plan;
+
+import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.table.TableSchema;
+import java.util.List;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+
+/**
+ * The plan of a query. Its leaves are {@code DataSourceV2Relation}s, and its parameters are {@code
+ * ParameterSlot} expressions.
+ *
+ * @param analyzed the plan before optimization, for the routes that optimize it differently
+ * @param tables the schemas that the plan depends on
+ */
+public record QueryPlan(
+    LogicalPlan analyzed,
+    LogicalPlan optimized,
+    List<ResultColumn> columns,
+    List<TableSchema> tables)
+    implements PlannedStatement {}

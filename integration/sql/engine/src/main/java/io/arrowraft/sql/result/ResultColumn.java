@@ -1,0 +1,21 @@
+package io.arrowraft.sql.result;
+
+import io.arrowraft.table.TableSchema;
+import java.util.Optional;
+import org.apache.spark.sql.types.DataType;
+
+/**
+ * A column of a result.
+ *
+ * @param name the label that the client sees
+ * @param source the table column that it returns unchanged, if any
+ */
+public record ResultColumn(String name, DataType type, boolean nullable, Optional<Source> source) {
+  /** A column of a table. */
+  public record Source(TableSchema table, String column) {}
+
+  /** Returns a nullable, computed column. */
+  public static ResultColumn of(String name, DataType type) {
+    return new ResultColumn(name, type, true, Optional.empty());
+  }
+}

@@ -1,0 +1,10 @@
+package io.arrowraft.sql.session;
+
+import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.config.Configuration;
+import io.arrowraft.spark.options.ClusterLocation;
+import io.micrometer.core.instrument.MeterRegistry;
+
+/** The resources that all sessions of a server share. */
+public record EngineContext(
+    Configuration settings, ClusterLocation location, AsyncClient client, MeterRegistry meters) {}

@@ -1,0 +1,33 @@
+package io.arrowraft.sql.session;
+
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.text.SqlValue;
+import java.time.ZoneId;
+import java.util.Optional;
+
+/** The state of a session that its statements can see. */
+public interface SessionState {
+  long id();
+
+  SqlUser user();
+
+  Dialect dialect();
+
+  /** Returns the current namespace, spelled as in the catalog. */
+  Optional<String> database();
+
+  ZoneId timeZone();
+
+  /**
+   * Returns the value of {@code @name} or {@code @@name}, given with its prefix and an optional
+   * scope, as in {@code @@session.autocommit}. Fails if it is an unknown system variable.
+   */
+  SqlValue variable(String reference);
+
+  /** Returns the result of {@code LAST_INSERT_ID()}. */
+  long lastInsertId();
+
+  /** Adds a warning to the current statement, for {@code SHOW WARNINGS}. */
+  void warn(SqlError error, String message);
+}

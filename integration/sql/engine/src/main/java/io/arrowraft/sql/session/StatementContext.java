@@ -1,0 +1,58 @@
+package io.arrowraft.sql.session;
+
+import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.client.internal.txn.WritableTransaction;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.table.TableName;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The environment of one running statement. The session makes the statement atomic, commits it in
+ * autocommit mode, retries it if that is safe, and translates its exceptions. Confined to the
+ * statement's thread, except for {@link #checkCancelled}, {@link #reserve} and {@link #release}.
+ */
+public interface StatementContext {
+  EngineContext engine();
+
+  SessionState session();
+
+  /** Returns the time at which the statement began, in microseconds since the epoch. */
+  long startMicros();
+
+  /**
+   * Returns the reader for plain reads, which follows the isolation level and sees the
+   * transaction's writes. Its timestamp is protected from garbage collection.
+   */
+  TransactionalReader reader();
+
+  /** Returns the pessimistic transaction. Requires {@link SqlText#needsTransaction}. */
+  WritableTransaction transaction();
+
+  /** Returns a handle, which is cached, for the table with exactly this name. */
+  TableHandle table(TableName name);
+
+  /** Records that the transaction writes to a table. */
+  void markWritten(TableName name);
+
+  /** Returns whether the transaction may have written to a table, so that stores cannot read it. */
+  boolean hasWritten(TableName name);
+
+  /** Blocks for a result, until the statement is cancelled or times out. */
+  <T> T await(CompletionStage<T> operation);
+
+  /** Fails if the statement was cancelled or has timed out. Cheap enough to call for each row. */
+  void checkCancelled();
+
+  /** Runs an action, on any thread, if the statement is cancelled or times out. */
+  void onCancel(Runnable action);
+
+  /**
+   * Reserves heap until {@link #release} or the end of the statement. Fails with {@link
+   * SqlError#MEMORY_LIMIT} if the statement or the server would exceed its limit.
+   */
+  void reserve(long bytes);
+
+  void release(long bytes);
+}
