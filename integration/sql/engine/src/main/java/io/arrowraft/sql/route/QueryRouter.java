@@ -1,6 +1,5 @@
 package io.arrowraft.sql.route;
 
-import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.execute.LocalExecutor;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.RowStream;
@@ -10,16 +9,20 @@ import java.util.List;
 
 /** Runs each query in the server, in the coprocessors or on Spark, by cost. Thread-safe. */
 public final class QueryRouter implements AutoCloseable {
-  public QueryRouter(EngineContext engine, LocalExecutor local) {}
+  private final LocalExecutor local;
+
+  public QueryRouter(EngineContext engine, LocalExecutor local) {
+    this.local = local;
+  }
 
   /** Starts a query. */
   public RowStream execute(QueryPlan plan, Object[] parameters, StatementContext context) {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    return local.execute(plan, parameters, context);
   }
 
   /** Returns the lines of {@code EXPLAIN}: the route, its reason and the operators. */
   public List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    return ("Route: local\n" + plan.optimized().treeString()).lines().toList();
   }
 
   @Override
