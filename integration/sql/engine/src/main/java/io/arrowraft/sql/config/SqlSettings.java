@@ -6,6 +6,7 @@ import io.arrowraft.config.Setting;
 import io.arrowraft.config.SettingCatalog;
 import io.arrowraft.config.TlsSettings;
 import io.arrowraft.runtime.SharedDefaults;
+import java.time.Duration;
 import java.util.List;
 
 /** The settings of an SQL server. */
@@ -38,10 +39,80 @@ public final class SqlSettings {
 
   // Accounts.
 
+  public static final Setting<String> ROOT_PASSWORD_FILE =
+      Setting.string("root-password-file", "")
+          .description(
+              "File whose first line becomes the password of the user root, if root has none when"
+                  + " the server starts.");
+
+  public static final Setting<Duration> ACCOUNTS_REFRESH_INTERVAL =
+      Setting.duration("accounts.refresh-interval", "1s")
+          .range("10ms", "1m")
+          .description("How often the server checks for changed users and grants.");
+
+  public static final Setting<Duration> ACCOUNTS_STALENESS_MAX =
+      Setting.duration("accounts.max-staleness", "30s")
+          .range("100ms", "1h")
+          .description(
+              "If the server cannot check for changed users and grants for this long, it rejects"
+                  + " logins and statements that need a privilege.");
+
+  public static final Setting<Integer> PASSWORD_ITERATIONS =
+      Setting.integer("accounts.password-iterations", 600_000)
+          .range(1_000, 10_000_000)
+          .description("Number of PBKDF2-HMAC-SHA256 iterations for new passwords.");
+
+  // TLS for the connections of SQL clients, over both protocols.
+
+  public static final Setting<String> TLS_CERT_PATH =
+      Setting.string("tls.cert-path", "")
+          .description(
+              "PEM file with the certificate chain that the server presents to SQL clients."
+                  + " Enables TLS for the MySQL protocol and Flight SQL.");
+
+  public static final Setting<String> TLS_KEY_PATH =
+      Setting.string("tls.key-path", "")
+          .description("PEM file with the private key of tls.cert-path, in PKCS #8.");
+
+  public static final Setting<Boolean> REQUIRE_SECURE_TRANSPORT =
+      Setting.flag("tls.require-secure-transport", false)
+          .description("Reject SQL clients that do not use TLS.");
+
   // The MySQL protocol.
 
   public static final Setting<Integer> MYSQL_PORT =
       Setting.integer("port", 4000).range(0, 65_535).description("Port for the MySQL protocol.");
+
+  public static final Setting<Long> MAX_ALLOWED_PACKET =
+      Setting.size("mysql.max-allowed-packet", "64MiB")
+          .range("1KiB", "1GiB")
+          .description("Maximum size of a statement, or of the arguments of a prepared statement.");
+
+  public static final Setting<Long> PACKET_MEMORY_MAX =
+      Setting.size("mysql.max-packet-memory", "256MiB")
+          .range("1MiB", "64GiB")
+          .description(
+              "Maximum memory for the large requests and prepared statements of all connections.");
+
+  public static final Setting<Integer> PREPARED_STATEMENTS_MAX =
+      Setting.integer("mysql.max-prepared-statements", 1_024)
+          .range(1, 1_000_000)
+          .description("Maximum number of prepared statements of one connection.");
+
+  public static final Setting<Integer> HANDSHAKES_MAX =
+      Setting.integer("mysql.max-unauthenticated-connections", 256)
+          .range(1, 16_384)
+          .description("Maximum number of connections that have not yet authenticated.");
+
+  public static final Setting<Duration> HANDSHAKE_TIMEOUT =
+      Setting.duration("mysql.handshake-timeout", "10s")
+          .range("100ms", "10m")
+          .description("Time in which a new connection must authenticate.");
+
+  public static final Setting<Duration> WRITE_TIMEOUT =
+      Setting.duration("mysql.write-timeout", "60s")
+          .range("100ms", "24h")
+          .description("Closes a connection whose client does not read its result for this long.");
 
   // Flight SQL.
 
