@@ -12,6 +12,7 @@ import io.arrowraft.spark.catalog.procedure.SystemProcedures;
 import io.arrowraft.spark.changelog.TikvChangelog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.spark.cluster.QueryTimestamp;
+import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.extensions.FinalRules;
@@ -64,7 +65,10 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
 
   /** Connects to the cluster. Overridden in tests. */
   TikvCluster connect(ClusterLocation location) {
-    return ConnectedCluster.at(location);
+    TikvCluster connected = ConnectedCluster.at(location);
+    // The listener closes the client when the application ends.
+    RunningQueries.of(SparkSession.active().sparkContext());
+    return connected;
   }
 
   final TikvCluster cluster() {

@@ -1,7 +1,7 @@
 package io.arrowraft.spark;
 
-import io.arrowraft.spark.catalog.ExtensionsMarker;
 import io.arrowraft.spark.catalog.TikvTable;
+import io.arrowraft.spark.cluster.ExtensionsMarker;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;

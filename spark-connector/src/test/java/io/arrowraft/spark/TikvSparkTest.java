@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
 import io.arrowraft.keys.Timestamps;
-import io.arrowraft.spark.catalog.ExtensionsMarker;
+import io.arrowraft.spark.cluster.ExtensionsMarker;
 import io.arrowraft.spark.read.TikvInputPartition;
 import io.arrowraft.spark.read.columnar.ReadTask;
 import java.util.ArrayList;

@@ -31,7 +31,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.plans.logical.RowLevelWrite;
 import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
 import org.apache.spark.sql.connector.catalog.Column;
@@ -246,9 +245,7 @@ public class TikvTable
     TikvScanBuilder builder =
         new TikvScanBuilder(cluster, schemaAt(timestamp.value()), options, timestamp);
     // A session without extensions lacks the rules that make Spark's aggregate pushdown safe.
-    return ExtensionsMarker.isMissingFrom(SparkSession.active())
-        ? builder.decliningAggregations()
-        : builder;
+    return cluster.host().hasConnectorRules() ? builder : builder.decliningAggregations();
   }
 
   public CaseInsensitiveStringMap options(CaseInsensitiveStringMap relationOptions) {

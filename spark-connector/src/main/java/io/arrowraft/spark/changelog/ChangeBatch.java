@@ -4,7 +4,6 @@ import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
-import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
@@ -46,7 +45,7 @@ record ChangeBatch(ChangePlan plan, long after, long upTo, RunningQueries.Read r
   @Override
   public InputPartition[] planInputPartitions() {
     try {
-      RunningQueries.of(SparkSession.active().sparkContext()).onTasksPlanned(read);
+      read.protect();
     } catch (RuntimeException rejected) {
       if (rejected instanceof TikvException known
           && known.code() == TikvException.Code.INVALID_TIMESTAMP) {

@@ -46,27 +46,37 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.spark.sql.SparkSession;
 
 /** A {@link TikvCluster} that is reached through its placement driver addresses. Thread-safe. */
 public final class ConnectedCluster implements TikvCluster {
   private final ClusterLocation location;
+  private final ScanHost host;
 
-  private ConnectedCluster(ClusterLocation location) {
+  private ConnectedCluster(ClusterLocation location, ScanHost host) {
     this.location = location;
+    this.host = host;
   }
 
   /**
-   * Connects to the cluster at the given location.
+   * Connects to the cluster at the given location. Only scans and writes require an active Spark
+   * session.
    *
    * @throws RuntimeException {@code TikvException.Code#NO_PLACEMENT_DRIVER} if no placement driver
    *     responds
    */
   public static TikvCluster at(ClusterLocation location) {
-    ConnectedCluster cluster = new ConnectedCluster(location);
+    return at(location, ScanHost.SPARK);
+  }
+
+  /** Like {@link #at(ClusterLocation)}, for scans that run in the given host. */
+  public static TikvCluster at(ClusterLocation location, ScanHost host) {
     SharedClients.instance().to(location);
-    RunningQueries.of(SparkSession.active().sparkContext());
-    return cluster;
+    return new ConnectedCluster(location, host);
+  }
+
+  @Override
+  public ScanHost host() {
+    return host;
   }
 
   private <T> T call(Function<AsyncClient, CompletionStage<T>> request) {

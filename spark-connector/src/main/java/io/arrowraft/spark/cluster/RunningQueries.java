@@ -112,6 +112,11 @@ public final class RunningQueries extends SparkListener {
       this.times = times;
     }
 
+    /** Protects the timestamp in the host of the scan. Called when the scan's tasks are planned. */
+    public void protect() {
+      cluster.host().protect(this);
+    }
+
     /**
      * Reports that some of the scan's tasks are about to run. Called by Spark's scheduler, so it
      * must not block.

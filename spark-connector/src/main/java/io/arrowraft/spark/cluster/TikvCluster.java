@@ -165,6 +165,11 @@ public interface TikvCluster {
   /** Returns the source from which tasks read record batches. */
   BatchSource batches(TikvReadOptions options);
 
+  /** Returns the process in which scans of this cluster run. */
+  default ScanHost host() {
+    return ScanHost.SPARK;
+  }
+
   /** Returns the address that identifies this cluster. */
   String address();
 

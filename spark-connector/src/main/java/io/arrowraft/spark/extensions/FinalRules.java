@@ -1,8 +1,8 @@
 package io.arrowraft.spark.extensions;
 
-import io.arrowraft.spark.catalog.ExtensionsMarker;
 import io.arrowraft.spark.catalog.StagedTikvTable;
 import io.arrowraft.spark.catalog.TikvTable;
+import io.arrowraft.spark.cluster.ExtensionsMarker;
 import io.arrowraft.spark.extensions.cache.ExpiredCacheRule;
 import io.arrowraft.spark.extensions.cache.RecacheStrategy;
 import io.arrowraft.spark.extensions.catalyst.Trees;

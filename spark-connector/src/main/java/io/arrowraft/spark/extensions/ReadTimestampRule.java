@@ -2,10 +2,10 @@ package io.arrowraft.spark.extensions;
 
 import io.arrowraft.spark.catalog.ClusterTable;
 import io.arrowraft.spark.catalog.ConnectorCatalog;
-import io.arrowraft.spark.catalog.ExtensionsMarker;
 import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.changelog.ChangeFeed;
+import io.arrowraft.spark.cluster.ExtensionsMarker;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.extensions.catalyst.Trees;

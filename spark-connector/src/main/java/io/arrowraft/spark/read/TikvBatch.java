@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.connector.expressions.SortOrder;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.InputPartition;
@@ -82,9 +81,7 @@ final class TikvBatch implements Batch {
   synchronized RegionPlan plan() {
     if (plan == null) {
       List<RegionSlice> shares = cluster.regions(ranges, spec.options().routing());
-      plan =
-          TaskSizes.divide(
-              spec, shares, Math.max(1, SparkSession.active().sparkContext().defaultParallelism()));
+      plan = TaskSizes.divide(spec, shares, cluster.host().parallelism());
     }
     return plan;
   }
@@ -109,7 +106,7 @@ final class TikvBatch implements Batch {
 
   @Override
   public InputPartition[] planInputPartitions() {
-    RunningQueries.of(SparkSession.active().sparkContext()).onTasksPlanned(read);
+    read.protect();
     List<RegionPlan.Part> parts = plan().parts();
     Function<List<KeyRange>, ReadTask> tasks = path.tasks(request, timestamp());
     Optional<KeyGroups> groups = KeyGroups.of(spec);

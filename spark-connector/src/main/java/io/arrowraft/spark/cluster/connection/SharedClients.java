@@ -11,7 +11,9 @@ import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ClusterLocation;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
@@ -55,6 +57,9 @@ public final class SharedClients {
   private final LruCache<ClusterLocation, CompletableFuture<Connection>> connections =
       LruCache.ofEntries(
           CLUSTERS_MAX, (location, evicted) -> evicted.thenAccept(Connection::close));
+
+  /** The number of users that keep each connection open after a Spark application has ended. */
+  private final Map<ClusterLocation, Integer> retained = new HashMap<>();
 
   private SharedClients() {}
 
@@ -131,12 +136,47 @@ public final class SharedClients {
     return task != null && task.isInterrupted();
   }
 
-  /** Closes all clients. They are re-created on demand. */
+  /**
+   * Like {@link #to}, but keeps the connection open until {@link #release}, even if a Spark
+   * application in this JVM ends.
+   */
+  public Connection retain(ClusterLocation location) {
+    synchronized (this) {
+      retained.merge(location, 1, Integer::sum);
+    }
+    try {
+      return to(location);
+    } catch (RuntimeException failure) {
+      release(location);
+      throw failure;
+    }
+  }
+
+  /** Reverses one call of {@link #retain}. The last one closes the connection. */
+  public void release(ClusterLocation location) {
+    CompletableFuture<Connection> unused;
+    synchronized (this) {
+      if (retained.computeIfPresent(location, (key, users) -> users == 1 ? null : users - 1)
+          != null) {
+        return;
+      }
+      unused = connections.get(location);
+      connections.remove(location);
+    }
+    if (unused != null) {
+      unused.thenAccept(Connection::close);
+    }
+  }
+
+  /** Closes all clients that are not retained. They are re-created on demand. */
   public void closeAll() {
     List<CompletableFuture<Connection>> open;
     synchronized (this) {
-      open = connections.values();
+      Map<ClusterLocation, CompletableFuture<Connection>> kept = new HashMap<>();
+      retained.keySet().forEach(each -> kept.compute(each, (key, none) -> connections.get(key)));
+      open = connections.values().stream().filter(each -> !kept.containsValue(each)).toList();
       connections.clear();
+      kept.forEach(connections::put);
     }
     open.forEach(each -> each.thenAccept(Connection::close));
   }

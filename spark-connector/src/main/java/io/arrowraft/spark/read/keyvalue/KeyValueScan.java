@@ -13,7 +13,6 @@ import io.arrowraft.spark.read.TimestampedScan;
 import io.arrowraft.spark.read.columnar.ReadTask;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
@@ -57,7 +56,7 @@ public record KeyValueScan(
     RunningQueries.Read read =
         new RunningQueries.Read(timestamp.cluster(), timestamp, options.hold());
     if (pairs.space() == KeySpace.TRANSACTIONAL) {
-      RunningQueries.of(SparkSession.active().sparkContext()).onTasksPlanned(read);
+      read.protect();
     }
     return regions().stream()
         .map(region -> KeyPredicates.intersection(List.of(region), ranges))

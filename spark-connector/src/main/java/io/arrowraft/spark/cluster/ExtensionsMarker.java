@@ -1,4 +1,4 @@
-package io.arrowraft.spark.catalog;
+package io.arrowraft.spark.cluster;
 
 import org.apache.spark.sql.SparkSession;
 

@@ -1,0 +1,19 @@
+package io.arrowraft.spark.cluster;
+
+/**
+ * The process that plans scans and runs their tasks: a Spark application, or a server that uses
+ * Catalyst without a {@code SparkContext}. Scans use Spark's session only through this interface.
+ */
+public interface ScanHost {
+  /** The Spark application that is active on the calling thread. */
+  ScanHost SPARK = new SparkScanHost();
+
+  /** Returns how many tasks can run at the same time; at least 1. */
+  int parallelism();
+
+  /** Returns whether the optimizer has the connector's rules, which aggregate pushdown requires. */
+  boolean hasConnectorRules();
+
+  /** Protects the versions that a scan reads from garbage collection, before its tasks run. */
+  void protect(RunningQueries.Read read);
+}

@@ -1,0 +1,21 @@
+package io.arrowraft.spark.cluster;
+
+import org.apache.spark.sql.SparkSession;
+
+/** Runs scans in the Spark application that is active on the calling thread. */
+final class SparkScanHost implements ScanHost {
+  @Override
+  public int parallelism() {
+    return Math.max(1, SparkSession.active().sparkContext().defaultParallelism());
+  }
+
+  @Override
+  public boolean hasConnectorRules() {
+    return !ExtensionsMarker.isMissingFrom(SparkSession.active());
+  }
+
+  @Override
+  public void protect(RunningQueries.Read read) {
+    RunningQueries.of(SparkSession.active().sparkContext()).onTasksPlanned(read);
+  }
+}
