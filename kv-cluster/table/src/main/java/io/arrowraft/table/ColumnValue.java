@@ -126,6 +126,7 @@ public final class ColumnValue {
     }
     if (number < min || number > max) {
       throw new ValueException(
+          ValueException.Reason.OUT_OF_RANGE,
           "Column "
               + column
               + " has type "
@@ -182,6 +183,7 @@ public final class ColumnValue {
             && (long) number.precision() - number.scale() > type.precision() - type.scale();
     if (tooManyFractionDigits || tooManyIntegerDigits) {
       throw new ValueException(
+          ValueException.Reason.OUT_OF_RANGE,
           "Column "
               + column
               + " has type "

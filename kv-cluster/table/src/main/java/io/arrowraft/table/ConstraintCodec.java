@@ -32,11 +32,15 @@ public final class ConstraintCodec {
 
   private static final int CHECK = 1;
   private static final int FOREIGN_KEY = 2;
+  private static final int ENFORCED_FOREIGN_KEY = 3;
 
   private ConstraintCodec() {}
 
   public static void write(DataOutputStream out, TableConstraint constraint) throws IOException {
-    out.writeByte(constraint instanceof TableConstraint.Check ? CHECK : FOREIGN_KEY);
+    out.writeByte(
+        constraint instanceof TableConstraint.ForeignKey key
+            ? key.actions().isPresent() ? ENFORCED_FOREIGN_KEY : FOREIGN_KEY
+            : CHECK);
     out.writeUTF(constraint.name());
     if (constraint instanceof TableConstraint.Check check) {
       write(out, check.condition());
@@ -47,6 +51,10 @@ public final class ConstraintCodec {
       out.writeUTF(key.parent().name());
       writeList(out, key.parentColumns(), out::writeUTF);
       out.writeBoolean(key.rely());
+      if (key.actions().isPresent()) {
+        out.writeUTF(key.actions().get().onDelete().name());
+        out.writeUTF(key.actions().get().onUpdate().name());
+      }
     }
   }
 
@@ -93,15 +101,24 @@ public final class ConstraintCodec {
               in.readUTF(),
               readExpression(in),
               named(TableConstraint.Enforcement.values(), in.readUTF()));
-      case FOREIGN_KEY ->
-          new TableConstraint.ForeignKey(
-              in.readUTF(),
-              readList(in, () -> readExpression(in)),
-              new TableName(in.readUTF(), in.readUTF()),
-              readList(in, in::readUTF),
-              in.readBoolean());
+      case FOREIGN_KEY -> readForeignKey(in);
+      case ENFORCED_FOREIGN_KEY -> readForeignKey(in).enforced(readAction(in), readAction(in));
       default -> throw unknown("constraint kind " + kind);
     };
+  }
+
+  private static TableConstraint.ForeignKey readForeignKey(DataInputStream in) throws IOException {
+    return new TableConstraint.ForeignKey(
+        in.readUTF(),
+        readList(in, () -> readExpression(in)),
+        new TableName(in.readUTF(), in.readUTF()),
+        readList(in, in::readUTF),
+        in.readBoolean());
+  }
+
+  private static TableConstraint.ReferentialAction readAction(DataInputStream in)
+      throws IOException {
+    return named(TableConstraint.ReferentialAction.values(), in.readUTF());
   }
 
   public static RowExpression readExpression(DataInputStream in) throws IOException {

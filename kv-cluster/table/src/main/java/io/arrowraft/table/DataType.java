@@ -325,6 +325,7 @@ public sealed interface DataType {
       BigInteger number = numberOf(canonical);
       if (number.signum() < 0 || number.bitLength() > bits()) {
         throw new ValueException(
+            ValueException.Reason.OUT_OF_RANGE,
             "Column "
                 + column
                 + " has type "

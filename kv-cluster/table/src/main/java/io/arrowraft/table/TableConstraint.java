@@ -2,6 +2,7 @@ package io.arrowraft.table;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -26,7 +27,7 @@ public sealed interface TableConstraint {
   }
 
   /** Returns a foreign key from {@code columns} to the same number of columns of {@code parent}. */
-  static TableConstraint foreignKey(
+  static ForeignKey foreignKey(
       String name, List<String> columns, TableName parent, List<String> parentColumns) {
     return new ForeignKey(
         name, columns.stream().map(RowExpression::column).toList(), parent, parentColumns, false);
@@ -62,19 +63,36 @@ public sealed interface TableConstraint {
   }
 
   /**
-   * A foreign key, which writers do not enforce. The parent is identified by name and need not
-   * exist.
+   * A foreign key. The parent is identified by name and need not exist.
    *
    * @param columns the referencing columns, each a plain column reference
    * @param rely whether query optimizers may assume that the key holds
+   * @param actions present if SQL sessions enforce the key. Other writers never enforce it
    */
   record ForeignKey(
       String name,
       List<RowExpression> columns,
       TableName parent,
       List<String> parentColumns,
-      boolean rely)
+      boolean rely,
+      Optional<ReferentialActions> actions)
       implements TableConstraint {
+    /** Creates a foreign key that no writer enforces. */
+    public ForeignKey(
+        String name,
+        List<RowExpression> columns,
+        TableName parent,
+        List<String> parentColumns,
+        boolean rely) {
+      this(name, columns, parent, parentColumns, rely, Optional.empty());
+    }
+
+    /** Returns a copy that SQL sessions enforce. */
+    public ForeignKey enforced(ReferentialAction onDelete, ReferentialAction onUpdate) {
+      Optional<ReferentialActions> both = Optional.of(new ReferentialActions(onDelete, onUpdate));
+      return new ForeignKey(name, columns, parent, parentColumns, rely, both);
+    }
+
     public ForeignKey {
       SchemaStrings.checkedBytes("The name of a constraint", name);
       columns = List.copyOf(columns);
@@ -94,6 +112,21 @@ public sealed interface TableConstraint {
     }
   }
 
+  /**
+   * The effect on the referencing rows when a referenced row is deleted or its key changes. Schemas
+   * store the names of these constants.
+   */
+  enum ReferentialAction {
+    /** Same as {@link #RESTRICT}, because checks are never deferred. */
+    NO_ACTION,
+    RESTRICT,
+    CASCADE,
+    SET_NULL
+  }
+
+  /** The {@code ON DELETE} and {@code ON UPDATE} clauses of a foreign key. */
+  record ReferentialActions(ReferentialAction onDelete, ReferentialAction onUpdate) {}
+
   /** Returns a copy with each expression replaced. */
   default TableConstraint map(UnaryOperator<RowExpression> change) {
     if (this instanceof Check check) {
@@ -105,6 +138,7 @@ public sealed interface TableConstraint {
         key.columns().stream().map(change).toList(),
         key.parent(),
         key.parentColumns(),
-        key.rely());
+        key.rely(),
+        key.actions());
   }
 }

@@ -101,6 +101,7 @@ public record TextType(OptionalInt length, boolean padded, Optional<String> coll
     int end = text.length() - excess;
     if (!text.substring(end).chars().allMatch(next -> next == ' ')) {
       throw new ValueException(
+          ValueException.Reason.TOO_LONG,
           "Column %s has type %s and cannot hold '%s', which has %d characters. Shorten the value, or widen the column with ALTER TABLE."
               .formatted(column, sql(), shown(text), length.getAsInt() + excess));
     }

@@ -103,7 +103,8 @@ public final class RowRules {
     for (int i = 0; i < checks.size(); i++) {
       Rule check = checks.get(i);
       if (Boolean.FALSE.equals(evaluate(check, row, null))) {
-        throw new ValueException("The row violates " + describe(check, row) + ".");
+        throw new ValueException(
+            ValueException.Reason.CHECK_VIOLATED, "The row violates " + describe(check, row) + ".");
       }
     }
   }

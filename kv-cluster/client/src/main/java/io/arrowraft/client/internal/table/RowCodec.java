@@ -351,9 +351,12 @@ final class RowCodec {
     Column taking = schema.columnForWrites(column);
     if (value == null) {
       if (!taking.nullable()) {
+        String message =
+            "Column " + column.name() + " of table " + schema.tableName() + " must not be NULL";
         throw new InvalidRequestException(
             ErrorCode.INVALID_VALUE,
-            "Column " + column.name() + " of table " + schema.tableName() + " must not be NULL");
+            message,
+            new ValueException(ValueException.Reason.NULL_NOT_ALLOWED, message));
       }
       return null;
     }
