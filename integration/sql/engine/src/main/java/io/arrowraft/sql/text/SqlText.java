@@ -1,44 +1,213 @@
 package io.arrowraft.sql.text;
 
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
+import java.util.StringJoiner;
 
 /** One statement as the client sent it, split into tokens. Immutable. */
 public final class SqlText {
-  private final String source;
-  private final String[] words;
+  /** The deepest nesting of parentheses, brackets and {@code CASE}, which parsers recurse into. */
+  public static final int NESTING_MAX = 64;
 
-  private SqlText(String source) {
+  private static final int EXCERPT_LENGTH = 60;
+  private static final Set<String> WRITES = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE");
+
+  private final String source;
+  private final Dialect dialect;
+  private final List<Token> tokens;
+  private final int placeholders;
+  private final boolean write;
+  private final boolean locking;
+
+  SqlText(String source, Dialect dialect, List<Token> tokens, int placeholders) {
     this.source = source;
-    this.words = source.strip().toUpperCase(Locale.ROOT).split("[\\s;(]+");
+    this.dialect = dialect;
+    this.tokens = Collections.unmodifiableList(tokens);
+    this.placeholders = placeholders;
+    boolean writes = WRITES.contains(keyword(0));
+    boolean locks = false;
+    int depth = 0;
+    for (int i = 0; i < tokens.size(); i++) {
+      switch (tokens.get(i).keyword()) {
+        case "(", "[", "CASE" -> depth++;
+        case ")", "]", "END" -> depth = Math.max(0, depth - 1);
+        case "FOR", "LOCK" -> locks |= startsLockingClause(tokens, i);
+        case "INSERT", "REPLACE", "UPDATE", "DELETE" ->
+            writes |= depth == 0 && keyword(0).equals("WITH") && token(i - 1).is(")");
+        default -> {}
+      }
+      if (depth > NESTING_MAX) {
+        throw syntaxError(tokens.get(i), "more than " + NESTING_MAX + " levels are nested");
+      }
+    }
+    this.write = writes;
+    this.locking = locks;
   }
 
+  /** Parses one statement in MySQL's dialect. */
   public static SqlText parse(String source) {
-    return new SqlText(source);
+    return parse(source, Dialect.MYSQL);
+  }
+
+  /** Parses one statement, which may be empty and may end with a semicolon. */
+  public static SqlText parse(String source, Dialect dialect) {
+    List<SqlText> statements = split(source, dialect);
+    if (statements.size() > 1) {
+      throw syntaxError(statements.get(1).source, 0, "only one statement is allowed here");
+    }
+    return statements.isEmpty() ? new SqlText(source, dialect, List.of(), 0) : statements.get(0);
+  }
+
+  /** Splits a script in MySQL's dialect. */
+  public static List<SqlText> split(String script) {
+    return split(script, Dialect.MYSQL);
   }
 
   /** Splits a script at its semicolons, and omits empty statements. */
-  public static List<SqlText> split(String script) {
-    return List.of(parse(script));
+  public static List<SqlText> split(String script, Dialect dialect) {
+    List<SqlText> statements = new ArrayList<>(1);
+    for (Lexer lexer = new Lexer(script, dialect); lexer.hasNext(); ) {
+      SqlText statement = lexer.next();
+      if (!statement.tokens.isEmpty()) {
+        statements.add(statement);
+      }
+    }
+    return statements;
   }
 
+  /** Returns the same statement, read by the rules of a dialect. */
+  public SqlText in(Dialect other) {
+    return other == dialect ? this : parse(source, other);
+  }
+
+  /** Returns the statement that starts at a token, such as the query of {@code EXPLAIN}. */
+  public SqlText from(int position) {
+    return range(position, tokens.size());
+  }
+
+  /** Returns the statement that consists of the tokens from {@code from} to before {@code to}. */
+  public SqlText range(int from, int to) {
+    if (from >= to) {
+      return new SqlText("", dialect, List.of(), 0);
+    }
+    int offset = tokens.get(from).start();
+    List<Token> moved = new ArrayList<>();
+    int count = 0;
+    for (Token token : tokens.subList(from, to)) {
+      String text =
+          token.kind() == Token.Kind.PLACEHOLDER ? Integer.toString(count++) : token.text();
+      moved.add(Token.at(token.kind(), text, token.start() - offset, token.end() - offset));
+    }
+    return new SqlText(source.substring(offset, tokens.get(to - 1).end()), dialect, moved, count);
+  }
+
+  /** Returns the text, without a final semicolon. */
   public String source() {
     return source;
   }
 
+  public Dialect dialect() {
+    return dialect;
+  }
+
+  /** Returns the tokens, without comments. */
+  public List<Token> tokens() {
+    return tokens;
+  }
+
+  /** Returns the token at a position, or {@link Token#END} if there is none. */
+  public Token token(int position) {
+    return at(tokens, position);
+  }
+
+  /** Returns a cursor before the first token. */
+  public TokenCursor cursor() {
+    return new TokenCursor(this, tokens);
+  }
+
   /** Returns the token at a position in upper case if it is an unquoted word, or else "". */
   public String keyword(int position) {
-    return position < words.length ? words[position] : "";
+    Token token = token(position);
+    return token.kind() == Token.Kind.WORD ? token.keyword() : "";
   }
 
   /** Returns the number of {@code ?} placeholders. */
   public int placeholders() {
-    return 0;
+    return placeholders;
+  }
+
+  /**
+   * Returns whether this is an {@code INSERT}, {@code REPLACE}, {@code UPDATE} or {@code DELETE}.
+   */
+  public boolean isWrite() {
+    return write;
   }
 
   /** Returns whether this is DML or a locking read, both of which need a transaction. */
   public boolean needsTransaction() {
-    return Set.of("INSERT", "REPLACE", "UPDATE", "DELETE").contains(keyword(0));
+    return write || locking;
+  }
+
+  /** Returns whether {@code FOR UPDATE} or one of its variants starts at a position. */
+  public static boolean startsLockingClause(List<Token> tokens, int position) {
+    Token next = at(tokens, position + 1);
+    return at(tokens, position).is("FOR")
+        ? (next.is("UPDATE") || next.is("SHARE")) && !at(tokens, position + 2).is("IN")
+        : at(tokens, position).is("LOCK") && next.is("IN") && at(tokens, position + 2).is("SHARE");
+  }
+
+  /** Returns the token at a position, or {@link Token#END} if there is none. */
+  public static Token at(List<Token> tokens, int position) {
+    return position >= 0 && position < tokens.size() ? tokens.get(position) : Token.END;
+  }
+
+  /** Returns the position of the parenthesis that closes the one at {@code open}, or the size. */
+  public static int closing(List<Token> tokens, int open) {
+    int depth = 0;
+    for (int i = open; i < tokens.size(); i++) {
+      depth += tokens.get(i).is("(") ? 1 : tokens.get(i).is(")") ? -1 : 0;
+      if (depth == 0) {
+        return i;
+      }
+    }
+    return tokens.size();
+  }
+
+  /** Returns the tokens of constant text, for a rewrite. They have no position. */
+  public static List<Token> fragment(String sql) {
+    return parse(sql, Dialect.SPARK).tokens.stream()
+        .map(token -> Token.of(token.kind(), token.text()))
+        .toList();
+  }
+
+  /** Joins tokens to text without comments, in which literals have a standard form. */
+  public static String join(List<Token> tokens) {
+    StringJoiner text = new StringJoiner(" ");
+    tokens.forEach(token -> text.add(token.sql()));
+    return text.toString();
+  }
+
+  /** Creates a syntax error that quotes the statement from a token on. */
+  public SqlException syntaxError(Token token, String problem) {
+    return syntaxError(source, token.start() < 0 ? source.length() : token.start(), problem);
+  }
+
+  static SqlException syntaxError(String source, int offset, String problem) {
+    if (offset >= source.length()) {
+      return SqlError.SYNTAX.exception("Syntax error at the end of the statement: %s.", problem);
+    }
+    long line = 1 + source.chars().limit(offset).filter(c -> c == '\n').count();
+    String excerpt = source.substring(offset, Math.min(source.length(), offset + EXCERPT_LENGTH));
+    return SqlError.SYNTAX.exception(
+        "Syntax error near '%s' at line %d: %s.", excerpt, line, problem);
+  }
+
+  @Override
+  public String toString() {
+    return source;
   }
 }

@@ -1,10 +1,86 @@
 package io.arrowraft.sql.text;
 
+import io.arrowraft.sql.error.SqlError;
+import java.math.BigDecimal;
+import java.util.Optional;
 import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.Decimal;
+import org.apache.spark.sql.types.DecimalType;
+import org.apache.spark.unsafe.types.UTF8String;
 
 /**
  * A typed value: the argument of a placeholder, or the value of a variable.
  *
  * @param value in Catalyst's representation, such as {@code UTF8String}; null for NULL
  */
-public record SqlValue(Object value, DataType type) {}
+public record SqlValue(Object value, DataType type) {
+  public static final SqlValue NULL = new SqlValue(null, DataTypes.NullType);
+
+  private static final int DIGITS_MAX = 38;
+
+  /** Returns a string, or NULL of type string. */
+  public static SqlValue of(String text) {
+    return new SqlValue(UTF8String.fromString(text), DataTypes.StringType);
+  }
+
+  public static SqlValue of(long number) {
+    return new SqlValue(number, DataTypes.LongType);
+  }
+
+  /**
+   * Returns the value of a string, binary string or number, with the type that Spark gives the same
+   * literal. Empty for other tokens, and for a number that has a suffix or too many digits.
+   */
+  public static Optional<SqlValue> ofLiteral(Token token, boolean negative) {
+    return switch (token.kind()) {
+      case STRING -> Optional.of(of(token.text()));
+      case BINARY -> Optional.of(new SqlValue(token.bytes(), DataTypes.BinaryType));
+      case NUMBER -> number(negative ? "-" + token.text() : token.text());
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<SqlValue> number(String text) {
+    boolean fraction = false;
+    boolean exponent = false;
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c == '.') {
+        fraction = true;
+      } else if ((c == 'e' || c == 'E') && !exponent && i + 1 < text.length()) {
+        exponent = true;
+      } else if (c > '9' || c == '$') {
+        return Optional.empty();
+      }
+    }
+    if (exponent) {
+      double value = Double.parseDouble(text);
+      if (Double.isInfinite(value)) {
+        throw SqlError.OUT_OF_RANGE.exception("The number %s is too large for a DOUBLE.", text);
+      }
+      return Optional.of(new SqlValue(value, DataTypes.DoubleType));
+    }
+    if (!fraction && text.length() < 19) {
+      return Optional.of(integer(Long.parseLong(text)));
+    }
+    if (text.length() > 2 * DIGITS_MAX) {
+      return Optional.empty();
+    }
+    BigDecimal value = new BigDecimal(text);
+    if (!fraction && value.unscaledValue().bitLength() < Long.SIZE) {
+      return Optional.of(integer(value.longValue()));
+    }
+    int precision = Math.max(value.precision(), value.scale());
+    return precision > DIGITS_MAX
+        ? Optional.empty()
+        : Optional.of(
+            new SqlValue(
+                Decimal.apply(value, precision, value.scale()),
+                new DecimalType(precision, value.scale())));
+  }
+
+  private static SqlValue integer(long value) {
+    return value == (int) value ? new SqlValue((int) value, DataTypes.IntegerType) : of(value);
+  }
+}
