@@ -1,40 +1,106 @@
 package io.arrowraft.sql;
 
+import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.config.Configuration;
+import io.arrowraft.config.TlsSettings;
+import io.arrowraft.spark.cluster.connection.SharedClients;
+import io.arrowraft.spark.options.ClusterLocation;
 import io.arrowraft.sql.account.SqlAccounts;
+import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.control.PlannedStatements;
+import io.arrowraft.sql.ddl.DdlCommands;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.execute.LocalExecutor;
+import io.arrowraft.sql.metadata.ShowCommands;
+import io.arrowraft.sql.plan.SqlPlanner;
+import io.arrowraft.sql.route.QueryRouter;
 import io.arrowraft.sql.session.EngineContext;
+import io.arrowraft.sql.session.SessionRegistry;
+import io.arrowraft.sql.session.SqlCommand;
 import io.arrowraft.sql.session.SqlUser;
 import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.write.WriteExecutor;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Optional;
 
 /** The SQL engine of one server, without a protocol. Thread-safe. */
 public final class SqlEngine implements AutoCloseable {
-  public SqlEngine() {}
+  private final EngineContext context;
+  private final SessionRegistry sessions;
+  private final SqlAccounts accounts;
+  private final PlannedStatements planned;
+  private final DdlCommands ddl;
+  private final ShowCommands show;
+  private final StatementMeters meters;
+
+  private SqlEngine(EngineContext context) {
+    this.context = context;
+    this.accounts = new SqlAccounts(context);
+    SqlPlanner planner = new SqlPlanner(context);
+    QueryRouter queries = new QueryRouter(context, new LocalExecutor(context));
+    this.planned = new PlannedStatements(planner, queries, new WriteExecutor(context, queries));
+    this.ddl = new DdlCommands(context, planner, queries);
+    this.show = new ShowCommands(context);
+    this.meters = new StatementMeters(context.meters());
+    this.sessions = new SessionRegistry(context);
+  }
 
   /** Connects to the cluster that the settings name. */
   public static SqlEngine start(Configuration settings, MeterRegistry meters) {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    ClusterLocation location =
+        new ClusterLocation(
+            String.join(",", settings.get(SqlSettings.PD_ENDPOINTS)),
+            settings.get(SqlSettings.CA_PATH),
+            settings.get(TlsSettings.CERT_PATH),
+            settings.get(TlsSettings.KEY_PATH));
+    // DDL uses the connector's client, and is fast only if that client also holds the schema
+    // leases.
+    AsyncClient client = SharedClients.instance().to(location).client();
+    return new SqlEngine(new EngineContext(settings, location, client, meters));
   }
 
-  /** Returns the shared resources. */
   public EngineContext context() {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    return context;
   }
 
-  /** Returns the users. */
   public SqlAccounts accounts() {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    return accounts;
   }
 
   /**
-   * Opens a session. {@code disconnect} closes the connection of the client when the session is
-   * killed.
+   * Opens a session.
+   *
+   * @param disconnect called, on any thread, when the session is killed. It must not block, and
+   *     must lead to {@link SqlSession#close}
+   * @throws SqlException {@link SqlError#TOO_MANY_CONNECTIONS}
    */
   public SqlSession open(SqlUser user, Dialect dialect, String clientAddress, Runnable disconnect) {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    return new SqlSession(this, sessions.open(user, dialect, clientAddress, disconnect));
   }
 
+  SessionRegistry sessions() {
+    return sessions;
+  }
+
+  PlannedStatements planned() {
+    return planned;
+  }
+
+  StatementMeters meters() {
+    return meters;
+  }
+
+  /** Returns the command for a statement about schemas, or empty if it is of another kind. */
+  Optional<SqlCommand> schemaCommand(SqlText text) {
+    return show.parse(text).or(() -> ddl.parse(text));
+  }
+
+  /** Kills all sessions and stops the engine's threads. */
   @Override
-  public void close() {}
+  public void close() {
+    sessions.close();
+    planned.queries().close();
+  }
 }

@@ -1,76 +1,226 @@
 package io.arrowraft.sql;
 
+import io.arrowraft.sql.StatementMeters.Kind;
+import io.arrowraft.sql.control.SessionCommands;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlErrors;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.StatementResult;
+import io.arrowraft.sql.result.UpdateResult;
+import io.arrowraft.sql.session.ClientSession;
 import io.arrowraft.sql.session.SessionState;
 import io.arrowraft.sql.session.SqlCommand;
+import io.arrowraft.sql.session.SystemVariable;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.SqlValue;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
- * A client session. It runs one statement at a time, on the calling thread, and reports every
- * failure as an {@link SqlException}.
+ * A client's session. It runs one statement at a time, on the calling thread, and reports every
+ * failure as an {@link SqlException}. Calls must not overlap, except for {@link #cancel}.
  */
 public final class SqlSession implements AutoCloseable {
-  public SqlSession() {}
+  /** The first words of the statements that always have a plan, which skip the command parsers. */
+  private static final Set<String> PLANNED =
+      Set.of("SELECT", "INSERT", "UPDATE", "DELETE", "WITH", "(");
+
+  private final SqlEngine engine;
+  private final ClientSession state;
+  private final SessionCommands commands;
+  private StatementRun current;
+
+  SqlSession(SqlEngine engine, ClientSession state) {
+    this.engine = engine;
+    this.state = state;
+    this.commands = new SessionCommands(state, engine.sessions(), engine.planned());
+  }
 
   /** Runs a statement without placeholders. */
   public StatementResult execute(String sql) {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    return execute(SqlText.parse(sql, state.dialect()), List.of());
   }
 
   /** Runs a statement. The stream of an earlier result is closed first. */
-  public StatementResult execute(SqlText text, List<SqlValue> arguments) {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+  public StatementResult execute(SqlText sql, List<SqlValue> arguments) {
+    SqlText text = sql.in(state.dialect());
+    if (!(text.token(0).is("SHOW")
+        && (text.token(1).is("WARNINGS") || text.token(1).is("ERRORS")))) {
+      state.clearConditions();
+    }
+    if (arguments.size() != text.placeholders()) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "The statement has %d placeholders, but %d arguments were given.",
+          text.placeholders(), arguments.size());
+    }
+    if (!PLANNED.contains(text.token(0).keyword())) {
+      Optional<SqlCommand> account = parse(() -> engine.accounts().parse(text));
+      if (account.isPresent()) {
+        // The text may contain a password.
+        return run(() -> text.keyword(0) + " ...", account.get(), Kind.OTHER);
+      }
+      Optional<SqlCommand> command =
+          parse(() -> commands.parse(text, arguments).or(() -> engine.schemaCommand(text)));
+      if (command.isPresent()) {
+        return run(
+            text::source, command.get(), text.token(0).is("COMMIT") ? Kind.COMMIT : Kind.OTHER);
+      }
+    }
+    return start(
+            text::source,
+            text.needsTransaction(),
+            text.isWrite() ? Kind.WRITE : Kind.QUERY,
+            timeout())
+        .run(
+            context -> {
+              if (text.needsTransaction()) {
+                requireWritable();
+              }
+              return engine.planned().execute(text, arguments, context);
+            },
+            rowsMax(text));
   }
 
   /** Runs a command of a protocol, such as bulk ingestion, as one statement. */
   public StatementResult execute(String description, SqlCommand command) {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    state.clearConditions();
+    return run(() -> description, command, Kind.OTHER);
   }
 
-  /** Checks a statement and describes its result. */
+  private Optional<SqlCommand> parse(Supplier<Optional<SqlCommand>> parser) {
+    try {
+      return parser.get();
+    } catch (RuntimeException | StackOverflowError failure) {
+      SqlException error = SqlErrors.translate(failure);
+      engine.meters().onError(error.error());
+      state.recordError(error);
+      throw error;
+    }
+  }
+
+  private StatementResult run(Supplier<String> description, SqlCommand command, Kind kind) {
+    if (!command.commitsTransaction()) {
+      return start(description, false, kind, timeout()).run(command, Long.MAX_VALUE);
+    }
+    return start(description, false, Kind.DDL, Duration.ZERO)
+        .run(
+            context -> {
+              requireWritable();
+              state.transaction().commit();
+              state.running().makeStandalone();
+              return command.execute(context);
+            },
+            Long.MAX_VALUE);
+  }
+
+  private StatementRun start(
+      Supplier<String> description, boolean writing, Kind kind, Duration timeout) {
+    closeResult();
+    current =
+        new StatementRun(
+            engine.sessions().start(state, description, writing, timeout), engine.meters(), kind);
+    return current;
+  }
+
+  private void requireWritable() {
+    if (state.transaction().isReadOnly()) {
+      throw SqlError.READ_ONLY_TRANSACTION.exception(
+          "A READ ONLY transaction cannot write, lock rows or change schemas. Begin it with READ WRITE.");
+    }
+  }
+
+  private Duration timeout() {
+    return Duration.ofMillis(state.variables().number(SystemVariable.MAX_EXECUTION_TIME));
+  }
+
+  /** Returns {@code sql_select_limit}, unless the query has its own limit. */
+  private long rowsMax(SqlText text) {
+    long limit = state.variables().number(SystemVariable.SQL_SELECT_LIMIT);
+    return limit == Long.MAX_VALUE || text.cursor().until("LIMIT").size() < text.tokens().size()
+        ? Long.MAX_VALUE
+        : limit;
+  }
+
+  /** Checks a statement and describes its result. It neither begins nor changes a transaction. */
   public PreparedSql prepare(String sql) {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    SqlText text = SqlText.parse(sql, state.dialect());
+    if (!PLANNED.contains(text.token(0).keyword()) && !text.isWrite()) {
+      return new PreparedSql(text, List.of());
+    }
+    List<ResultColumn> columns = new ArrayList<>();
+    run(
+        text::source,
+        context -> {
+          state.running().detach();
+          columns.addAll(engine.planned().planner().describe(text, context));
+          return UpdateResult.NONE;
+        },
+        Kind.OTHER);
+    return new PreparedSql(text, List.copyOf(columns));
   }
 
   /** Changes the current namespace. */
   public void use(String database) {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    execute("USE " + database, commands.use(database));
   }
 
-  /** Returns the state. */
   public SessionState state() {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    return state;
   }
 
-  /** Returns whether a transaction is open. */
   public boolean inTransaction() {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    return state.transaction().isOpen();
   }
 
-  /** Returns whether autocommit is on. */
   public boolean isAutocommit() {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    return state.variables().isOn(SystemVariable.AUTOCOMMIT);
   }
 
   /** Returns the number of warnings of the last statement. */
   public int warningCount() {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    return state.warningCount();
   }
 
   /** Rolls back, and restores the default variables. */
   public void reset() {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    closeResult();
+    state.reset();
   }
 
   /** Cancels the running statement, if there is one. Any thread may call it. */
   public void cancel() {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    state.cancel();
   }
 
+  /**
+   * Cancels the running statement without trying to preserve its transaction, and rejects all later
+   * statements. Any thread may call it, when the client has disconnected.
+   */
+  public void abort() {
+    state.terminate();
+  }
+
+  private void closeResult() {
+    if (current != null) {
+      current.close();
+      current = null;
+    }
+  }
+
+  /** Rolls back and ends the session. Idempotent. */
   @Override
-  public void close() {}
+  public void close() {
+    state.terminate();
+    try {
+      closeResult();
+    } finally {
+      engine.sessions().remove(state);
+      state.transaction().rollback();
+    }
+  }
 }

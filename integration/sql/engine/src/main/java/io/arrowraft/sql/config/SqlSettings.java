@@ -29,6 +29,54 @@ public final class SqlSettings {
           .range(1, 16_384)
           .description("Maximum number of sessions, over both protocols.");
 
+  public static final Setting<Duration> STATEMENT_TIMEOUT =
+      Setting.duration("sql.statement-timeout", "1h")
+          .range("0s", "24h")
+          .description(
+              "Default of the session variable max_execution_time: how long a query or DML"
+                  + " statement may run, including the time to send its result. With 0s, and for"
+                  + " DDL and imports, the limit is 24 hours.");
+
+  public static final Setting<Duration> LOCK_WAIT_TIMEOUT =
+      Setting.duration("sql.lock-wait-timeout", "50s")
+          .range("1s", "24h")
+          .description(
+              "Default of the session variable innodb_lock_wait_timeout: how long a statement"
+                  + " waits for a row lock.");
+
+  public static final Setting<Duration> IDLE_TRANSACTION_TIMEOUT =
+      Setting.duration("sql.idle-transaction-timeout", "1h")
+          .range("1s", "24h")
+          .description(
+              "A session that runs no statement for this long while it has an open transaction is"
+                  + " disconnected, which releases its locks and its snapshot.");
+
+  public static final Setting<Long> HEAP =
+      Setting.size(
+              "memory.heap-size",
+              "a quarter of the machine's memory, from 1 GiB to 8 GiB",
+              values -> Math.min(8L << 30, Math.max(1L << 30, values.machine().memoryBytes() / 4)))
+          .range("512MiB", "1TiB")
+          .description("Maximum size of the Java heap.");
+
+  public static final Setting<Long> DIRECT =
+      Setting.size("memory.direct-size", "half of the heap", values -> values.get(HEAP) / 2)
+          .range("128MiB", "1TiB")
+          .description("Maximum direct memory, which holds network buffers and Arrow batches.");
+
+  public static final Setting<Long> STATEMENTS_MEMORY =
+      Setting.size("sql.total-memory-limit", "40% of the heap", values -> values.get(HEAP) / 5 * 2)
+          .range("1MiB", "1TiB")
+          .description("Heap that all running statements together may use for buffered rows.");
+
+  public static final Setting<Long> STATEMENT_MEMORY =
+      Setting.size(
+              "sql.statement-memory-limit",
+              "half of sql.total-memory-limit",
+              values -> values.get(STATEMENTS_MEMORY) / 2)
+          .range("64KiB", "1TiB")
+          .description("Heap that one statement may use for sorts, joins and other buffered rows.");
+
   // Planning.
 
   // Execution.

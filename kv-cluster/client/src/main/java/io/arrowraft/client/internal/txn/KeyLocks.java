@@ -59,6 +59,8 @@ final class KeyLocks {
    */
   private boolean released;
 
+  private volatile boolean failWaits;
+
   /**
    * What a statement does with its keys: lock them, lock and read them, or lock them and require
    * that they do not exist.
@@ -75,6 +77,11 @@ final class KeyLocks {
     this.resolver = transactions.resolver();
     this.age = age;
     this.startTs = startTs;
+  }
+
+  /** See {@link PessimisticTransaction#failLockWaits}. */
+  void failWaits(boolean enabled) {
+    failWaits = enabled;
   }
 
   /** Returns the locked keys, in order. */
@@ -303,6 +310,11 @@ final class KeyLocks {
     private CompletableFuture<List<Bytes>> lockBatch(RegionBatch<Bytes> batch, Backoff branch) {
       if (released) {
         return CompletableFuture.failedFuture(finished());
+      }
+      if (failWaits) {
+        return CompletableFuture.failedFuture(
+            new LockConflictException(
+                ErrorCode.LOCK_NOT_AVAILABLE, "The wait for a lock was cancelled"));
       }
       if (conflict != null) {
         return CompletableFuture.completedFuture(List.of()); // the whole statement is retried

@@ -133,6 +133,19 @@ public final class PessimisticTransaction implements WritableTransaction {
     defaultWait = LockWaitPolicy.waitAtMost(timeout);
   }
 
+  /**
+   * While enabled, running and new calls fail with {@link ErrorCode#LOCK_NOT_AVAILABLE} instead of
+   * sending another lock request, and the transaction remains usable. Any thread may call it.
+   */
+  public void failLockWaits(boolean enabled) {
+    locks.failWaits(enabled);
+  }
+
+  /** Returns whether no write is in progress, which savepoints require. */
+  public boolean isIdle() {
+    return order.isIdle();
+  }
+
   @Override
   public CompletableFuture<Map<Bytes, Bytes>> batchGetForUpdate(
       Collection<Bytes> keys, LockWaitPolicy wait) {

@@ -1,0 +1,179 @@
+package io.arrowraft.sql;
+
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.result.ArrowBatches;
+import io.arrowraft.sql.result.QueryResult;
+import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.result.StatementResult;
+import io.arrowraft.sql.result.UpdateResult;
+import io.arrowraft.sql.session.RunningStatement;
+import io.arrowraft.sql.session.SqlCommand;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.spark.sql.catalyst.InternalRow;
+
+/**
+ * Takes one statement through its life: attempts, commit or undo, and the stream of its result. The
+ * statement ends when it fails, when its last row has been read, or when the stream is closed.
+ */
+final class StatementRun implements RowStream {
+  /** Longer than a schema change keeps a table closed to writes. */
+  private static final Duration RETRY_PERIOD = Duration.ofSeconds(10);
+
+  private static final Duration RETRY_PAUSE_MAX = Duration.ofMillis(200);
+
+  private final RunningStatement statement;
+  private final StatementMeters meters;
+  private final StatementMeters.Kind kind;
+  private RowStream rows;
+  private long remainingRows;
+  private boolean finished;
+
+  /** What a later read reports if the statement ended before its last row; otherwise null. */
+  private SqlException failure;
+
+  StatementRun(RunningStatement statement, StatementMeters meters, StatementMeters.Kind kind) {
+    this.statement = statement;
+    this.meters = meters;
+    this.kind = kind;
+  }
+
+  /**
+   * Runs a command. In autocommit mode a query or DML statement is retried after a conflict,
+   * because the client has seen nothing of it.
+   *
+   * @param rowsMax the number of rows after which the result ends
+   */
+  StatementResult run(SqlCommand command, long rowsMax) {
+    boolean retryable =
+        (kind == StatementMeters.Kind.QUERY || kind == StatementMeters.Kind.WRITE)
+            && statement.session().transaction().isAutocommit();
+    remainingRows = rowsMax;
+    for (int attempt = 0; ; attempt++) {
+      try {
+        if (attempt > 1) {
+          statement.pause(
+              Duration.ofMillis(Math.min(RETRY_PAUSE_MAX.toMillis(), 1L << Math.min(attempt, 20))));
+        }
+        return attempt(command);
+      } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
+        SqlException error = undo(thrown);
+        if (!retryable
+            || error.error() != SqlError.DEADLOCK
+            || statement.elapsed().compareTo(RETRY_PERIOD) > 0) {
+          throw fail(error);
+        }
+        meters.onRetry();
+        statement.session().clearConditions();
+      }
+    }
+  }
+
+  private StatementResult attempt(SqlCommand command) {
+    StatementResult result = command.execute(statement);
+    if (result instanceof QueryResult query) {
+      rows = query.rows();
+      if (!statement.isWriting()) {
+        return new QueryResult(query.columns(), this);
+      }
+      // The rows of a locking read are valid only if its locks were held until the commit.
+      result = QueryResult.of(query.columns(), readAll());
+    }
+    succeed();
+    if (result instanceof UpdateResult update && update.generatedKey() != 0) {
+      statement.session().setLastInsertId(update.generatedKey());
+    }
+    return result;
+  }
+
+  private List<InternalRow> readAll() {
+    List<InternalRow> all = new ArrayList<>();
+    for (InternalRow row; all.size() < remainingRows && (row = rows.next()) != null; ) {
+      all.add(row.copy());
+    }
+    return all;
+  }
+
+  @Override
+  public InternalRow next() {
+    return read(() -> remainingRows-- > 0 ? rows.next() : null);
+  }
+
+  @Override
+  public Optional<ArrowBatches> batches() {
+    return finished || remainingRows != Long.MAX_VALUE
+        ? Optional.empty()
+        : read(rows::batches).map(batches -> () -> read(batches::next));
+  }
+
+  private <T> T read(Supplier<T> source) {
+    if (finished) {
+      if (failure != null) {
+        throw failure;
+      }
+      return null;
+    }
+    try {
+      statement.checkCancelled();
+      T next = source.get();
+      if (next == null) {
+        succeed();
+      }
+      return next;
+    } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
+      throw fail(undo(thrown));
+    }
+  }
+
+  /** Ends the statement. Its unread rows are lost, so a later read fails. */
+  @Override
+  public void close() {
+    if (!finished) {
+      failure =
+          SqlError.INTERRUPTED.exception(
+              "The result was closed before all its rows were read. Read a result to its end before the session runs another statement.");
+      succeed();
+    }
+  }
+
+  private void succeed() {
+    closeRows();
+    statement.succeed();
+    finish();
+  }
+
+  private SqlException undo(Throwable thrown) {
+    try {
+      closeRows();
+    } catch (RuntimeException secondary) {
+      thrown.addSuppressed(secondary);
+    }
+    return statement.undo(thrown);
+  }
+
+  private SqlException fail(SqlException error) {
+    failure = error;
+    meters.onError(error.error());
+    statement.session().recordError(error);
+    finish();
+    return error;
+  }
+
+  private void closeRows() {
+    RowStream open = rows;
+    rows = null;
+    if (open != null) {
+      open.close();
+    }
+  }
+
+  private void finish() {
+    finished = true;
+    statement.finish();
+    meters.onFinish(kind, statement.elapsed());
+  }
+}

@@ -1,0 +1,161 @@
+package io.arrowraft.sql.control;
+
+import io.arrowraft.client.internal.table.schema.CatalogNames;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.result.QueryResult;
+import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.result.UpdateResult;
+import io.arrowraft.sql.session.ClientSession;
+import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.sql.session.SessionRegistry;
+import io.arrowraft.sql.session.SqlCommand;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.SqlValue;
+import io.arrowraft.sql.text.TokenCursor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.spark.sql.types.DataTypes;
+
+/** Parses the statements that act on one session, or on the server's other sessions. */
+public final class SessionCommands {
+  private static final Set<String> EXPLAINABLE =
+      Set.of(
+          "SELECT", "WITH", "(", "VALUES", "TABLE", "FROM", "INSERT", "REPLACE", "UPDATE", "DELETE",
+          "MERGE");
+
+  private final ClientSession session;
+  private final SessionRegistry registry;
+  private final PlannedStatements planned;
+
+  public SessionCommands(
+      ClientSession session, SessionRegistry registry, PlannedStatements planned) {
+    this.session = session;
+    this.registry = registry;
+    this.planned = planned;
+  }
+
+  /** Returns the command, or empty if the statement is of another kind. */
+  public Optional<SqlCommand> parse(SqlText text, List<SqlValue> arguments) {
+    TokenCursor tokens = text.cursor();
+    if (tokens.atEnd()) {
+      return Optional.of(context -> UpdateResult.NONE);
+    }
+    return switch (tokens.next().keyword()) {
+      case "BEGIN", "START", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE" ->
+          Optional.of(TransactionCommands.parse(text.cursor(), session.transaction()));
+      case "SET" -> Optional.of(new SetCommand(text, arguments, session, planned));
+      case "USE" -> Optional.of(parseUse(tokens));
+      case "KILL" -> Optional.of(parseKill(tokens));
+      case "SHOW" -> new ServerListings(session, registry, planned).parse(text);
+      case "EXPLAIN", "DESCRIBE", "DESC" -> parseExplain(text, tokens, arguments);
+      case "LOCK", "UNLOCK" ->
+          throw SqlError.UNSUPPORTED.exception(
+              "Table locks are not supported. Use a transaction with SELECT ... FOR UPDATE. For"
+                  + " mysqldump, pass --single-transaction and --skip-add-locks.");
+      default -> Optional.empty();
+    };
+  }
+
+  private SqlCommand parseUse(TokenCursor tokens) {
+    if (tokens.peek(1).isName()) {
+      tokens.acceptAny("NAMESPACE", "DATABASE", "SCHEMA");
+    }
+    String name = tokens.identifier();
+    tokens.expectEnd();
+    return use(name);
+  }
+
+  /** Returns the command that changes the current namespace. */
+  public SqlCommand use(String name) {
+    return context -> {
+      List<String> namespaces =
+          new ArrayList<>(context.await(context.engine().client().tables().namespaces()));
+      namespaces.add("information_schema");
+      List<String> matches = CatalogNames.candidates(namespaces, name);
+      String found = matches.size() == 1 ? matches.get(0) : name;
+      if (!found.equals("information_schema") && !session.user().canSee(found, null)) {
+        throw SqlError.DATABASE_ACCESS_DENIED.exception(
+            "User '%s' has no privilege in database '%s'. An administrator can grant one.",
+            session.user().name(), name);
+      }
+      if (matches.size() != 1) {
+        throw SqlError.UNKNOWN_DATABASE.exception(
+            "Unknown database '%s'. Create it with CREATE DATABASE, or list the databases with SHOW DATABASES.",
+            name);
+      }
+      session.setDatabase(found);
+      return UpdateResult.NONE;
+    };
+  }
+
+  private SqlCommand parseKill(TokenCursor tokens) {
+    boolean onlyStatement = tokens.acceptAny("QUERY", "CONNECTION").equals("QUERY");
+    long id = tokens.integer();
+    tokens.expectEnd();
+    return context -> {
+      ClientSession target =
+          registry.all().stream()
+              .filter(each -> each.id() == id)
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      SqlError.UNKNOWN_SESSION.exception(
+                          "This server has no session %d. SHOW PROCESSLIST lists its sessions.",
+                          id));
+      if (!target.user().name().equals(session.user().name())) {
+        session.user().require(Privilege.ADMIN, null, null);
+      }
+      if (onlyStatement) {
+        target.cancel();
+      } else {
+        target.kill();
+      }
+      return UpdateResult.NONE;
+    };
+  }
+
+  private Optional<SqlCommand> parseExplain(
+      SqlText text, TokenCursor tokens, List<SqlValue> arguments) {
+    boolean analyze = tokens.acceptAny("ANALYZE", "EXTENDED", "FORMATTED").equals("ANALYZE");
+    if (tokens.accept("FORMAT", "=")) {
+      tokens.expectAny("TREE", "TRADITIONAL");
+    }
+    // DESCRIBE TABLE t is about the table t, and not about the query TABLE t.
+    if (!EXPLAINABLE.contains(tokens.peek().keyword())
+        || (tokens.at("TABLE") && !text.token(0).is("EXPLAIN"))) {
+      return Optional.empty();
+    }
+    SqlText statement = text.from(tokens.position());
+    if (analyze && statement.needsTransaction()) {
+      throw SqlError.UNSUPPORTED.exception(
+          "EXPLAIN ANALYZE runs the statement, so it accepts neither DML nor locking reads. Use EXPLAIN.");
+    }
+    return Optional.of(
+        context -> {
+          List<String> lines = new ArrayList<>(planned.explain(statement, arguments, context));
+          if (analyze) {
+            lines.add(measure(statement, arguments, context));
+          }
+          return QueryResult.of(
+              List.of(ResultColumn.of("plan", DataTypes.StringType)),
+              lines.stream().map(ServerListings::row).toList());
+        });
+  }
+
+  private String measure(SqlText query, List<SqlValue> arguments, StatementContext context) {
+    long start = System.nanoTime();
+    long count = 0;
+    try (RowStream rows = ((QueryResult) planned.execute(query, arguments, context)).rows()) {
+      while (rows.next() != null) {
+        count++;
+      }
+    }
+    return String.format(
+        Locale.ROOT, "Actual: rows=%d, time=%.1f ms", count, (System.nanoTime() - start) / 1e6);
+  }
+}

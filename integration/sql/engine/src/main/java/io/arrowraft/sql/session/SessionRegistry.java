@@ -1,0 +1,164 @@
+package io.arrowraft.sql.session;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.table.TableName;
+import io.micrometer.core.instrument.Gauge;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The sessions of one server. A background thread enforces their timeouts, so that a statement
+ * needs no timer of its own, and protects their snapshots from garbage collection. Thread-safe.
+ */
+public final class SessionRegistry implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SessionRegistry.class);
+  private static final Duration TICK = Duration.ofMillis(50);
+  private static final int HANDLES_MAX = 10_000;
+
+  private final EngineContext engine;
+  private final StatementMemoryPool memory;
+  private final SnapshotProtection snapshots;
+  private final Map<Long, ClientSession> sessions = new ConcurrentHashMap<>();
+  private final Cache<TableName, TableHandle> handles =
+      Caffeine.newBuilder().maximumSize(HANDLES_MAX).build();
+  private final ScheduledExecutorService watchdog =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread thread = new Thread(task, "sql-watchdog");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  /**
+   * Ids begin at a random number, because a {@code KILL} that a load balancer sends to another
+   * server must not find a session there. They fit in the 32 bits of MySQL's handshake.
+   */
+  private long nextId = new SecureRandom().nextInt(1 << 30) + 1L;
+
+  public SessionRegistry(EngineContext engine) {
+    this.engine = engine;
+    this.memory = new StatementMemoryPool(engine.settings());
+    this.snapshots = new SnapshotProtection(engine.client());
+    Gauge.builder("arrowraft_sql_sessions", sessions, Map::size)
+        .description("Open SQL sessions.")
+        .register(engine.meters());
+    Gauge.builder("arrowraft_sql_statement_memory_bytes", memory, StatementMemoryPool::usedBytes)
+        .description("Heap that running SQL statements have reserved.")
+        .register(engine.meters());
+    watchdog.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  EngineContext engine() {
+    return engine;
+  }
+
+  public StatementMemoryPool memory() {
+    return memory;
+  }
+
+  TableHandle table(TableName name, StatementContext statement) {
+    TableHandle handle = handles.getIfPresent(name);
+    if (handle == null) {
+      handle = statement.await(engine.client().tables().open(name.toString()));
+      handles.put(name, handle);
+    }
+    return handle;
+  }
+
+  /** Registers a new session, unless the server has reached its limit. */
+  public synchronized ClientSession open(
+      SqlUser user, Dialect dialect, String address, Runnable disconnect) {
+    int limit = engine.settings().get(SqlSettings.SESSIONS_MAX);
+    if (sessions.size() >= limit) {
+      throw SqlError.TOO_MANY_CONNECTIONS.exception(
+          "Too many connections: the server allows %d. Close some, or increase the setting %s.",
+          limit, SqlSettings.SESSIONS_MAX);
+    }
+    do {
+      nextId = nextId % Integer.MAX_VALUE + 1;
+    } while (sessions.containsKey(nextId));
+    ClientSession session = new ClientSession(nextId, user, dialect, address, disconnect, engine);
+    sessions.put(session.id(), session);
+    return session;
+  }
+
+  public void remove(ClientSession session) {
+    sessions.remove(session.id(), session);
+  }
+
+  /** Returns the sessions, ordered by id. */
+  public List<ClientSession> all() {
+    return List.copyOf(new TreeMap<>(sessions).values());
+  }
+
+  /**
+   * Starts a statement.
+   *
+   * @param writing whether it locks or writes rows
+   * @param timeout zero for the longest timeout
+   */
+  public RunningStatement start(
+      ClientSession session, Supplier<String> description, boolean writing, Duration timeout) {
+    RunningStatement statement = new RunningStatement(this, session, description, writing, timeout);
+    session.setRunning(statement);
+    if (session.isKilled()) {
+      statement.finish();
+      throw SqlError.SESSION_CLOSED.exception("The session was closed or killed. Connect again.");
+    }
+    return statement;
+  }
+
+  private void tick() {
+    Duration idleMax = engine.settings().get(SqlSettings.IDLE_TRANSACTION_TIMEOUT);
+    List<TransactionalReader> readers = new ArrayList<>();
+    try {
+      for (ClientSession session : sessions.values()) {
+        RunningStatement statement = session.running();
+        TransactionalReader transaction = session.transaction().started();
+        readers.add(transaction);
+        if (statement != null) {
+          readers.add(statement.currentReader());
+          statement.enforceTimeout();
+        } else if (transaction != null && session.timeInState().compareTo(idleMax) > 0) {
+          session.kill();
+        }
+      }
+      snapshots.protect(
+          readers.stream()
+              .filter(Objects::nonNull)
+              .map(TransactionalReader::timestamp)
+              .min(Comparator.naturalOrder()));
+    } catch (RuntimeException | OutOfMemoryError failure) {
+      // An exception would cancel all later ticks.
+      LOG.error("Failed to check the timeouts of the SQL sessions", failure);
+    }
+  }
+
+  /** Kills all sessions. */
+  @Override
+  public void close() {
+    sessions.values().forEach(ClientSession::kill);
+    watchdog.execute(() -> snapshots.protect(Optional.empty()));
+    watchdog.shutdown();
+  }
+}

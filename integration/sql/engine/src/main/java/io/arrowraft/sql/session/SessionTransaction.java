@@ -1,0 +1,248 @@
+package io.arrowraft.sql.session;
+
+import io.arrowraft.client.error.OutcomeUnknownException;
+import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.txn.PessimisticTransaction;
+import io.arrowraft.client.internal.txn.Savepoint;
+import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.table.TableName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The transaction state of a session. {@code BEGIN} sends no request: the cluster's transaction
+ * starts with the first statement that needs it, which also fixes the snapshot, as in InnoDB.
+ */
+public final class SessionTransaction {
+  private static final int SAVEPOINTS_MAX = 10_000;
+
+  private final AsyncClient client;
+  private final SessionVariables variables;
+  private final Set<TableName> written = new HashSet<>();
+  private final List<NamedSavepoint> savepoints = new ArrayList<>();
+
+  /**
+   * Whether a transaction spans statements, because of {@code BEGIN} or because autocommit is off.
+   */
+  private boolean open;
+
+  /** The characteristics of the open or the next transaction; null to use the session's. */
+  private Boolean readCommitted;
+
+  private Boolean readOnly;
+
+  /** Null until a statement needs it. Other threads read it to protect its timestamp. */
+  private volatile PessimisticTransaction started;
+
+  private boolean mayHoldLocks;
+
+  /** A savepoint, whose position is null if the cluster's transaction had not yet started. */
+  private record NamedSavepoint(String name, Savepoint position) {}
+
+  /** The state of {@link #started} before its first write. */
+  private Savepoint origin;
+
+  SessionTransaction(AsyncClient client, SessionVariables variables) {
+    this.client = client;
+    this.variables = variables;
+  }
+
+  public boolean isOpen() {
+    return open;
+  }
+
+  /** Returns whether the next statement is a transaction by itself. */
+  public boolean isAutocommit() {
+    return !open && variables.isOn(SystemVariable.AUTOCOMMIT);
+  }
+
+  /** Commits the open transaction, if there is one, and begins another. */
+  public void begin() {
+    if (open) {
+      commit();
+    }
+    open = true;
+    readCommitted = isReadCommitted();
+    readOnly = isReadOnly();
+  }
+
+  /** Begins a transaction if autocommit is off and none is open. */
+  private void beginImplicitly() {
+    if (!open && !variables.isOn(SystemVariable.AUTOCOMMIT)) {
+      begin();
+    }
+  }
+
+  private void beginImplicitly(RunningStatement statement) {
+    if (!statement.isStandalone()) {
+      beginImplicitly();
+    }
+  }
+
+  public void setReadCommitted(boolean value) {
+    readCommitted = value;
+  }
+
+  public void setReadOnly(boolean value) {
+    readOnly = value;
+  }
+
+  public boolean isReadCommitted() {
+    return readCommitted != null
+        ? readCommitted
+        : SystemVariable.READ_COMMITTED.equals(variables.get(SystemVariable.TRANSACTION_ISOLATION));
+  }
+
+  public boolean isReadOnly() {
+    return readOnly != null ? readOnly : variables.isOn(SystemVariable.TRANSACTION_READ_ONLY);
+  }
+
+  /** Returns the reader for the plain reads of a statement. */
+  TransactionalReader reader(RunningStatement statement) {
+    beginImplicitly(statement);
+    boolean snapshotPerStatement = !open || isReadCommitted();
+    if (started == null) {
+      return snapshotPerStatement && !statement.isWriting()
+          ? statement.await(client.snapshot())
+          : start(statement);
+    }
+    return open && snapshotPerStatement ? statement.await(started.latest()) : started;
+  }
+
+  /** Returns the cluster's transaction for a statement that locks or writes. */
+  PessimisticTransaction forWrite(RunningStatement statement) {
+    beginImplicitly(statement);
+    PessimisticTransaction transaction = started == null ? start(statement) : started;
+    transaction.setLockTimeout(
+        Duration.ofSeconds(variables.number(SystemVariable.INNODB_LOCK_WAIT_TIMEOUT)));
+    mayHoldLocks = true;
+    return transaction;
+  }
+
+  private PessimisticTransaction start(RunningStatement statement) {
+    started = statement.await(client.beginPessimistic());
+    origin = savepoints.isEmpty() ? null : started.savepoint();
+    return started;
+  }
+
+  /** Returns the cluster's transaction, or null. Any thread may call it. */
+  PessimisticTransaction started() {
+    return started;
+  }
+
+  /** Returns whether a transaction holds a snapshot. Any thread may call it. */
+  public boolean hasStarted() {
+    return started != null;
+  }
+
+  Set<TableName> written() {
+    return written;
+  }
+
+  /** Commits. Whether this succeeds or fails, no transaction is open afterwards. */
+  public void commit() {
+    PessimisticTransaction transaction = started;
+    if (!mayHoldLocks) {
+      rollback();
+      return;
+    }
+    try {
+      client.await(transaction.commit());
+    } catch (OutcomeUnknownException unknown) {
+      requireCommitted(transaction, unknown);
+    } finally {
+      rollback();
+    }
+  }
+
+  /** Determines the outcome of a commit whose response was lost, and fails unless it committed. */
+  private void requireCommitted(
+      PessimisticTransaction transaction, OutcomeUnknownException unknown) {
+    Optional<Timestamp> committed;
+    try {
+      committed = client.await(transaction.outcome());
+    } catch (RuntimeException stillUnknown) {
+      unknown.addSuppressed(stillUnknown);
+      throw unknown;
+    }
+    if (committed.isEmpty()) {
+      throw new SqlException(
+          SqlError.DEADLOCK,
+          "The commit did not complete, and the transaction was rolled back. Retry it.",
+          unknown);
+    }
+  }
+
+  /** Rolls back and waits until the locks are released. Does nothing more after a commit. */
+  public void rollback() {
+    PessimisticTransaction transaction = started;
+    boolean wait = mayHoldLocks;
+    started = null;
+    open = false;
+    mayHoldLocks = false;
+    readCommitted = null;
+    readOnly = null;
+    written.clear();
+    savepoints.clear();
+    if (transaction != null) {
+      CompletableFuture<Void> released = transaction.rollback();
+      if (wait && !released.isDone()) {
+        client.await(released);
+      }
+    }
+  }
+
+  /**
+   * Sets a savepoint, which replaces one of the same name. Outside a transaction it has no effect.
+   */
+  public void savepoint(String name) {
+    beginImplicitly();
+    if (!open) {
+      return;
+    }
+    savepoints.removeIf(each -> each.name().equalsIgnoreCase(name));
+    if (savepoints.size() >= SAVEPOINTS_MAX) {
+      throw SqlError.TRANSACTION_TOO_LARGE.exception(
+          "A transaction can have %d savepoints. Release those that it no longer needs.",
+          SAVEPOINTS_MAX);
+    }
+    savepoints.add(new NamedSavepoint(name, started == null ? null : started.savepoint()));
+  }
+
+  /** Undoes the writes since a savepoint, and removes the later savepoints. Locks are kept. */
+  public void rollbackTo(String name) {
+    int index = indexOf(name);
+    if (started != null) {
+      started.rollbackTo(Objects.requireNonNullElse(savepoints.get(index).position(), origin));
+    }
+    savepoints.subList(index + 1, savepoints.size()).clear();
+  }
+
+  /** Removes a savepoint and all later ones. */
+  public void release(String name) {
+    int index = indexOf(name);
+    Savepoint position = savepoints.get(index).position();
+    if (position != null) {
+      started.release(position);
+    }
+    savepoints.subList(index, savepoints.size()).clear();
+  }
+
+  private int indexOf(String name) {
+    for (int i = savepoints.size() - 1; i >= 0; i--) {
+      if (savepoints.get(i).name().equalsIgnoreCase(name)) {
+        return i;
+      }
+    }
+    throw SqlError.UNKNOWN_SAVEPOINT.exception("SAVEPOINT %s does not exist.", name);
+  }
+}
