@@ -215,8 +215,12 @@ final class RowCodec {
    * @param position the position of the column in {@code row}, or -1 if the row omits it
    */
   private Object given(Row row, int position, int column) {
+    return drafted(position >= 0 ? row.get(position) : ColumnValue.DEFAULT, column);
+  }
+
+  private Object drafted(Object given, int column) {
     Column target = written.columns().get(column);
-    Object value = position >= 0 ? row.get(position) : ColumnValue.DEFAULT;
+    Object value = given;
     if (ColumnValue.DEFAULT.equals(value)) {
       if (target.hasDefaultExpression()) {
         return evaluated(column, null);
@@ -297,6 +301,19 @@ final class RowCodec {
         changed[i] = given(changes, position, i);
       }
     }
+    return completeChange(values, changed);
+  }
+
+  /** Returns a copy of {@code values} with new values at the given positions. */
+  Object[] changed(Object[] values, int[] positions, Object[] newValues) {
+    Object[] changed = values.clone();
+    for (int i = 0; i < positions.length; i++) {
+      changed[positions[i]] = drafted(newValues[i], positions[i]);
+    }
+    return completeChange(values, changed);
+  }
+
+  private Object[] completeChange(Object[] values, Object[] changed) {
     for (int column : keyPositions) {
       if (changed[column] == null && identities.contains(column)) {
         changed[column] = values[column];

@@ -22,6 +22,7 @@ final class RowIds {
   private final Transactions transactions;
   private final Bytes counter;
   private CompletableFuture<Void> lastTake = CompletableFuture.completedFuture(null);
+  private long batchStart;
   private long next;
   private long left;
 
@@ -107,11 +108,19 @@ final class RowIds {
         .thenAccept(this::observeCounter);
   }
 
+  /** Discards the rest of the reserved batch, unless it is newer than the batch of {@code id}. */
+  synchronized void abandonBatchOf(long id) {
+    if (id >= batchStart) {
+      left = 0;
+    }
+  }
+
   private synchronized void observeCounter(long last) {
     knownCounter = Math.max(knownCounter, last);
   }
 
   private synchronized void refill(long from, long count) {
+    batchStart = from;
     next = from;
     left = count;
     observeCounter(from + count - 1);

@@ -227,6 +227,19 @@ public final class TableHandle {
                             .apply(edits)));
   }
 
+  /** Returns an empty batch, for a statement that reads and changes many rows. */
+  public CompletableFuture<TableWriteBatch> batch(WritableTransaction transaction) {
+    return with(
+        transaction,
+        view ->
+            CompletableFuture.completedFuture(
+                new TableWriteBatch(
+                    view,
+                    transaction,
+                    schemas.fence(transaction),
+                    rowIds.apply(view.schema().tableId()))));
+  }
+
   /**
    * Returns the storage key of a row.
    *

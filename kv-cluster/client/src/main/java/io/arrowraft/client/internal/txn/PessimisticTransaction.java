@@ -46,6 +46,7 @@ public final class PessimisticTransaction implements WritableTransaction {
   private final CommitBatchLimits shape;
   private final Timestamp startTimestamp;
   private final Fences fences = new Fences();
+  private final LockedValues lockedValues = new LockedValues();
   private final CallOrder order = new CallOrder();
   private volatile boolean finished;
 
@@ -162,9 +163,16 @@ public final class PessimisticTransaction implements WritableTransaction {
       Collection<Bytes> keys, LockWaitPolicy wait) {
     SortedMap<Bytes, Bytes> found = new TreeMap<>();
     List<Bytes> others = reads.ownValues(keys, found);
+    others.removeIf(key -> lockedValues.readInto(key, found));
     return statement(others, KeyLocks.LockMode.LOCK_AND_READ, wait)
         .thenApply(
             values -> {
+              for (Bytes key : others) {
+                // A key that was skipped also has no value, but it is not locked.
+                if (!wait.skipLocked() || values.containsKey(key)) {
+                  lockedValues.put(key, values.get(key));
+                }
+              }
               found.putAll(values);
               return found;
             });
@@ -212,6 +220,8 @@ public final class PessimisticTransaction implements WritableTransaction {
       }
       existsAfter.put(key, change.kind() != KeyChange.Kind.DELETE);
     }
+    absent.removeIf(lockedValues::isLockedAndAbsent);
+    any.removeIf(lockedValues::isLocked);
     return statement(absent, KeyLocks.LockMode.LOCK_NEW, wait)
         .thenCompose(locked -> statement(any, KeyLocks.LockMode.LOCK, wait))
         .thenAccept(locked -> buffer.atomically(() -> changes.forEach(this::buffer)));
