@@ -13,6 +13,7 @@ import io.arrowraft.client.internal.table.schema.CatalogNames;
 import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.read.IndexLookupReader;
 import io.arrowraft.coprocessor.read.ReadLimits;
 import io.arrowraft.coprocessor.read.ReadRequest;
@@ -270,7 +271,11 @@ public final class ConnectedCluster implements TikvCluster {
   @Override
   public BatchSource batches(TikvReadOptions options) {
     return new StoreBatchSource(
-        location, options.prefetchBatches(), options.timeout().toSeconds(), options.routing());
+        location,
+        options.prefetchBatches(),
+        options.timeout().toSeconds(),
+        options.routing(),
+        host.regionsPerTask().orElse(0));
   }
 
   @Override
@@ -291,9 +296,15 @@ public final class ConnectedCluster implements TikvCluster {
   /**
    * Batch source that reads from the stores. It is sent to executors, so it contains only plain
    * values.
+   *
+   * @param streams the number of regions to read at the same time, or 0 for the default
    */
   private record StoreBatchSource(
-      ClusterLocation location, int prefetchBatches, long timeoutSeconds, ReplicaRouting routing)
+      ClusterLocation location,
+      int prefetchBatches,
+      long timeoutSeconds,
+      ReplicaRouting routing,
+      int streams)
       implements BatchSource {
     private static final long serialVersionUID = 1L;
 
@@ -320,6 +331,14 @@ public final class ConnectedCluster implements TikvCluster {
           ReadLimits.defaults()
               .withPrefetchBatches(prefetchBatches)
               .withTimeout(Duration.ofSeconds(timeoutSeconds));
+      if (streams > 0) {
+        // The first regions often satisfy a limit, so such a read starts with few streams.
+        boolean limited = plan.plan().steps().stream().anyMatch(PlanStep.Limit.class::isInstance);
+        limits =
+            limits
+                .withStreamsMax(streams)
+                .withStreamsFirst(limited ? limits.streamsFirst() : streams);
+      }
       return SharedClients.instance()
           .to(location)
           .readers()

@@ -1,5 +1,7 @@
 package io.arrowraft.spark.cluster;
 
+import java.util.OptionalInt;
+
 /**
  * The process that plans scans and runs their tasks: a Spark application, or a server that uses
  * Catalyst without a {@code SparkContext}. Scans use Spark's session only through this interface.
@@ -10,6 +12,14 @@ public interface ScanHost {
 
   /** Returns how many tasks can run at the same time; at least 1. */
   int parallelism();
+
+  /**
+   * Returns how many regions one task reads at the same time, or empty for the reader's default,
+   * which suits a host that runs many tasks.
+   */
+  default OptionalInt regionsPerTask() {
+    return OptionalInt.empty();
+  }
 
   /** Returns whether the optimizer has the connector's rules, which aggregate pushdown requires. */
   boolean hasConnectorRules();

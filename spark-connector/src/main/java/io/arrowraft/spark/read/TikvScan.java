@@ -20,6 +20,7 @@ import org.apache.spark.sql.connector.expressions.filter.Predicate;
 import org.apache.spark.sql.connector.metric.CustomMetric;
 import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 import org.apache.spark.sql.connector.read.Batch;
+import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.Statistics;
 import org.apache.spark.sql.connector.read.SupportsReportOrdering;
 import org.apache.spark.sql.connector.read.SupportsReportPartitioning;
@@ -81,6 +82,19 @@ public final class TikvScan
    */
   public Optional<List<InternalRow>> rowsFromHeaders() {
     return headerAggregates.rows();
+  }
+
+  /**
+   * Returns one task that reads the whole scan, for a host that does not schedule tasks. It reads
+   * {@code ScanHost.regionsPerTask} regions at a time.
+   */
+  public InputPartition singleTask() {
+    return planned.filtered().undivided();
+  }
+
+  /** Returns the estimated number of rows or index entries that the stores read. */
+  public long estimateRowsRead() {
+    return batch.rowsInRanges();
   }
 
   /** Fails. The connector's extensions give a streaming read a scan of another class. */

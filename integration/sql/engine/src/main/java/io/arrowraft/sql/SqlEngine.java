@@ -57,7 +57,7 @@ public final class SqlEngine implements AutoCloseable {
             settings.get(TlsSettings.KEY_PATH));
     // DDL uses the connector's client, and is fast only if that client also holds the schema
     // leases.
-    AsyncClient client = SharedClients.instance().to(location).client();
+    AsyncClient client = SharedClients.instance().retain(location).client();
     return new SqlEngine(new EngineContext(settings, location, client, meters));
   }
 
@@ -102,5 +102,6 @@ public final class SqlEngine implements AutoCloseable {
   public void close() {
     sessions.close();
     planned.queries().close();
+    SharedClients.instance().release(context.location());
   }
 }

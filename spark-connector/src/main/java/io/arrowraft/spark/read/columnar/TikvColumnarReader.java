@@ -66,6 +66,14 @@ public final class TikvColumnarReader implements PartitionReader<ColumnarBatch> 
     return batch;
   }
 
+  /**
+   * Returns the Arrow vectors of the current batch, which the reader owns. They correspond to the
+   * columns one to one unless the stores read the fields of a struct as separate columns.
+   */
+  public List<FieldVector> vectors() {
+    return wrapped;
+  }
+
   private void wrap(ReadBatch next) {
     if (batch == null || !isWrapped(next.vectors())) {
       wrapped = next.vectors();

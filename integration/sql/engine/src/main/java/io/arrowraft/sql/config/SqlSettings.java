@@ -85,6 +85,65 @@ public final class SqlSettings {
 
   // Routing and Spark.
 
+  public static final Setting<Integer> LOCAL_ROWS_MAX =
+      Setting.integer("sql.route.max-local-rows", 5_000)
+          .range(0, Integer.MAX_VALUE)
+          .description(
+              "A query that is estimated to read more rows than this is analytical, and runs in"
+                  + " the coprocessors or on Spark.");
+
+  public static final Setting<Integer> MERGED_ROWS_MAX =
+      Setting.integer("sql.route.max-merged-rows", 500_000)
+          .range(0, Integer.MAX_VALUE)
+          .description(
+              "An analytical query runs on Spark if the server would have to join, sort or"
+                  + " aggregate more rows than this.");
+
+  public static final Setting<Integer> ANALYTICS_RUNNING_MAX =
+      Setting.integer(
+              "sql.analytics.max-running",
+              "half of the processors, at least 2",
+              values -> Math.max(2, values.machine().processors() / 2))
+          .range(1, 1_024)
+          .description("Maximum number of analytical queries that compute at the same time.");
+
+  public static final Setting<Integer> ANALYTICS_QUEUED_MAX =
+      Setting.integer("sql.analytics.max-queued", 64)
+          .range(0, 16_384)
+          .description(
+              "Maximum number of analytical queries that wait to start. More are rejected.");
+
+  public static final Setting<Integer> ANALYTICS_REGIONS =
+      Setting.integer("sql.analytics.concurrent-regions", 8)
+          .range(1, 256)
+          .description(
+              "Number of regions that one scan on the coprocessor route reads in parallel.");
+
+  public static final Setting<String> SPARK_MASTER =
+      Setting.string("spark.master", "")
+          .description(
+              "URL of the Spark cluster for large queries, such as spark://HOST:7077. If it is"
+                  + " empty, Spark runs inside the server on half of the processors.");
+
+  public static final Setting<List<String>> SPARK_PROPERTIES =
+      Setting.list("spark.properties")
+          .matching(
+              "Spark properties, such as spark.executor.memory=8g",
+              all -> all.stream().allMatch(each -> each.startsWith("spark.") && each.contains("=")))
+          .description("Spark properties as KEY=VALUE. They override spark.properties-file.");
+
+  public static final Setting<String> SPARK_PROPERTIES_FILE =
+      Setting.string("spark.properties-file", "")
+          .description(
+              "File with Spark properties in the format of spark-defaults.conf. Use it for secrets"
+                  + " and for values that contain commas.");
+
+  public static final Setting<Boolean> SPARK_EXTERNAL_ACCESS =
+      Setting.flag("spark.allow-external-access", false)
+          .description(
+              "Let users with the ADMIN privilege run Spark statements that read files or load"
+                  + " code. They can then do anything that the server's process can do.");
+
   // Accounts.
 
   public static final Setting<String> ROOT_PASSWORD_FILE =

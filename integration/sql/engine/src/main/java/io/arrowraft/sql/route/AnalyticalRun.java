@@ -1,0 +1,90 @@
+package io.arrowraft.sql.route;
+
+import io.arrowraft.sql.session.StatementContext;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/**
+ * One execution of an analytical statement: its slot in the {@link AnalyticsQueue}, and the
+ * cancellation of its calls into Spark and the connector.
+ *
+ * <p>The statement has a slot only while it computes. It gives the slot up whenever it returns a
+ * row, so a client that reads slowly does not delay other statements. Confined to the statement's
+ * thread, except for the cancellation.
+ */
+final class AnalyticalRun {
+  private final AnalyticsQueue queue;
+  private final StatementContext context;
+  private CompletableFuture<Void> ticket;
+  private boolean admitted;
+
+  /** The thread that is inside {@link #interruptibly}, or null. Guarded by this object. */
+  private Thread blocked;
+
+  private boolean interrupted;
+
+  AnalyticalRun(AnalyticsQueue queue, StatementContext context) {
+    this.queue = queue;
+    this.context = context;
+    context.onCancel(this::interrupt);
+  }
+
+  StatementContext context() {
+    return context;
+  }
+
+  /**
+   * Waits for a slot, which the statement keeps until {@link #pause}, and makes a blocking call.
+   */
+  <T> T compute(Supplier<T> call) {
+    if (ticket == null) {
+      ticket = queue.enter(admitted);
+      admitted = true;
+    }
+    context.await(ticket);
+    return interruptibly(call);
+  }
+
+  /** Gives up the slot, if the statement has one or waits for one. */
+  void pause() {
+    if (ticket != null) {
+      queue.leave(ticket);
+      ticket = null;
+    }
+  }
+
+  /**
+   * Makes a blocking call that an interrupt ends. The interrupt of a cancellation never reaches the
+   * thread outside the call, where it could close the client's socket.
+   */
+  <T> T interruptibly(Supplier<T> call) {
+    synchronized (this) {
+      context.checkCancelled();
+      blocked = Thread.currentThread();
+    }
+    try {
+      return call.get();
+    } catch (Exception failure) {
+      // Scala code throws checked exceptions, such as InterruptedException, without declaring them.
+      context.checkCancelled();
+      throw failure instanceof RuntimeException unchecked
+          ? unchecked
+          : new CompletionException(failure);
+    } finally {
+      synchronized (this) {
+        blocked = null;
+        if (interrupted) {
+          Thread.interrupted();
+        }
+      }
+    }
+  }
+
+  private synchronized void interrupt() {
+    if (blocked != null) {
+      interrupted = true;
+      blocked.interrupt();
+    }
+  }
+}
