@@ -228,6 +228,37 @@ public final class SqlSettings {
           .range(0, 65_535)
           .description("Port for Arrow Flight SQL.");
 
+  public static final Setting<Duration> FLIGHT_IDLE_TIMEOUT =
+      Setting.duration("flight.idle-timeout", "8h")
+          .range("100ms", "720h")
+          .description(
+              "Closes a Flight SQL session that has received no call for this long, and rolls back"
+                  + " its transaction.");
+
+  public static final Setting<Duration> FLIGHT_TRANSFER_TIMEOUT =
+      Setting.duration("flight.transfer-timeout", "10m")
+          .range("100ms", "24h")
+          .description(
+              "Fails a statement whose client neither reads its result nor sends its data for this"
+                  + " long.");
+
+  public static final Setting<Long> FLIGHT_RESULT_BUFFER_MAX =
+      Setting.size("flight.max-result-buffer", "64MiB")
+          .range("1KiB", "64GiB")
+          .description(
+              "Maximum size of the unread results that a session keeps when it runs another"
+                  + " statement.");
+
+  public static final Setting<Long> FLIGHT_MESSAGE_MAX =
+      Setting.size("flight.max-message-size", "128MiB")
+          .range("1KiB", "1GiB")
+          .description("Maximum size of a statement or an Arrow batch that a client sends.");
+
+  public static final Setting<Long> FLIGHT_MEMORY_MAX =
+      Setting.size("flight.max-memory", "1GiB")
+          .range("1MiB", "1024GiB")
+          .description("Maximum direct memory for the Arrow batches of all Flight SQL sessions.");
+
   // The catalog must be the last constant.
 
   public static final SettingCatalog CATALOG =

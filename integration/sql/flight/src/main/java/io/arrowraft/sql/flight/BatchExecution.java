@@ -1,0 +1,167 @@
+package io.arrowraft.sql.flight;
+
+import io.arrowraft.sql.SqlSession;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.result.QueryResult;
+import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.result.StatementResult;
+import io.arrowraft.sql.result.UpdateResult;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.SqlValue;
+import io.arrowraft.sql.text.Token;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Runs a statement once for each row of arguments, atomically. An {@code INSERT} of one row becomes
+ * an {@code INSERT} of many rows, which locks and checks their keys in one round trip.
+ */
+final class BatchExecution {
+  private static final String SAVEPOINT = "flight_batch";
+  private static final int GROUP_ROWS_MAX = 512;
+  private static final int GROUP_ARGUMENTS_MAX = 16_384;
+  private static final long GROUP_BYTES_MAX = 4 << 20;
+
+  private final FlightSession session;
+  private final SqlSession sql;
+  private final SqlText text;
+  private final Upload upload;
+
+  /** The offsets of {@code (?, ?)} in {@code INSERT ... VALUES (?, ?)}. */
+  private record ValuesRow(int start, int end) {}
+
+  BatchExecution(FlightSession session, SqlSession sql, SqlText text, Upload upload) {
+    this.session = session;
+    this.sql = sql;
+    this.text = text;
+    this.upload = upload;
+  }
+
+  /** Returns the number of rows that a statement matched. Runs a query to its end and returns 0. */
+  static long count(StatementResult result) {
+    if (result instanceof UpdateResult update) {
+      return update.matchedRows();
+    }
+    try (RowStream rows = ((QueryResult) result).rows()) {
+      while (rows.next() != null) {
+        // A query can take locks or fail, even if the client does not want its rows.
+      }
+    }
+    return 0;
+  }
+
+  /** Fails unless the client has sent a column for each placeholder. */
+  static void checkArgumentCount(SqlText text, int count) {
+    if (count != text.placeholders()) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "The statement has %d placeholders, but %d arguments were given.",
+          text.placeholders(), count);
+    }
+  }
+
+  /** Returns the total number of matched rows. */
+  long run() {
+    checkArgumentCount(text, upload.schema().size());
+    if (text.placeholders() == 0) {
+      return count(sql.execute(text, List.of()));
+    }
+    List<SqlValue> first = upload.nextArguments();
+    List<SqlValue> second = first == null ? null : upload.nextArguments();
+    if (second == null) {
+      return first == null ? 0 : count(sql.execute(text, first));
+    }
+    if (!text.isWrite()) {
+      throw SqlError.UNSUPPORTED.exception(
+          "Only INSERT, REPLACE, UPDATE and DELETE accept several rows of arguments. Run the"
+              + " statement once for each row.");
+    }
+    boolean ownsTransaction = sql.isAutocommit() && !sql.inTransaction();
+    sql.execute(ownsTransaction ? "BEGIN" : "SAVEPOINT " + SAVEPOINT);
+    try {
+      long count = runAll(first, second);
+      session.checkCancelled();
+      sql.execute(ownsTransaction ? "COMMIT" : "RELEASE SAVEPOINT " + SAVEPOINT);
+      return count;
+    } catch (RuntimeException | Error failure) {
+      undo(ownsTransaction, failure);
+      throw failure;
+    }
+  }
+
+  private void undo(boolean ownsTransaction, Throwable failure) {
+    // A deadlock has already rolled back the whole transaction.
+    if (!sql.inTransaction()) {
+      return;
+    }
+    try {
+      sql.execute(ownsTransaction ? "ROLLBACK" : "ROLLBACK TO SAVEPOINT " + SAVEPOINT);
+    } catch (RuntimeException rollbackFailure) {
+      // Otherwise, the client could commit a part of the batch.
+      session.close();
+      failure.addSuppressed(rollbackFailure);
+    }
+  }
+
+  private long runAll(List<SqlValue> first, List<SqlValue> second) {
+    Optional<ValuesRow> valuesRow = findValuesRow();
+    int width = text.placeholders();
+    long count = 0;
+    SqlText statement = text;
+    List<SqlValue> row = first;
+    while (row != null) {
+      session.checkCancelled();
+      long groupRows = valuesRow.isPresent() ? groupRows() : 1;
+      List<SqlValue> arguments = new ArrayList<>();
+      for (int i = 0; i < groupRows && row != null; i++) {
+        arguments.addAll(row);
+        row = row == first ? second : upload.nextArguments();
+      }
+      if (statement.placeholders() != arguments.size()) {
+        statement = repeat(valuesRow.orElseThrow(), arguments.size() / width);
+      }
+      count += count(sql.execute(statement, arguments));
+    }
+    return count;
+  }
+
+  private long groupRows() {
+    long bySize = GROUP_BYTES_MAX / (upload.rowBytes() + text.source().length());
+    int byArguments = GROUP_ARGUMENTS_MAX / text.placeholders();
+    return Math.max(1, Math.min(GROUP_ROWS_MAX, Math.min(bySize, byArguments)));
+  }
+
+  /**
+   * Returns the row of an {@code INSERT} if it consists only of the statement's placeholders. Other
+   * expressions could depend on the earlier rows of the batch, as a subquery does.
+   */
+  private Optional<ValuesRow> findValuesRow() {
+    List<Token> tokens = text.tokens();
+    if (!text.keyword(0).equals("INSERT") || tokens.stream().anyMatch(each -> each.is("SELECT"))) {
+      return Optional.empty();
+    }
+    int open = 0;
+    while (tokens.get(open + 1).kind() != Token.Kind.PLACEHOLDER) {
+      open++;
+    }
+    int close = open + 2 * text.placeholders();
+    boolean matches =
+        text.token(open - 1).is("VALUES")
+            && text.token(open).is("(")
+            && text.token(close).is(")")
+            && !text.token(close + 1).is(",");
+    for (int i = open + 1; matches && i < close; i += 2) {
+      matches = text.token(i).kind() == Token.Kind.PLACEHOLDER;
+    }
+    return matches
+        ? Optional.of(new ValuesRow(text.token(open).start(), text.token(close).end()))
+        : Optional.empty();
+  }
+
+  private SqlText repeat(ValuesRow row, int times) {
+    String source = text.source();
+    String more = ("," + source.substring(row.start(), row.end())).repeat(times - 1);
+    return SqlText.parse(
+        source.substring(0, row.end()) + more + source.substring(row.end()), text.dialect());
+  }
+}

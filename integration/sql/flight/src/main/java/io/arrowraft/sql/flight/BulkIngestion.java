@@ -1,0 +1,110 @@
+package io.arrowraft.sql.flight;
+
+import io.arrowraft.sql.SqlSession;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.session.SqlCommand;
+import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.Token;
+import io.arrowraft.sql.write.Ingestion;
+import io.arrowraft.table.SchemaException;
+import io.arrowraft.table.TableName;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.arrow.flight.sql.impl.FlightSql.CommandStatementIngest;
+import org.apache.arrow.flight.sql.impl.FlightSql.CommandStatementIngest.TableDefinitionOptions;
+import org.apache.arrow.flight.sql.impl.FlightSql.CommandStatementIngest.TableDefinitionOptions.TableNotExistOption;
+
+/** Runs a {@code CommandStatementIngest}. */
+final class BulkIngestion {
+  /** The option with the comma-separated primary key columns of a table that is created. */
+  private static final String PRIMARY_KEY = "primary_key";
+
+  private BulkIngestion() {}
+
+  /** Returns the number of rows written. */
+  static long run(
+      FlightSession session, SqlSession sql, CommandStatementIngest request, Upload upload) {
+    TableName table = target(sql, request);
+    Ingestion.Mode mode = mode(request.getTableDefinitionOptions());
+    List<String> primaryKey = primaryKey(request);
+    if (session.receive(upload).schema().isEmpty()) {
+      throw SqlError.INVALID_ARGUMENT.exception("The data for table %s has no columns.", table);
+    }
+    if (mode == Ingestion.Mode.APPEND && (sql.inTransaction() || !sql.isAutocommit())) {
+      // An import commits by itself, so it could not be rolled back with the transaction.
+      return new BatchExecution(session, sql, insert(table, upload), upload).run();
+    }
+    SqlCommand command = Ingestion.command(table, mode, primaryKey, upload.schema(), upload);
+    return BatchExecution.count(sql.execute("Ingest into " + table, command));
+  }
+
+  private static SqlText insert(TableName table, Upload upload) {
+    return SqlText.parse(
+        "INSERT INTO %s.%s (%s) VALUES (%s)"
+            .formatted(
+                Token.quoteName(table.namespace()),
+                Token.quoteName(table.name()),
+                Stream.of(upload.schema().fieldNames())
+                    .map(Token::quoteName)
+                    .collect(Collectors.joining(", ")),
+                String.join(", ", Collections.nCopies(upload.schema().size(), "?"))),
+        Dialect.SPARK);
+  }
+
+  private static TableName target(SqlSession sql, CommandStatementIngest request) {
+    if (request.getTemporary()) {
+      throw SqlError.UNSUPPORTED.exception(
+          "Ingestion into a temporary table is not supported. Use a regular table.");
+    }
+    if (!request.getCatalog().isEmpty()) {
+      throw SqlError.UNKNOWN_DATABASE.exception(
+          "Unknown catalog '%s'. The server has no catalogs; specify a namespace as the schema.",
+          request.getCatalog());
+    }
+    String namespace =
+        request.getSchema().isEmpty() ? sql.state().database().orElse(null) : request.getSchema();
+    if (namespace == null) {
+      throw SqlError.NO_DATABASE_SELECTED.exception(
+          "No database selected. Run USE, or specify the schema of table '%s'.",
+          request.getTable());
+    }
+    try {
+      return new TableName(namespace, request.getTable());
+    } catch (SchemaException invalid) {
+      throw SqlError.INVALID_ARGUMENT.exception("%s", invalid.getMessage());
+    }
+  }
+
+  private static Ingestion.Mode mode(TableDefinitionOptions options) {
+    boolean create = options.getIfNotExist() == TableNotExistOption.TABLE_NOT_EXIST_OPTION_CREATE;
+    Ingestion.Mode mode =
+        switch (options.getIfExists()) {
+          case TABLE_EXISTS_OPTION_APPEND ->
+              create ? Ingestion.Mode.CREATE_OR_APPEND : Ingestion.Mode.APPEND;
+          case TABLE_EXISTS_OPTION_REPLACE -> create ? Ingestion.Mode.REPLACE : null;
+          default -> create ? Ingestion.Mode.CREATE : null;
+        };
+    if (mode == null) {
+      throw SqlError.UNSUPPORTED.exception(
+          "Ingestion with %s and %s is not supported. Append, or allow creating the table.",
+          options.getIfExists(), options.getIfNotExist());
+    }
+    return mode;
+  }
+
+  private static List<String> primaryKey(CommandStatementIngest request) {
+    for (String option : request.getOptionsMap().keySet()) {
+      if (!option.equals(PRIMARY_KEY)) {
+        throw SqlError.INVALID_ARGUMENT.exception(
+            "Unknown ingestion option '%s'. The only option is %s.", option, PRIMARY_KEY);
+      }
+    }
+    String columns = request.getOptionsOrDefault(PRIMARY_KEY, "");
+    return columns.isBlank()
+        ? List.of()
+        : Stream.of(columns.split(",")).map(String::strip).toList();
+  }
+}
