@@ -63,6 +63,13 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
     FinalRules.addTo(SparkSession.active());
   }
 
+  /** Initializes the catalog for DDL in a process that has no Spark session. */
+  public final void initialize(String catalogName, TikvCluster connected) {
+    name = catalogName;
+    options = CaseInsensitiveStringMap.empty();
+    cluster = connected;
+  }
+
   /** Connects to the cluster. Overridden in tests. */
   TikvCluster connect(ClusterLocation location) {
     TikvCluster connected = ConnectedCluster.at(location);

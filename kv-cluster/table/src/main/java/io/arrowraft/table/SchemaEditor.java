@@ -48,6 +48,7 @@ final class SchemaEditor {
     if (edit instanceof SchemaEdit.RenameColumn rename) {
       int at = position(rename.column());
       columns.set(at, columns.get(at).renamed(rename.to()));
+      ColumnProperties.move(properties, rename.column(), Optional.of(rename.to()));
       Partitioning.of(properties)
           .map(clause -> clause.withColumnRenamed(rename.column(), rename.to()))
           .ifPresent(clause -> properties.put(clause.kind().property(), clause.value()));

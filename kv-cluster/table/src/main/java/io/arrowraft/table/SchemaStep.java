@@ -3,8 +3,10 @@ package io.arrowraft.table;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The individual steps of a schema change. Each step takes a schema and returns the next one, with
@@ -141,12 +143,22 @@ public final class SchemaStep {
         changing.add(new ChangingColumn(withFallbackDefault(moved), state));
       }
     }
-    return next(
-        schema,
+    Map<String, String> properties = new TreeMap<>(schema.properties());
+    if (state == SchemaState.ABSENT) {
+      names.forEach(name -> ColumnProperties.move(properties, name, Optional.empty()));
+    }
+    return new TableSchema(
+        schema.tableId(),
+        schema.tableName(),
+        schema.schemaVersion() + 1,
         columns,
+        schema.primaryKey(),
         schema.indexes(),
+        schema.state(),
+        schema.autoId(),
         schema.evolution().withColumns(changing),
-        schema.state());
+        properties,
+        schema.constraints());
   }
 
   /**

@@ -41,7 +41,7 @@ public final class SqlEngine implements AutoCloseable {
     SqlPlanner planner = new SqlPlanner(context);
     QueryRouter queries = new QueryRouter(context, new LocalExecutor(context));
     this.planned = new PlannedStatements(planner, queries, new WriteExecutor(context, queries));
-    this.ddl = new DdlCommands(context, planner, queries);
+    this.ddl = new DdlCommands(planner, queries);
     this.show = new ShowCommands(context);
     this.meters = new StatementMeters(context.meters());
     this.sessions = new SessionRegistry(context);

@@ -49,7 +49,7 @@ public final class CreateTableTranslator {
    * this overload to avoid building a {@link TableInfo}, whose builder differs between Spark
    * versions.
    */
-  static TableDefinition definition(
+  public static TableDefinition definition(
       TableName name, Column[] declared, List<Constraint> all, Map<String, String> properties) {
     List<KeyConstraint> constraints =
         all.stream().filter(each -> !StoredConstraint.covers(each)).map(KeyConstraint::of).toList();

@@ -1,18 +1,137 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.metadata.SessionlessSpark;
 import io.arrowraft.sql.plan.SqlPlanner;
+import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.route.QueryRouter;
-import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.SqlCommand;
+import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.TokenCursor;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /** Parses the statements that change schemas. Thread-safe. */
 public final class DdlCommands {
-  public DdlCommands(EngineContext engine, SqlPlanner planner, QueryRouter queries) {}
+  private static final Set<String> VERBS =
+      Set.of("CREATE", "ALTER", "DROP", "RENAME", "TRUNCATE", "COMMENT", "ANALYZE", "CALL");
+  private static final Set<String> UNSUPPORTED_OBJECTS =
+      Set.of(
+          "TRIGGER",
+          "PROCEDURE",
+          "FUNCTION",
+          "EVENT",
+          "SEQUENCE",
+          "TABLESPACE",
+          "VARIABLE",
+          "MATERIALIZED");
+
+  private final SqlPlanner planner;
+  private final QueryRouter queries;
+
+  public DdlCommands(SqlPlanner planner, QueryRouter queries) {
+    this.planner = planner;
+    this.queries = queries;
+  }
 
   /** Returns the command, or empty if the statement is of another kind. */
   public Optional<SqlCommand> parse(SqlText text) {
-    return Optional.empty();
+    boolean isDdl = VERBS.contains(text.keyword(0)) || text.cursor().at("REPLACE", "TABLE");
+    if (!isDdl || text.keyword(1).equals("USER")) {
+      return Optional.empty();
+    }
+    if (text.placeholders() > 0) {
+      throw SqlError.UNSUPPORTED.exception(
+          "A DDL statement cannot have placeholders. Use literals.");
+    }
+    SchemaStatement statement = statement(text);
+    return Optional.of(
+        new SqlCommand() {
+          @Override
+          public StatementResult execute(StatementContext context) {
+            return SessionlessSpark.withSettingsOf(
+                context, () -> statement.run(new SchemaExecutor(context, planner, queries)));
+          }
+
+          @Override
+          public boolean commitsTransaction() {
+            return true;
+          }
+        });
+  }
+
+  private static SchemaStatement statement(SqlText text) {
+    TokenCursor tokens = text.cursor();
+    String verb = tokens.next().keyword();
+    tokens.accept(verb.equals("COMMENT") ? new String[] {"ON"} : new String[] {"OR", "REPLACE"});
+    if (tokens.at("TEMPORARY") || tokens.at("TEMP") || tokens.at("GLOBAL")) {
+      throw SqlError.UNSUPPORTED.exception(
+          "Temporary tables and views are not supported. Use a WITH clause, or create an ordinary table and drop it afterwards.");
+    }
+    if (!verb.equals("TRUNCATE")
+        && !verb.equals("CALL")
+        && UNSUPPORTED_OBJECTS.contains(tokens.peek().keyword())) {
+      throw DruidTrees.unsupported(verb + " " + tokens.peek().keyword());
+    }
+    if (tokens.position() == (verb.equals("COMMENT") ? 2 : 1)
+        && !tokens.acceptAny("DATABASE", "SCHEMA", "NAMESPACE").isEmpty()) {
+      NamespaceStatements namespace = new NamespaceStatements(tokens);
+      return switch (verb) {
+        case "CREATE" -> namespace.create();
+        case "ALTER" -> namespace.alter();
+        case "COMMENT" -> namespace.comment();
+        case "DROP" -> namespace.drop(text.dialect());
+        default -> throw DruidTrees.unsupported(verb + " DATABASE");
+      };
+    }
+    return switch (verb) {
+      case "DROP" -> drop(tokens);
+      case "RENAME" -> rename(tokens);
+      default -> inEitherSyntax(text);
+    };
+  }
+
+  /** Prefers the syntax of the session's dialect, and reports its error if neither applies. */
+  private static SchemaStatement inEitherSyntax(SqlText text) {
+    return MySqlStatements.parse(text);
+  }
+
+  private static SchemaStatement drop(TokenCursor tokens) {
+    String kind = tokens.expectAny("TABLE", "TABLES", "VIEW", "INDEX");
+    boolean ifExists = tokens.accept("IF", "EXISTS");
+    if (kind.equals("INDEX")) {
+      String index = tokens.identifier();
+      tokens.expect("ON");
+      tokens.accept("TABLE");
+      List<String> table = tokens.qualifiedName();
+      while (!tokens.acceptAny("ALGORITHM", "LOCK").isEmpty()) {
+        tokens.accept("=");
+        tokens.identifier();
+      }
+      tokens.expectEnd();
+      return MySqlStatements.alter(table, List.of(altered -> altered.dropIndex(index, ifExists)));
+    }
+    List<List<String>> names = tokens.commaSeparated(tokens::qualifiedName);
+    // None of these has an effect in MySQL or in the connector.
+    tokens.acceptAny("CASCADE", "RESTRICT", "PURGE");
+    tokens.expectEnd();
+    return SchemaStatement.of(schemas -> schemas.drop(names, ifExists));
+  }
+
+  private static SchemaStatement rename(TokenCursor tokens) {
+    tokens.expectAny("TABLE", "TABLES");
+    List<Consumer<SchemaExecutor>> renames =
+        tokens.commaSeparated(
+            () -> {
+              List<String> from = tokens.qualifiedName();
+              tokens.expect("TO");
+              List<String> to = tokens.qualifiedName();
+              return schemas -> schemas.rename(from, to);
+            });
+    tokens.expectEnd();
+    return SchemaStatement.of(schemas -> renames.forEach(rename -> rename.accept(schemas)));
   }
 }

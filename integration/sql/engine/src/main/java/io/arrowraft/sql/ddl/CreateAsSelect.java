@@ -1,0 +1,157 @@
+package io.arrowraft.sql.ddl;
+
+import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.client.internal.table.StageWriter;
+import io.arrowraft.client.internal.table.TableStage;
+import io.arrowraft.client.internal.table.schema.NameMatching;
+import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.types.SparkValues;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.plan.BoundStatement;
+import io.arrowraft.sql.plan.QueryPlan;
+import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.result.UpdateResult;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.Token;
+import io.arrowraft.sql.write.ForeignKeyReferences;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.ColumnValue;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.BoundReference;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructField;
+import scala.Option;
+
+/**
+ * Runs {@code CREATE TABLE ... AS SELECT}. The rows are written to a staging table, which becomes
+ * visible with all of them at once.
+ */
+record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
+  private static final long BUFFER_BYTES = 8L << 20;
+  private static final Set<String> QUERY_STARTS =
+      Set.of("SELECT", "WITH", "VALUES", "FROM", "TABLE");
+
+  /** Returns the position of the query in {@code CREATE TABLE}, or -1 if there is none. */
+  static int startOfQuery(SqlText text) {
+    List<Token> tokens = text.tokens();
+    for (int at = 2; at < tokens.size(); at++) {
+      int first = at;
+      while (text.token(first).is("(")) {
+        first++;
+      }
+      if (text.token(first).is("SELECT")
+          || (text.token(at - 1).is("AS") && QUERY_STARTS.contains(text.keyword(first)))) {
+        return at;
+      }
+      at = tokens.get(at).is("(") ? SqlText.closing(tokens, at) : at;
+    }
+    return -1;
+  }
+
+  /** Creates the table that {@code define} returns for its name and the columns of the query. */
+  UpdateResult run(
+      List<String> parts,
+      CreateMode mode,
+      BiFunction<TableName, List<StructField>, TableDefinition> define) {
+    Optional<TableName> name = schemas.newName(parts, mode);
+    if (name.isEmpty()) {
+      return UpdateResult.NONE;
+    }
+    Optional<TableSchema> replaced = schemas.replacedTable(name.get(), mode);
+    BoundStatement bound = schemas.plan(query);
+    List<StructField> fields = fieldsOf((QueryPlan) bound.plan());
+    TableDefinition table = define.apply(name.get(), fields);
+    if (!ForeignKeyReferences.enforcedKeys(table.toSchema(1)).isEmpty()) {
+      throw SqlError.UNSUPPORTED.exception(
+          "CREATE TABLE ... AS SELECT cannot declare a foreign key. Add it with ALTER TABLE.");
+    }
+    TableStage stage = schemas.change(schemas.tables().stage(schemas.foreignKeys().prepare(table)));
+    try (RowStream rows = schemas.execute(bound)) {
+      long count = write(rows, fields, stage);
+      if (replaced.isPresent()) {
+        schemas.change(stage.replace());
+        schemas.foreignKeys().release(replaced.get());
+      } else {
+        schemas.change(stage.create(NameMatching.IGNORE_CASE));
+      }
+      return new UpdateResult(count, count, 0);
+    } finally {
+      schemas.context().engine().client().await(stage.release());
+    }
+  }
+
+  /** Returns the result columns of a query, with the lengths of CHAR and VARCHAR. */
+  static List<StructField> fieldsOf(QueryPlan plan) {
+    List<StructField> fields = new ArrayList<>();
+    for (ResultColumn column : plan.columns()) {
+      if (fields.stream().anyMatch(other -> other.name().equalsIgnoreCase(column.name()))) {
+        throw SqlError.DUPLICATE_COLUMN.exception("Duplicate column name '%s'", column.name());
+      }
+      DataType type =
+          column
+              .source()
+              .flatMap(source -> source.table().column(source.column()))
+              .map(stored -> SparkTypes.declared(stored.declared()))
+              .orElse(column.type());
+      fields.add(DataTypes.createStructField(column.name(), type, true));
+    }
+    return fields;
+  }
+
+  private long write(RowStream rows, List<StructField> fields, TableStage stage) {
+    StatementContext context = schemas.context();
+    // One run is buffered while the previous one is being sent.
+    context.reserve(2 * BUFFER_BYTES);
+    StageWriter writer = schemas.tables().stageWriter(stage.state(), BUFFER_BYTES);
+    List<Function<InternalRow, Object>> values =
+        stage.schema().columns().stream()
+            .map(column -> valueOf(stage.schema(), column, fields))
+            .toList();
+    long count = 0;
+    for (InternalRow row; (row = rows.next()) != null; count++) {
+      context.checkCancelled();
+      Object[] converted = new Object[values.size()];
+      for (int i = 0; i < converted.length; i++) {
+        converted[i] = values.get(i).apply(row);
+      }
+      context.await(writer.add(converted));
+    }
+    context.await(stage.seal(context.await(writer.finish())));
+    return count;
+  }
+
+  private Function<InternalRow, Object> valueOf(
+      TableSchema table, Column column, List<StructField> fields) {
+    DataType type = SparkTypes.toSpark(column.type());
+    for (int i = 0; i < fields.size(); i++) {
+      if (fields.get(i).name().equalsIgnoreCase(column.name())) {
+        DataType given = CharVarcharUtils.replaceCharVarcharWithString(fields.get(i).dataType());
+        Cast cast =
+            new Cast(
+                new BoundReference(i, given, true),
+                type,
+                Option.apply(schemas.context().session().timeZone().getId()));
+        return row ->
+            SparkValues.value(
+                new GenericInternalRow(new Object[] {cast.eval(row)}), 0, type, column.name());
+      }
+    }
+    Object omitted =
+        column.isComputed() || table.identityOf(column).isPresent() ? null : ColumnValue.DEFAULT;
+    return row -> omitted;
+  }
+}

@@ -1,0 +1,376 @@
+package io.arrowraft.sql.ddl;
+
+import io.arrowraft.client.internal.table.change.SchemaChange;
+import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.sql.ddl.TableElement.Attributes;
+import io.arrowraft.sql.ddl.TableElement.CheckSpec;
+import io.arrowraft.sql.ddl.TableElement.ColumnSpec;
+import io.arrowraft.sql.ddl.TableElement.ForeignKeySpec;
+import io.arrowraft.sql.ddl.TableElement.IndexSpec;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.metadata.DeclaredType;
+import io.arrowraft.sql.metadata.TableKey;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.IndexSchema;
+import io.arrowraft.table.RowExpression;
+import io.arrowraft.table.SchemaEdit;
+import io.arrowraft.table.TableConstraint;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.spark.sql.connector.catalog.ColumnDefaultValue;
+import org.apache.spark.sql.connector.catalog.DefaultValue;
+import org.apache.spark.sql.connector.catalog.TableChange;
+import org.apache.spark.sql.connector.catalog.TableChange.ColumnPosition;
+import org.apache.spark.sql.connector.catalog.constraints.Constraint;
+import org.apache.spark.sql.connector.expressions.LiteralValue;
+import org.apache.spark.sql.types.BinaryType;
+import org.apache.spark.sql.types.BooleanType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.NumericType;
+import org.apache.spark.sql.types.StringType;
+import org.apache.spark.sql.types.VarcharType;
+import org.apache.spark.sql.types.VariantType;
+
+/** Translates the actions of MySQL's {@code ALTER TABLE} to schema changes. */
+final class MySqlAlteration {
+  private final TableChanges changes;
+  private final SchemaExecutor schemas;
+
+  MySqlAlteration(TableChanges changes, SchemaExecutor schemas) {
+    this.changes = changes;
+    this.schemas = schemas;
+  }
+
+  void apply(TableChange change) {
+    changes.apply(change);
+  }
+
+  /** Adds an index or a constraint. */
+  void add(TableElement element) {
+    if (element instanceof IndexSpec index) {
+      addIndex(index);
+    } else if (element instanceof CheckSpec check) {
+      String name =
+          check
+              .name()
+              .orElseGet(() -> ElementNames.numbered(table().name() + "_chk_", constraintNames()));
+      apply(
+          TableChange.addConstraint(
+              Constraint.check(name)
+                  .predicateSql(check.condition())
+                  .enforced(check.enforced())
+                  .build(),
+              null));
+    } else if (element instanceof ForeignKeySpec key) {
+      addForeignKey(key);
+    } else {
+      throw primaryKeyChange();
+    }
+  }
+
+  private void addIndex(IndexSpec index) {
+    List<String> columns = index.columns().stream().map(name -> column(name).name()).toList();
+    List<String> taken = new ArrayList<>(List.of(TableKey.PRIMARY));
+    table().indexes().forEach(each -> taken.add(each.name()));
+    String name = index.name().orElseGet(() -> ElementNames.unique(columns.get(0), taken));
+    if (ElementNames.contains(taken, name)) {
+      throw SqlError.DUPLICATE_INDEX.exception("Duplicate key name '%s'", name);
+    }
+    changes.add(new SchemaChange.AddIndex(name, index.unique(), columns));
+  }
+
+  private void addForeignKey(ForeignKeySpec given) {
+    List<String> columns = given.columns().stream().map(name -> column(name).name()).toList();
+    if (!ForeignKeyDefinitions.isIndexed(table(), columns)) {
+      addIndex(new IndexSpec(given.name().or(given::indexName), false, columns));
+    }
+    String name =
+        given
+            .name()
+            .orElseGet(() -> ElementNames.numbered(table().name() + "_ibfk_", constraintNames()));
+    changes.add(
+        new SchemaChange.AddConstraint(schemas.foreignKeys().resolve(table(), name, given)));
+  }
+
+  /** Adds columns, each of which is followed by its inline constraints. */
+  void addColumns(List<TableElement> elements, Optional<ColumnPosition> position) {
+    for (TableElement element : elements) {
+      if (element instanceof ColumnSpec column) {
+        addColumn(
+            column, position, elements.stream().anyMatch(each -> !(each instanceof ColumnSpec)));
+      } else {
+        add(element);
+      }
+    }
+  }
+
+  private void addColumn(
+      ColumnSpec column, Optional<ColumnPosition> position, boolean constrained) {
+    Attributes given = column.attributes();
+    if (table().column(column.name()).isPresent()) {
+      throw SqlError.DUPLICATE_COLUMN.exception("Duplicate column name '%s'", column.name());
+    }
+    if (given.autoIncrement() || given.generatedAs().isPresent()) {
+      throw copyRequired(
+          "Generated or AUTO_INCREMENT column " + column.name() + " cannot be added");
+    }
+    // As in MySQL, existing rows get the type's zero if the column is NOT NULL and has no default.
+    Optional<String> initial =
+        given.nullable()
+            ? given.defaultValue()
+            : given.defaultValue().or(() -> Optional.of(zero(column)));
+    apply(
+        TableChange.addColumn(
+            path(column.name()),
+            collated(column, constrained, schemas),
+            given.nullable(),
+            given.comment().orElse(null),
+            position.orElse(null),
+            initial.map(MySqlAlteration::sparkDefault).orElse(null)));
+    if (!initial.equals(given.defaultValue())) {
+      setDefault(column.name(), type -> Optional.empty());
+    }
+    column
+        .properties()
+        .forEach((name, value) -> changes.edit(new SchemaEdit.Property(name, value)));
+    column.rangeCheck().ifPresent(this::addRangeCheck);
+  }
+
+  private static String zero(ColumnSpec column) {
+    DataType type = column.type();
+    if (column.declared().filter(declared -> declared.name().equals("enum")).isPresent()) {
+      return column.declared().get().arguments().get(0);
+    }
+    if (type instanceof StringType) {
+      return "''";
+    }
+    if (type instanceof NumericType || type instanceof BooleanType) {
+      return "CAST(0 AS " + type.sql() + ")";
+    }
+    if (type instanceof BinaryType || type instanceof VariantType) {
+      return type instanceof BinaryType ? "X''" : "parse_json('null')";
+    }
+    throw SqlError.NO_DEFAULT.exception(
+        "Column %s is NOT NULL, so it needs a DEFAULT for the existing rows.", column.name());
+  }
+
+  /** Gives a column a new definition, which is followed by its inline constraints. */
+  void changeColumn(String name, List<TableElement> elements, Optional<ColumnPosition> position) {
+    ColumnSpec wanted = (ColumnSpec) elements.get(0);
+    Attributes given = wanted.attributes();
+    renameColumn(name, wanted.name());
+    Column old = column(wanted.name());
+    boolean inKey = table().primaryKeyColumns().contains(old);
+    if (given.autoIncrement() != table().identityOf(old).isPresent()
+        || given.generatedAs().isPresent()
+        || old.isComputed()) {
+      throw copyRequired("The way in which column " + name + " is generated cannot be changed");
+    }
+    String[] path = path(old.name());
+    if (!given.nullable() && old.nullable()) {
+      apply(TableChange.updateColumnNullability(path, false));
+    }
+    changeType(old, wanted, collated(wanted, elements.size() > 1 || isConstrained(old), schemas));
+    if (given.nullable() && !inKey && !given.autoIncrement()) {
+      apply(TableChange.updateColumnNullability(path, true));
+    }
+    if (!given.autoIncrement()) {
+      setDefault(old.name(), type -> given.defaultValue());
+    }
+    apply(TableChange.updateColumnComment(path, given.comment().orElse("")));
+    position.ifPresent(to -> apply(TableChange.updateColumnPosition(path, to)));
+    wanted.properties().forEach((key, value) -> changes.edit(new SchemaEdit.Property(key, value)));
+    elements.stream()
+        .skip(1)
+        .filter(each -> !(inKey && each instanceof TableElement.PrimaryKeySpec))
+        .forEach(this::add);
+  }
+
+  private void changeType(Column old, ColumnSpec wanted, DataType type) {
+    Optional<TableConstraint> oldCheck =
+        constraintsOn(old).stream().filter(DeclaredType::isRangeCheck).findFirst();
+    boolean sameType = SparkTypes.fromSpark(type).equals(Optional.of(old.declared()));
+    if (sameType && wanted.declared().equals(Optional.of(DeclaredType.of(table(), old)))) {
+      return;
+    }
+    // The new check comes first if it can, so that a violation leaves the old one in place.
+    if (sameType) {
+      wanted.rangeCheck().ifPresent(this::addRangeCheck);
+    }
+    oldCheck.ifPresent(check -> changes.edit(new SchemaEdit.DropConstraint(check.name())));
+    if (!sameType) {
+      apply(TableChange.updateColumnType(path(old.name()), type));
+      wanted.rangeCheck().ifPresent(this::addRangeCheck);
+    }
+  }
+
+  private void addRangeCheck(CheckSpec check) {
+    add(
+        new CheckSpec(
+            check.name().map(name -> ElementNames.unique(name, constraintNames())),
+            check.condition(),
+            true));
+  }
+
+  void renameColumn(String from, String to) {
+    Column column = column(from);
+    if (table().column(to).filter(other -> !other.equals(column)).isPresent()) {
+      throw SqlError.DUPLICATE_COLUMN.exception("Duplicate column name '%s'", to);
+    }
+    if (!column.name().equals(to)) {
+      apply(TableChange.renameColumn(path(column.name()), to));
+    }
+  }
+
+  /** Sets or drops a default, which is given as Spark SQL for the column's type. */
+  void setDefault(String name, Function<DataType, Optional<String>> sql) {
+    Column column = column(name);
+    DefaultValue value =
+        sql.apply(SparkTypes.toSpark(column.type())).map(DefaultValue::new).orElse(null);
+    apply(TableChange.updateColumnDefaultValue(path(column.name()), value));
+  }
+
+  /** Drops a column and its checks, and removes it from its indexes. */
+  void dropColumn(String name) {
+    Column column = table().column(name).orElseThrow(() -> cannotDrop(name));
+    for (TableKey key : TableKey.of(table())) {
+      if (!key.isPrimary() && key.columns().contains(column.name())) {
+        List<String> rest =
+            key.columns().stream().filter(each -> !each.equals(column.name())).toList();
+        if (key.unique() && !rest.isEmpty()) {
+          throw SqlError.INVALID_DEFINITION.exception(
+              "Column %s cannot be dropped, because it is one of several columns of unique key %s. Drop the key first.",
+              name, key.name());
+        }
+        changes.add(new SchemaChange.DropIndex(key.name()));
+        if (!rest.isEmpty()) {
+          changes.add(new SchemaChange.AddIndex(key.name(), false, rest));
+        }
+      }
+    }
+    apply(TableChange.deleteColumn(path(column.name()), false));
+  }
+
+  void dropIndex(String name, boolean ifExists) {
+    if (table().index(name).isPresent()) {
+      changes.add(new SchemaChange.DropIndex(name));
+    } else if (name.equalsIgnoreCase(TableKey.PRIMARY)) {
+      throw primaryKeyChange();
+    } else if (!ifExists) {
+      throw cannotDrop(name);
+    }
+  }
+
+  /** Builds the index again under the new name, because a name cannot be edited. */
+  void renameIndex(String from, String to) {
+    TableKey key =
+        TableKey.of(table()).stream()
+            .filter(each -> each.name().equalsIgnoreCase(from))
+            .findFirst()
+            .orElseThrow(() -> cannotDrop(from));
+    addIndex(new IndexSpec(Optional.of(to), key.unique(), key.columns()));
+    dropIndex(from, false);
+  }
+
+  /** Drops a unique key, a check or a foreign key. */
+  void dropConstraint(String name) {
+    if (!ElementNames.contains(constraintNames(), name)
+        && table().index(name).filter(IndexSchema::unique).isPresent()) {
+      dropIndex(name, false);
+    } else {
+      dropConstraint(name, TableConstraint.class);
+    }
+  }
+
+  void dropConstraint(String name, Class<? extends TableConstraint> kind) {
+    if (table().constraints().stream()
+        .noneMatch(each -> kind.isInstance(each) && each.name().equalsIgnoreCase(name))) {
+      throw cannotDrop(name);
+    }
+    changes.edit(new SchemaEdit.DropConstraint(name));
+  }
+
+  /**
+   * Returns the type of a column with its collation. The stores compare bytes, so a column that is
+   * {@code constrained} by a key or a stored expression gets a warning instead.
+   */
+  static DataType collated(ColumnSpec column, boolean constrained, SchemaExecutor schemas) {
+    Optional<String> collation = column.attributes().collation();
+    Optional<String> spark = collation.flatMap(MySqlTypes::sparkCollation);
+    if (spark.isEmpty()
+        || constrained
+        || column.rangeCheck().isPresent()
+        || !(column.type() instanceof StringType)) {
+      collation
+          .flatMap(MySqlTypes::collationWarning)
+          .ifPresent(text -> schemas.warn("Column " + column.name() + ": " + text));
+      return column.type();
+    }
+    return column.type() instanceof VarcharType varying
+        ? VarcharType.apply(varying.length(), spark.get())
+        : StringType.apply(spark.get());
+  }
+
+  /** Returns a default in Spark's form. The connector uses only its SQL text. */
+  static ColumnDefaultValue sparkDefault(String sql) {
+    return new ColumnDefaultValue(sql, new LiteralValue<>(null, DataTypes.NullType));
+  }
+
+  private boolean isConstrained(Column column) {
+    return TableKey.of(table()).stream().anyMatch(key -> key.columns().contains(column.name()))
+        || constraintsOn(column).stream().anyMatch(each -> !DeclaredType.isRangeCheck(each));
+  }
+
+  private List<TableConstraint> constraintsOn(Column column) {
+    return table().constraints().stream()
+        .filter(
+            constraint ->
+                constraint.expressions().stream()
+                    .flatMap(RowExpression::nodes)
+                    .anyMatch(
+                        node ->
+                            node instanceof RowExpression.Reference used
+                                && used.columnId() == column.id()))
+        .toList();
+  }
+
+  private List<String> constraintNames() {
+    return table().constraints().stream().map(TableConstraint::name).toList();
+  }
+
+  private TableSchema table() {
+    return changes.schema();
+  }
+
+  private Column column(String name) {
+    return table()
+        .column(name)
+        .orElseThrow(
+            () ->
+                SqlError.UNKNOWN_COLUMN.exception(
+                    "Unknown column '%s' in '%s'", name, table().name()));
+  }
+
+  private static String[] path(String column) {
+    return new String[] {column};
+  }
+
+  private static SqlException cannotDrop(String name) {
+    return SqlError.CANNOT_DROP.exception("Can't DROP '%s'; check that column/key exists", name);
+  }
+
+  private SqlException primaryKeyChange() {
+    return copyRequired("The primary key cannot be changed");
+  }
+
+  private SqlException copyRequired(String problem) {
+    return SqlError.UNSUPPORTED.exception(
+        "%s in the existing table %s. Create a new table, copy the rows with INSERT ... SELECT, and rename it.",
+        problem, table().tableName());
+  }
+}

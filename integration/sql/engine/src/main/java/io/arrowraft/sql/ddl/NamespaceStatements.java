@@ -1,0 +1,162 @@
+package io.arrowraft.sql.ddl;
+
+import io.arrowraft.client.internal.table.schema.NameMatching;
+import io.arrowraft.spark.catalog.ddl.TableProperties;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.metadata.InformationSchema;
+import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.text.TokenCursor;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Parses {@code CREATE}, {@code ALTER} and {@code DROP DATABASE}, with the clauses of both
+ * syntaxes.
+ */
+final class NamespaceStatements {
+  private final TokenCursor tokens;
+  private final Map<String, Optional<String>> properties = new TreeMap<>();
+  private final List<String> warnings = new ArrayList<>();
+
+  /** The cursor is located after the word {@code DATABASE} or one of its synonyms. */
+  NamespaceStatements(TokenCursor tokens) {
+    this.tokens = tokens;
+  }
+
+  SchemaStatement create() {
+    boolean ifNotExists = tokens.accept("IF", "NOT", "EXISTS");
+    String name = tokens.identifier();
+    options();
+    return SchemaStatement.of(
+        schemas -> {
+          schemas.context().session().user().require(Privilege.CREATE, name, null);
+          warnings.forEach(schemas::warn);
+          Map<String, String> initial = new TreeMap<>();
+          properties.forEach((key, value) -> value.ifPresent(text -> initial.put(key, text)));
+          if (InformationSchema.isNamed(name)
+              || !schemas.change(
+                  schemas.tables().createNamespace(name, initial, NameMatching.IGNORE_CASE))) {
+            schemas.report(
+                SqlError.DATABASE_EXISTS.exception(
+                    "Can't create database '%s'; database exists", name),
+                ifNotExists);
+          }
+        });
+  }
+
+  SchemaStatement alter() {
+    boolean unnamed =
+        Set.of("DEFAULT", "CHARACTER", "CHARSET", "COLLATE").contains(tokens.peek().keyword());
+    Optional<String> name = unnamed ? Optional.empty() : Optional.of(tokens.identifier());
+    options();
+    return change(name);
+  }
+
+  /** Parses the rest of {@code COMMENT ON DATABASE}. */
+  SchemaStatement comment() {
+    String name = tokens.identifier();
+    tokens.expect("IS");
+    properties.put(
+        TableSchema.COMMENT,
+        tokens.accept("NULL") ? Optional.empty() : Optional.of(tokens.string()));
+    tokens.expectEnd();
+    return change(Optional.of(name));
+  }
+
+  private SchemaStatement change(Optional<String> name) {
+    return SchemaStatement.of(
+        schemas -> {
+          String written = name.orElseGet(schemas.catalog()::currentNamespace);
+          String stored =
+              existing(schemas, written, Privilege.ALTER)
+                  .orElseThrow(() -> SchemaExecutor.unknownNamespace(written));
+          warnings.forEach(schemas::warn);
+          schemas.change(schemas.tables().alterNamespace(stored, properties));
+        });
+  }
+
+  /** Without {@code CASCADE} or {@code RESTRICT}, only MySQL's dialect drops the tables too. */
+  SchemaStatement drop(Dialect dialect) {
+    boolean ifExists = tokens.accept("IF", "EXISTS");
+    String name = tokens.identifier();
+    String behavior = tokens.acceptAny("CASCADE", "RESTRICT");
+    tokens.expectEnd();
+    boolean cascade = behavior.isEmpty() ? dialect == Dialect.MYSQL : behavior.equals("CASCADE");
+    return SchemaStatement.of(
+        schemas ->
+            existing(schemas, name, Privilege.DROP)
+                .ifPresentOrElse(
+                    stored -> drop(schemas, stored, cascade),
+                    () ->
+                        schemas.report(
+                            SqlError.CANNOT_DROP_DATABASE.exception(
+                                "Can't drop database '%s'; database doesn't exist", name),
+                            ifExists)));
+  }
+
+  private static void drop(SchemaExecutor schemas, String name, boolean cascade) {
+    if (!cascade) {
+      schemas.change(schemas.tables().dropNamespace(name));
+      return;
+    }
+    List<TableName> names = schemas.catalog().tables(name);
+    List<TableSchema> tables = names.stream().map(schemas.catalog()::existingTable).toList();
+    tables.forEach(table -> schemas.foreignKeys().requireUnreferenced(table, "drop", names));
+    schemas.change(schemas.tables().dropNamespaceWithTables(name));
+    tables.forEach(schemas.foreignKeys()::release);
+  }
+
+  private static Optional<String> existing(
+      SchemaExecutor schemas, String written, Privilege privilege) {
+    Optional<String> stored = schemas.catalog().namespace(written);
+    schemas.context().session().user().require(privilege, stored.orElse(written), null);
+    return stored;
+  }
+
+  private void options() {
+    while (!tokens.atEnd()) {
+      tokens.accept("DEFAULT");
+      if (tokens.accept("CHARACTER", "SET") || tokens.accept("CHARSET")) {
+        MySqlTypes.characterSetWarning(value()).ifPresent(warnings::add);
+      } else if (tokens.accept("COLLATE") || tokens.accept("COLLATION")) {
+        MySqlTypes.collationWarning(value()).ifPresent(warnings::add);
+      } else if (tokens.accept("COMMENT")) {
+        properties.put(TableSchema.COMMENT, Optional.of(value()));
+      } else if (tokens.accept("ENCRYPTION")) {
+        if (!value().equalsIgnoreCase("N")) {
+          throw DruidTrees.unsupported("ENCRYPTION");
+        }
+      } else if (tokens.at("LOCATION") || tokens.at("SET", "LOCATION")) {
+        throw DruidTrees.unsupported("LOCATION");
+      } else {
+        properties(tokens.expectAny("WITH", "SET", "UNSET").equals("UNSET"));
+      }
+    }
+  }
+
+  private void properties(boolean unset) {
+    tokens.expectAny("PROPERTIES", "DBPROPERTIES");
+    tokens.expect("(");
+    do {
+      String name =
+          tokens.peek().isName() ? String.join(".", tokens.qualifiedName()) : tokens.string();
+      TableProperties.requireSupported(name);
+      tokens.accept("=");
+      properties.put(
+          name, unset ? Optional.empty() : Optional.of(String.valueOf(tokens.literal().value())));
+    } while (tokens.accept(","));
+    tokens.expect(")");
+  }
+
+  private String value() {
+    tokens.accept("=");
+    return tokens.identifierOrString();
+  }
+}

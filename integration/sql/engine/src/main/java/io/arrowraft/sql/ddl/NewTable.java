@@ -1,0 +1,134 @@
+package io.arrowraft.sql.ddl;
+
+import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.spark.catalog.ddl.CreateTableTranslator;
+import io.arrowraft.spark.catalog.ddl.KeyConstraint;
+import io.arrowraft.spark.options.TableProperty;
+import io.arrowraft.sql.ddl.TableElement.Attributes;
+import io.arrowraft.sql.ddl.TableElement.CheckSpec;
+import io.arrowraft.sql.ddl.TableElement.ColumnSpec;
+import io.arrowraft.sql.ddl.TableElement.ForeignKeySpec;
+import io.arrowraft.sql.ddl.TableElement.IndexSpec;
+import io.arrowraft.sql.ddl.TableElement.PrimaryKeySpec;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.Token;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.spark.sql.connector.catalog.Column;
+import org.apache.spark.sql.connector.catalog.IdentityColumnSpec;
+import org.apache.spark.sql.connector.catalog.constraints.Constraint;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.StructField;
+
+/**
+ * The body of MySQL's {@code CREATE TABLE}. The connector translates the columns and the primary
+ * key, and the other elements are added as {@code ALTER TABLE} would add them.
+ *
+ * @param firstId the first value of the {@code AUTO_INCREMENT} column
+ */
+record NewTable(List<TableElement> elements, Optional<String> comment, long firstId) {
+  /** Returns a copy that also has those columns of a query that it does not declare. */
+  NewTable withColumns(List<StructField> fields) {
+    List<TableElement> all = new ArrayList<>(elements);
+    List<String> declared = all(ColumnSpec.class).stream().map(ColumnSpec::name).toList();
+    Optional<String> none = Optional.empty();
+    Attributes plain = new Attributes(true, none, none, false, false, none, none);
+    fields.stream()
+        .filter(field -> !ElementNames.contains(declared, field.name()))
+        .forEach(
+            field ->
+                all.add(new ColumnSpec(field.name(), field.dataType(), Optional.empty(), plain)));
+    return new NewTable(all, comment, firstId);
+  }
+
+  TableDefinition definition(TableName name, SchemaExecutor schemas) {
+    Map<String, String> properties = new TreeMap<>();
+    // An AUTO_INCREMENT column does not become the primary key unless it is declared as such.
+    properties.put(TableProperty.PRIMARY_KEY.key(), "");
+    comment.ifPresent(text -> properties.put(TableSchema.COMMENT, text));
+    List<Column> columns = new ArrayList<>();
+    for (ColumnSpec column : all(ColumnSpec.class)) {
+      if (columns.stream().anyMatch(other -> other.name().equalsIgnoreCase(column.name()))) {
+        throw SqlError.DUPLICATE_COLUMN.exception("Duplicate column name '%s'", column.name());
+      }
+      columns.add(
+          column(column, MySqlAlteration.collated(column, isConstrained(column.name()), schemas)));
+      column
+          .properties()
+          .forEach((key, value) -> value.ifPresent(text -> properties.put(key, text)));
+    }
+    TableDefinition bare =
+        CreateTableTranslator.definition(
+            name, columns.toArray(Column[]::new), primaryKey(name), properties);
+    TableChanges changes = new TableChanges(bare.toSchema(1));
+    MySqlAlteration table = new MySqlAlteration(changes, schemas);
+    all(ColumnSpec.class).forEach(column -> column.rangeCheck().ifPresent(table::add));
+    // Foreign keys come last, so that they use the declared indexes.
+    all(IndexSpec.class).forEach(table::add);
+    all(CheckSpec.class).forEach(table::add);
+    all(ForeignKeySpec.class).forEach(table::add);
+    return changes.addedTo(bare);
+  }
+
+  private List<Constraint> primaryKey(TableName table) {
+    List<PrimaryKeySpec> keys = all(PrimaryKeySpec.class);
+    if (keys.size() > 1) {
+      throw SqlError.INVALID_DEFINITION.exception(
+          "Table %s has more than one primary key. Declare the others as UNIQUE.", table);
+    }
+    return keys.stream()
+        .<Constraint>map(key -> new KeyConstraint(table.name() + "_pk", true, key.columns()))
+        .toList();
+  }
+
+  private Column column(ColumnSpec column, DataType type) {
+    Attributes given = column.attributes();
+    String comment = given.comment().orElse(null);
+    if (given.defaultValue().isPresent()
+        && (given.autoIncrement() || given.generatedAs().isPresent())) {
+      throw SqlError.INVALID_DEFINITION.exception(
+          "Column %s is generated and cannot have a default. Remove one of them.", column.name());
+    }
+    if (given.autoIncrement()) {
+      return Column.create(
+          column.name(), type, false, comment, new IdentityColumnSpec(firstId, 1, true), null);
+    }
+    return given.generatedAs().isPresent()
+        ? Column.create(
+            column.name(), type, given.nullable(), comment, given.generatedAs().get(), null)
+        : Column.create(
+            column.name(),
+            type,
+            given.nullable(),
+            comment,
+            given.defaultValue().map(MySqlAlteration::sparkDefault).orElse(null),
+            null);
+  }
+
+  /** Returns whether a key or a stored expression uses a column. */
+  private boolean isConstrained(String column) {
+    List<String> used = new ArrayList<>();
+    all(PrimaryKeySpec.class).forEach(key -> used.addAll(key.columns()));
+    all(IndexSpec.class).forEach(key -> used.addAll(key.columns()));
+    all(ForeignKeySpec.class).forEach(key -> used.addAll(key.columns()));
+    Stream.concat(
+            all(CheckSpec.class).stream().map(CheckSpec::condition),
+            all(ColumnSpec.class).stream()
+                .flatMap(each -> each.attributes().generatedAs().stream()))
+        .flatMap(sql -> SqlText.parse(sql).tokens().stream())
+        .filter(Token::isName)
+        .forEach(token -> used.add(token.text()));
+    return ElementNames.contains(used, column);
+  }
+
+  private <T extends TableElement> List<T> all(Class<T> kind) {
+    return elements.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+}

@@ -1,0 +1,284 @@
+package io.arrowraft.sql.ddl;
+
+import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.client.internal.table.Tables;
+import io.arrowraft.client.internal.table.change.SchemaChange;
+import io.arrowraft.client.internal.table.change.SchemaJob;
+import io.arrowraft.client.internal.table.schema.NameMatching;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.metadata.CatalogReader;
+import io.arrowraft.sql.metadata.InformationSchema;
+import io.arrowraft.sql.plan.BoundStatement;
+import io.arrowraft.sql.plan.QueryPlan;
+import io.arrowraft.sql.plan.SqlPlanner;
+import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.route.QueryRouter;
+import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Runs the table operations of one statement, whichever syntax it has: resolves names, checks
+ * privileges, and keeps foreign keys consistent.
+ */
+final class SchemaExecutor {
+  private final StatementContext context;
+  private final SqlPlanner planner;
+  private final QueryRouter queries;
+  private final ForeignKeyDefinitions foreignKeys;
+  private CatalogReader catalog;
+
+  SchemaExecutor(StatementContext context, SqlPlanner planner, QueryRouter queries) {
+    this.context = context;
+    this.planner = planner;
+    this.queries = queries;
+    this.foreignKeys = new ForeignKeyDefinitions(this);
+  }
+
+  StatementContext context() {
+    return context;
+  }
+
+  Tables tables() {
+    return context.engine().client().tables();
+  }
+
+  ForeignKeyDefinitions foreignKeys() {
+    return foreignKeys;
+  }
+
+  /** Returns the catalog, as of some time after the last {@link #change}. */
+  CatalogReader catalog() {
+    if (catalog == null) {
+      catalog = new CatalogReader(context);
+    }
+    return catalog;
+  }
+
+  /** Waits for an operation that changes the catalog. */
+  <T> T change(CompletableFuture<T> operation) {
+    catalog = null;
+    return context.await(operation);
+  }
+
+  void warn(String message) {
+    context.session().warn(SqlError.UNSUPPORTED, message);
+  }
+
+  /** Plans a query, which checks the privileges for it. */
+  BoundStatement plan(SqlText query) {
+    if (query.needsTransaction()) {
+      throw SqlError.SYNTAX.exception("Expected a query without locks, but found: %s", query);
+    }
+    return planner.plan(query, List.of(), context);
+  }
+
+  RowStream execute(BoundStatement query) {
+    return queries.execute((QueryPlan) query.plan(), query.parameters(), context);
+  }
+
+  /** Returns the stored name of a table or view, on which the user must have some privileges. */
+  TableName resolve(List<String> parts, Privilege... privileges) {
+    TableName name = catalog().resolve(parts);
+    for (Privilege privilege : privileges) {
+      context.session().user().require(privilege, name.namespace(), name.name());
+    }
+    return name;
+  }
+
+  /** Returns the name for a new table or view, or empty if the statement must do nothing. */
+  Optional<TableName> newName(List<String> parts, CreateMode mode) {
+    TableName name =
+        mode.replaces()
+            ? resolve(parts, Privilege.CREATE, Privilege.DROP)
+            : resolve(parts, Privilege.CREATE);
+    if (catalog().namespace(name.namespace()).isEmpty()) {
+      // As in Spark, its dialect creates a missing namespace.
+      if (context.session().dialect() == Dialect.MYSQL
+          || InformationSchema.isNamed(name.namespace())) {
+        throw unknownNamespace(name.namespace());
+      }
+      context.session().user().require(Privilege.CREATE, name.namespace(), null);
+    }
+    if (!mode.replaces()
+        && (catalog().table(name).isPresent() || catalog().view(name).isPresent())) {
+      reportExisting(name, mode);
+      return Optional.empty();
+    }
+    return Optional.of(name);
+  }
+
+  /** Fails, or only warns if the statement has {@code IF NOT EXISTS}. */
+  void reportExisting(TableName name, CreateMode mode) {
+    report(
+        SqlError.TABLE_EXISTS.exception("Table '%s' already exists", name),
+        mode == CreateMode.IF_NOT_EXISTS);
+  }
+
+  /** Throws an error, or turns it into a warning if it is {@code tolerated}. */
+  void report(SqlException error, boolean tolerated) {
+    if (!tolerated) {
+      throw error;
+    }
+    context.session().warn(error.error(), error.getMessage());
+  }
+
+  static SqlException unknownNamespace(String name) {
+    return SqlError.UNKNOWN_DATABASE.exception("Unknown database '%s'", name);
+  }
+
+  /** Creates or replaces a table without rows. */
+  void create(List<String> parts, CreateMode mode, Function<TableName, TableDefinition> define) {
+    newName(parts, mode)
+        .map(define)
+        .ifPresent(
+            given -> {
+              Optional<TableSchema> replaced = replacedTable(given.name(), mode);
+              TableDefinition table = foreignKeys.prepare(given);
+              if (replaced.isPresent()) {
+                await(change(tables().replaceTable(table)));
+                foreignKeys.release(replaced.get());
+              } else if (!change(tables().createTableIfAbsent(table, NameMatching.IGNORE_CASE))) {
+                reportExisting(table.name(), mode);
+              }
+            });
+  }
+
+  /** Returns the table that a statement replaces, if any, and checks that it can be replaced. */
+  Optional<TableSchema> replacedTable(TableName name, CreateMode mode) {
+    Optional<TableSchema> table =
+        mode == CreateMode.REPLACE
+            ? Optional.of(catalog().existingTable(name))
+            : catalog().table(name).filter(existing -> mode.replaces());
+    table.ifPresent(old -> foreignKeys.requireUnreferenced(old, "replace", List.of()));
+    return table;
+  }
+
+  /**
+   * Alters a table. If a change fails, the indexes, columns and constraints that were added
+   * directly before it are removed again.
+   */
+  void alter(List<String> parts, Consumer<TableChanges> actions) {
+    TableSchema before = catalog().existingTable(resolve(parts, Privilege.ALTER));
+    TableChanges changes = new TableChanges(before);
+    actions.accept(changes);
+    foreignKeys.prepare(before, changes.schema());
+    Deque<SchemaChange> undo = new ArrayDeque<>();
+    try {
+      for (SchemaChange change : changes.list()) {
+        submit(before.tableName(), change);
+        TableChanges.inverse(change).ifPresentOrElse(undo::push, undo::clear);
+      }
+      foreignKeys.validateRows(before, changes.schema(), undo);
+    } catch (RuntimeException failure) {
+      revert(before.tableName(), undo, failure);
+      throw failure;
+    }
+    foreignKeys.complete(before, changes.schema());
+  }
+
+  /** Does not use the statement to wait, because the failure may be its cancellation. */
+  private void revert(TableName table, Deque<SchemaChange> undo, RuntimeException failure) {
+    try {
+      for (SchemaChange change : undo) {
+        context
+            .engine()
+            .client()
+            .await(tables().changes().submit(table, change).thenCompose(SchemaJob::done));
+      }
+    } catch (RuntimeException secondary) {
+      failure.addSuppressed(secondary);
+      warn(
+          "The failed statement was partly applied to table %s: %s"
+              .formatted(table, secondary.getMessage()));
+    }
+  }
+
+  /** Applies one change, and waits until all clients use the new schema. */
+  void submit(TableName table, SchemaChange change) {
+    try {
+      await(change(tables().changes().submit(table, change)));
+    } catch (InvalidRequestException rejected) {
+      SqlError error =
+          change instanceof SchemaChange.AddIndex add && add.unique()
+              ? SqlError.DUPLICATE_KEY
+              : change instanceof SchemaChange.AddConstraint
+                  ? SqlError.CHECK_VIOLATED
+                  : change instanceof SchemaChange.SetNotNull ? SqlError.NULL_NOT_ALLOWED : null;
+      throw error == null || rejected.code() != ErrorCode.SCHEMA_CHANGE_FAILED
+          ? rejected
+          : new SqlException(error, rejected.getMessage(), rejected);
+    }
+  }
+
+  private void await(SchemaJob job) {
+    context.onCancel(job::cancel);
+    change(job.done().copy());
+  }
+
+  /** Drops tables. If one of them cannot be dropped, none is. */
+  void drop(List<List<String>> names, boolean ifExists) {
+    Map<TableName, TableSchema> dropped = new LinkedHashMap<>();
+    for (List<String> parts : names) {
+      TableName name = resolve(parts, Privilege.DROP);
+      if (catalog().table(name).isPresent() || (!ifExists && catalog().view(name).isPresent())) {
+        dropped.put(name, catalog().existingTable(name));
+      } else {
+        report(SqlError.CANNOT_DROP_TABLE.exception("Unknown table '%s'", name), ifExists);
+      }
+    }
+    dropped
+        .values()
+        .forEach(table -> foreignKeys.requireUnreferenced(table, "drop", dropped.keySet()));
+    dropped.keySet().forEach(name -> change(tables().dropTable(name.toString())));
+    dropped.values().forEach(foreignKeys::release);
+  }
+
+  void truncate(List<String> parts) {
+    TableSchema table = catalog().existingTable(resolve(parts, Privilege.DROP));
+    foreignKeys.requireUnreferenced(table, "truncate", List.of());
+    submit(table.tableName(), new SchemaChange.Truncate());
+  }
+
+  /** Renames a table or a view. */
+  void rename(List<String> fromParts, List<String> toParts) {
+    // The new name may have other grants, so the user must be able to read the rows already.
+    TableName from = resolve(fromParts, Privilege.ALTER, Privilege.DROP, Privilege.SELECT);
+    TableName existing = resolve(toParts, Privilege.CREATE);
+    TableName to = new TableName(existing.namespace(), toParts.get(toParts.size() - 1));
+    if (catalog().namespace(to.namespace()).isEmpty()) {
+      throw unknownNamespace(to.namespace());
+    }
+    if (catalog().view(from).isPresent()) {
+      change(tables().views().rename(from, to, NameMatching.IGNORE_CASE));
+    } else {
+      TableSchema table = catalog().existingTable(from);
+      if (!from.equals(to)) {
+        foreignKeys.rename(
+            table,
+            to,
+            () ->
+                await(
+                    change(
+                        tables()
+                            .renameTable(
+                                from.toString(), to.toString(), NameMatching.IGNORE_CASE))));
+      }
+    }
+  }
+}

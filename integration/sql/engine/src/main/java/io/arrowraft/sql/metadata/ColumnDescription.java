@@ -1,0 +1,210 @@
+package io.arrowraft.sql.metadata;
+
+import io.arrowraft.spark.types.CatalystValues;
+import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.Token;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.ColumnGenerator;
+import io.arrowraft.table.ColumnProperties;
+import io.arrowraft.table.ExpressionSql;
+import io.arrowraft.table.RowExpression;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.internal.SQLConf;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StringType;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.unsafe.types.VariantVal;
+import scala.Option;
+import scala.jdk.javaapi.OptionConverters;
+
+/**
+ * A column of a table or a view, in MySQL's terms.
+ *
+ * @param key PRI, UNI or MUL if a key of that kind starts with the column, and otherwise ""
+ * @param constantDefault the value as MySQL prints it, without quotes
+ * @param defaultExpression present instead of {@code constantDefault} if writers evaluate it
+ * @param onUpdate the expression of {@code ON UPDATE}
+ */
+public record ColumnDescription(
+    String name,
+    DeclaredType type,
+    boolean nullable,
+    Optional<String> collation,
+    String key,
+    Optional<String> constantDefault,
+    Optional<String> defaultExpression,
+    Optional<String> generatedAs,
+    boolean autoIncrement,
+    Optional<String> onUpdate,
+    String comment) {
+  /** The attribute of the column property that {@code ON UPDATE CURRENT_TIMESTAMP} sets. */
+  public static final String ON_UPDATE = "on-update";
+
+  /** The collation that compares bytes, which all columns have by default. */
+  static final String BINARY_COLLATION = "utf8mb4_0900_bin";
+
+  static final String CHARACTER_SET = "utf8mb4";
+
+  /** Returns whether an update of a row sets the column to the current time. */
+  public static boolean isSetOnUpdate(TableSchema table, Column column) {
+    return table.properties().containsKey(ColumnProperties.name(ON_UPDATE, column.name()));
+  }
+
+  static List<ColumnDescription> of(TableSchema table) {
+    List<TableKey> keys = TableKey.of(table);
+    return table.columns().stream().map(column -> of(table, column, keys)).toList();
+  }
+
+  private static ColumnDescription of(TableSchema table, Column column, List<TableKey> keys) {
+    DeclaredType type = DeclaredType.of(table, column);
+    int digits = Objects.requireNonNullElse(type.timePrecision(), 0);
+    String now = "CURRENT_TIMESTAMP" + (digits == 0 ? "" : "(" + digits + ")");
+    Optional<String> formula =
+        column.generator().flatMap(ColumnGenerator::formula).map(each -> sql(each, table));
+    return new ColumnDescription(
+        column.name(),
+        type,
+        column.nullable(),
+        collation(type, SparkTypes.toSpark(column.type())),
+        key(column.name(), keys),
+        column.hasDefaultExpression()
+            ? Optional.empty()
+            : column.defaultValue().map(value -> text(value, column, type)),
+        formula
+            .filter(sql -> column.hasDefaultExpression())
+            .map(sql -> isCurrentTime(sql) && type.timePrecision() != null ? now : sql),
+        formula.filter(sql -> column.isComputed()),
+        table.identityOf(column).isPresent(),
+        Optional.of(now).filter(sql -> isSetOnUpdate(table, column)),
+        column.comment().orElse(""));
+  }
+
+  static List<ColumnDescription> of(StructType view) {
+    Optional<String> none = Optional.empty();
+    List<ColumnDescription> columns = new ArrayList<>();
+    for (StructField field : view.fields()) {
+      DeclaredType type = DeclaredType.closestTo(field.dataType());
+      String comment = OptionConverters.toJava(field.getComment()).orElse("");
+      columns.add(
+          new ColumnDescription(
+              field.name(),
+              type,
+              field.nullable(),
+              collation(type, field.dataType()),
+              "",
+              none,
+              none,
+              none,
+              false,
+              none,
+              comment));
+    }
+    return columns;
+  }
+
+  private static boolean isCurrentTime(String sql) {
+    return Set.of(
+            "current_timestamp ( )",
+            "localtimestamp ( )",
+            "cast ( current_timestamp ( ) as timestamp_ntz )")
+        .contains(SqlText.join(SqlText.parse(sql).tokens()).toLowerCase(Locale.ROOT));
+  }
+
+  /** Formats a stored expression for MySQL, in which {@code length} counts bytes. */
+  static String sql(RowExpression expression, TableSchema table) {
+    String text = ExpressionSql.of(expression, table.columns());
+    SqlText parsed = SqlText.parse(text, Dialect.SPARK);
+    StringBuilder result = new StringBuilder(text);
+    for (int at = parsed.tokens().size() - 1; at >= 0; at--) {
+      Token token = parsed.token(at);
+      if (token.is("LENGTH") && parsed.token(at + 1).is("(")) {
+        result.insert(token.start(), "char_");
+      } else if (token.kind() == Token.Kind.WORD
+          && !parsed.token(at + 1).is("(")
+          && table
+              .column(token.text())
+              .filter(column -> column.name().equals(token.text()))
+              .isPresent()) {
+        // Django finds the columns of a check by their quotes.
+        result.replace(token.start(), token.end(), SqlQuoting.identifier(token.text()));
+      }
+    }
+    return result.toString();
+  }
+
+  private static Optional<String> collation(DeclaredType type, DataType spark) {
+    if (!type.isText() || !(spark instanceof StringType string)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        switch (string.collationName()) {
+          case "UTF8_BINARY" -> BINARY_COLLATION;
+          case "UNICODE_CI_AI" -> "utf8mb4_0900_ai_ci";
+          case "UNICODE_CI" -> "utf8mb4_0900_as_ci";
+          case "UNICODE" -> "utf8mb4_0900_as_cs";
+          default -> string.collationName();
+        });
+  }
+
+  private static String key(String column, List<TableKey> keys) {
+    for (TableKey key : keys) {
+      if (key.isPrimary() && key.columns().contains(column)) {
+        return "PRI";
+      }
+      if (key.unique() && key.columns().equals(List.of(column))) {
+        return "UNI";
+      }
+    }
+    return keys.stream().anyMatch(key -> key.columns().get(0).equals(column)) ? "MUL" : "";
+  }
+
+  private static String text(Object value, Column column, DeclaredType declared) {
+    if (value instanceof Boolean flag) {
+      return flag ? "1" : "0";
+    }
+    Literal literal = CatalystValues.literal(value, SparkTypes.toSpark(column.type()));
+    if (literal.value() instanceof byte[] bytes) {
+      return "0x" + HexFormat.of().withUpperCase().formatHex(bytes);
+    }
+    String text =
+        new Cast(literal, DataTypes.StringType, Option.apply(SQLConf.get().sessionLocalTimeZone()))
+            .eval(null)
+            .toString();
+    if (literal.value() instanceof VariantVal variant) {
+      return variant.toString();
+    }
+    // An interval is formatted as INTERVAL '12:30:00' HOUR TO SECOND.
+    return declared.name().equals("time") ? SqlText.parse(text).token(1).text() : text;
+  }
+
+  /** Returns the default as {@code DESCRIBE} shows it, or null. */
+  String defaultText() {
+    return constantDefault.or(() -> defaultExpression).orElse(null);
+  }
+
+  /** Returns the column {@code Extra} of {@code DESCRIBE}. */
+  String extra() {
+    StringJoiner extra = new StringJoiner(" ");
+    if (autoIncrement) {
+      extra.add("auto_increment");
+    }
+    generatedAs.ifPresent(sql -> extra.add("STORED GENERATED"));
+    defaultExpression.ifPresent(sql -> extra.add("DEFAULT_GENERATED"));
+    onUpdate.ifPresent(sql -> extra.add("on update " + sql));
+    return extra.toString();
+  }
+}

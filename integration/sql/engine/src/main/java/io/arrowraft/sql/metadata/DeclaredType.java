@@ -1,0 +1,227 @@
+package io.arrowraft.sql.metadata;
+
+import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.ColumnProperties;
+import io.arrowraft.table.TableConstraint;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.spark.sql.types.CharType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.DayTimeIntervalType;
+import org.apache.spark.sql.types.DecimalType;
+import org.apache.spark.sql.types.StringType;
+import org.apache.spark.sql.types.VarcharType;
+
+/**
+ * A MySQL column type, such as {@code int unsigned} or {@code enum('a','b')}. Several of them map
+ * to one Spark type, so a table stores the declared type in a column property.
+ *
+ * @param name in lower case, and never a synonym such as {@code integer}
+ * @param arguments as SQL literals
+ */
+public record DeclaredType(String name, List<String> arguments, boolean unsigned) {
+  /** The attribute of the column property that holds the declared type. */
+  public static final String ATTRIBUTE = "mysql-type";
+
+  private static final String UNSIGNED = " unsigned";
+  private static final String RANGE_CHECK_PREFIX = "valid_type_of_";
+  private static final Map<String, Integer> INTEGER_BITS =
+      Map.of("tinyint", 8, "smallint", 16, "mediumint", 24, "int", 32, "bigint", 64);
+  private static final Map<String, Long> SIZE_PREFIXES =
+      Map.of("tiny", 255L, "", 65_535L, "medium", 16_777_215L, "long", 4_294_967_295L);
+  private static final DataType TIME =
+      DataTypes.createDayTimeIntervalType(DayTimeIntervalType.HOUR(), DayTimeIntervalType.SECOND());
+
+  public DeclaredType {
+    arguments = List.copyOf(arguments);
+  }
+
+  private static DeclaredType named(String name, Object... arguments) {
+    return new DeclaredType(name, Stream.of(arguments).map(String::valueOf).toList(), false);
+  }
+
+  /** Returns the type with which a column was declared, or else the closest one. */
+  public static DeclaredType of(TableSchema table, Column column) {
+    DataType type = SparkTypes.declared(column.declared());
+    // Another client may have changed the type without changing the property.
+    return Optional.ofNullable(
+            table.properties().get(ColumnProperties.name(ATTRIBUTE, column.name())))
+        .map(DeclaredType::parse)
+        .filter(declared -> declared.sparkType().equals(Optional.of(withoutCollation(type))))
+        .orElseGet(() -> closestTo(type));
+  }
+
+  private static DataType withoutCollation(DataType type) {
+    if (type instanceof VarcharType varying) {
+      return VarcharType.apply(varying.length());
+    }
+    return type instanceof StringType && !(type instanceof CharType) ? DataTypes.StringType : type;
+  }
+
+  /** Returns the MySQL type for a Spark type, or the Spark type's own name if there is none. */
+  public static DeclaredType closestTo(DataType type) {
+    if (type instanceof DecimalType decimal) {
+      return named("decimal", decimal.precision(), decimal.scale());
+    }
+    if (type instanceof VarcharType varying) {
+      return named("varchar", varying.length());
+    }
+    if (type instanceof CharType fixed) {
+      return named("char", fixed.length());
+    }
+    if (type.equals(TIME)) {
+      return named("time", 6);
+    }
+    String name = withoutCollation(type).catalogString();
+    return switch (name) {
+      case "boolean" -> named("tinyint", 1);
+      case "string" -> named("longtext");
+      case "binary" -> named("longblob");
+      case "timestamp" -> named("timestamp", 6);
+      case "timestamp_ntz" -> named("datetime", 6);
+      case "variant" -> named("json");
+      default -> named(SparkTypes.scalarFromSpark(type).isPresent() ? name : type.sql());
+    };
+  }
+
+  /** Parses the result of {@link #sql}. */
+  static DeclaredType parse(String sql) {
+    boolean unsigned = sql.endsWith(UNSIGNED);
+    String type = unsigned ? sql.substring(0, sql.length() - UNSIGNED.length()) : sql;
+    int open = type.indexOf('(');
+    List<String> arguments = new ArrayList<>();
+    boolean quoted = false;
+    int start = open + 1;
+    for (int at = start; open >= 0 && at < type.length(); at++) {
+      char next = type.charAt(at);
+      quoted ^= next == '\'';
+      if (!quoted && (next == ',' || next == ')')) {
+        arguments.add(type.substring(start, at));
+        start = at + 1;
+      }
+    }
+    return new DeclaredType(open < 0 ? type : type.substring(0, open), arguments, unsigned);
+  }
+
+  /** Returns the type as MySQL prints it. */
+  public String sql() {
+    return name
+        + (arguments.isEmpty() ? "" : "(" + String.join(",", arguments) + ")")
+        + (unsigned ? UNSIGNED : "");
+  }
+
+  /** Returns the Spark type that stores the values, or empty if this is not a supported type. */
+  public Optional<DataType> sparkType() {
+    return Optional.ofNullable(
+        switch (name) {
+          case "tinyint" ->
+              unsigned
+                  ? DataTypes.ShortType
+                  : argument(0, 0) == 1 ? DataTypes.BooleanType : DataTypes.ByteType;
+          case "smallint" -> unsigned ? DataTypes.IntegerType : DataTypes.ShortType;
+          case "mediumint" -> DataTypes.IntegerType;
+          case "int" -> unsigned ? DataTypes.LongType : DataTypes.IntegerType;
+          case "bigint" -> DataTypes.LongType;
+          case "year" -> DataTypes.ShortType;
+          case "bit" -> argument(0, 1) == 1 ? DataTypes.BooleanType : DataTypes.LongType;
+          case "decimal" -> DataTypes.createDecimalType(argument(0, 10), argument(1, 0));
+          case "float" -> DataTypes.FloatType;
+          case "double" -> DataTypes.DoubleType;
+          // MySQL returns CHAR values without padding, unlike Spark.
+          case "char", "varchar" -> VarcharType.apply(argument(0, 1));
+          case "tinytext", "text", "mediumtext", "longtext", "enum" -> DataTypes.StringType;
+          case "binary", "varbinary", "tinyblob", "blob", "mediumblob", "longblob" ->
+              DataTypes.BinaryType;
+          case "date" -> DataTypes.DateType;
+          case "datetime" -> DataTypes.TimestampNTZType;
+          case "timestamp" -> DataTypes.TimestampType;
+          case "time" -> TIME;
+          case "json" -> DataTypes.VariantType;
+          default -> null;
+        });
+  }
+
+  /**
+   * Returns the condition, in Spark SQL, that restricts the Spark type to the values of this type,
+   * if one is needed.
+   */
+  public Optional<String> rangeCheck(String column) {
+    String value = SqlQuoting.identifier(column);
+    int bits = name.equals("bit") ? argument(0, 1) : INTEGER_BITS.getOrDefault(name, 0);
+    boolean natural = unsigned || (name.equals("bit") && bits > 1);
+    if (natural) {
+      return Optional.of(
+          value + (bits > 0 && bits < 63 ? " BETWEEN 0 AND " + ((1L << bits) - 1) : " >= 0"));
+    }
+    return Optional.ofNullable(
+        switch (name) {
+          case "enum" -> value + " IN (" + String.join(", ", arguments) + ")";
+          case "mediumint" -> value + " BETWEEN -8388608 AND 8388607";
+          case "year" -> value + " = 0 OR " + value + " BETWEEN 1901 AND 2155";
+          default -> null;
+        });
+  }
+
+  /** Returns the name for the constraint that holds the {@link #rangeCheck} of a column. */
+  public static String rangeCheckName(String column) {
+    return RANGE_CHECK_PREFIX + column;
+  }
+
+  /** Returns whether a constraint is part of a declared type, so that it is not listed. */
+  public static boolean isRangeCheck(TableConstraint constraint) {
+    return constraint instanceof TableConstraint.Check
+        && constraint.name().startsWith(RANGE_CHECK_PREFIX);
+  }
+
+  /** Returns a numeric argument, or {@code otherwise} if there is none. */
+  public int argument(int position, int otherwise) {
+    return position < arguments.size() ? Integer.parseInt(arguments.get(position)) : otherwise;
+  }
+
+  boolean isText() {
+    return name.endsWith("char") || name.endsWith("text") || name.equals("enum");
+  }
+
+  /** Returns the maximum length in characters or bytes, or null for other than string types. */
+  Long length() {
+    if (name.endsWith("text") || name.endsWith("blob")) {
+      return SIZE_PREFIXES.get(name.substring(0, name.length() - "text".length()));
+    }
+    if (name.equals("enum")) {
+      return arguments.stream().mapToLong(value -> value.length() - 2L).max().orElse(0);
+    }
+    return name.endsWith("char") || name.endsWith("binary") ? Long.valueOf(argument(0, 1)) : null;
+  }
+
+  /** Returns the number of digits, or null for other than numeric types. */
+  Integer precision() {
+    return switch (name) {
+      case "tinyint" -> 3;
+      case "smallint" -> 5;
+      case "mediumint" -> 7;
+      case "int" -> 10;
+      case "bigint" -> unsigned ? 20 : 19;
+      case "float" -> 12;
+      case "double" -> 22;
+      case "decimal", "bit" -> argument(0, 1);
+      default -> null;
+    };
+  }
+
+  /** Returns the number of digits after the decimal point, or null if it is not fixed. */
+  Integer scale() {
+    return name.equals("decimal") || INTEGER_BITS.containsKey(name) ? argument(1, 0) : null;
+  }
+
+  /** Returns the number of fractional digits of the seconds, or null if there are no seconds. */
+  Integer timePrecision() {
+    return Set.of("time", "datetime", "timestamp").contains(name) ? argument(0, 0) : null;
+  }
+}

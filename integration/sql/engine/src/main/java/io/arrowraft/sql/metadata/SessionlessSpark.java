@@ -1,0 +1,30 @@
+package io.arrowraft.sql.metadata;
+
+import io.arrowraft.spark.TikvCatalog;
+import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.sql.session.StatementContext;
+import java.util.function.Supplier;
+import org.apache.spark.sql.internal.SQLConf;
+
+/** The environment in which Spark's parser, analyzer and commands run without a Spark session. */
+public final class SessionlessSpark {
+  /** The name of the catalog, as in the connector's default configuration. */
+  public static final String CATALOG = "tikv";
+
+  private SessionlessSpark() {}
+
+  /** Runs an action with Spark's default settings and the time zone of the statement's session. */
+  public static <T> T withSettingsOf(StatementContext context, Supplier<T> action) {
+    SQLConf conf = new SQLConf();
+    conf.setConfString("spark.sql.session.timeZone", context.session().timeZone().getId());
+    conf.setConfString("spark.sql.ansi.enabled", "true");
+    return SQLConf.withExistingConf(conf, action::get);
+  }
+
+  /** Returns the connector's catalog, which uses the engine's client. */
+  public static TikvCatalog catalog(StatementContext context) {
+    TikvCatalog catalog = new TikvCatalog();
+    catalog.initialize(CATALOG, ConnectedCluster.at(context.engine().location()));
+    return catalog;
+  }
+}
