@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
  *
  * @param tables the tables, keyed by their target names
  * @param views the stored definitions of the views; empty unless the whole backup is restored
+ * @param users the stored records of the users; empty unless the whole backup is restored
  * @param namespaces the namespaces to create if they do not exist, with their properties
  * @param parts the parts in restore order; parts that are immediately visible to other clients come
  *     last
@@ -26,6 +27,7 @@ record RestorePlan(
     BackupChain chain,
     Map<TableName, SavedTable> tables,
     Map<TableName, Bytes> views,
+    Map<String, Bytes> users,
     Map<String, Map<String, String>> namespaces,
     List<BackupPart> parts) {
 
@@ -57,7 +59,12 @@ record RestorePlan(
           name.namespace(), catalog.namespaces().getOrDefault(name.namespace(), Map.of()));
     }
     Map<TableName, Bytes> views = new TreeMap<>();
+    Map<String, Bytes> users = new TreeMap<>();
     if (everything) {
+      catalog
+          .users()
+          .forEach(
+              (name, stored) -> users.put(name, Bytes.wrap(Base64.getDecoder().decode(stored))));
       catalog
           .views()
           .forEach(
@@ -70,6 +77,7 @@ record RestorePlan(
         new BackupChain(directory, manifest),
         tables,
         views,
+        users,
         namespaces,
         manifest.parts().stream()
             .filter(part -> everything || ids.contains(part.id().table()))

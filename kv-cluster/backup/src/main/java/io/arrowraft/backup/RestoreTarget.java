@@ -155,7 +155,7 @@ record RestoreTarget(AsyncClient client, RestorePlan plan) {
         });
   }
 
-  /** Completes the restore by making all tables and views visible atomically. */
+  /** Completes the restore by making all tables, views and users visible atomically. */
   void publish(RestoreRecord restore) {
     client.transact(
         transaction -> {
@@ -184,6 +184,7 @@ record RestoreTarget(AsyncClient client, RestorePlan plan) {
                         MetaKeys.table(name), SchemaRecords.encode(table.schemaAs(id, name)));
                   });
           plan.views().forEach((name, stored) -> transaction.put(MetaKeys.view(name), stored));
+          client.await(client.tables().users().restore(transaction, plan.users()));
           transaction.delete(MetaKeys.restore());
           return null;
         });

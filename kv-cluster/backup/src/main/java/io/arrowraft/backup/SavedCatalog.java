@@ -20,25 +20,28 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The namespaces, tables and views of a backup.
+ * The namespaces, tables, views and users of a backup.
  *
  * @param namespaces the properties of each namespace, by name
  * @param views the definition of each view as the cluster stores it, in Base64, by name; omitted if
  *     there are none
+ * @param users the record of each user, in the same form
  * @param lastTableId the last table id that the cluster had allocated
  */
 record SavedCatalog(
     Map<String, Map<String, String>> namespaces,
     List<SavedTable> tables,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> views,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> users,
     long lastTableId) {
   SavedCatalog {
     views = views == null ? Map.of() : new TreeMap<>(views);
+    users = users == null ? Map.of() : new TreeMap<>(users);
   }
 
   /**
    * Reads the catalog from a cluster, restricted to the tables in {@code only} unless it is empty.
-   * Views are included only if it is empty.
+   * Views and users are included only if it is empty.
    */
   static SavedCatalog read(AsyncClient client, Timestamp at, List<TableName> only) {
     SnapshotReader snapshot = client.snapshotAt(at);
@@ -76,7 +79,15 @@ record SavedCatalog(
               }
             });
     Map<String, String> views = new TreeMap<>();
+    Map<String, String> users = new TreeMap<>();
     if (only.isEmpty()) {
+      reader
+          .scanPrefix(MetaKeys.users(), at)
+          .forEachRemaining(
+              pair ->
+                  users.put(
+                      MetaKeys.userOf(pair.key()),
+                      Base64.getEncoder().encodeToString(pair.value().unsafeArray())));
       reader
           .scanPrefix(MetaKeys.views(), at)
           .forEachRemaining(
@@ -86,7 +97,11 @@ record SavedCatalog(
                       Base64.getEncoder().encodeToString(pair.value().unsafeArray())));
     }
     return new SavedCatalog(
-        namespaces, tables, views, client.await(MetaCounter.last(snapshot, MetaKeys.tableIds())));
+        namespaces,
+        tables,
+        views,
+        users,
+        client.await(MetaCounter.last(snapshot, MetaKeys.tableIds())));
   }
 
   SavedTable table(long id) {

@@ -9,6 +9,8 @@ import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.raw.AsyncRawClient;
 import io.arrowraft.client.internal.table.RowQuery;
 import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.client.internal.table.UserAccount;
+import io.arrowraft.client.internal.table.UserAccounts;
 import io.arrowraft.client.internal.table.ViewDefinition;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.NameMatching;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -103,6 +106,31 @@ class RestoreTest extends BackupRestoreFixture {
     restore();
     assertRestoredAsOf(at);
     assertThat(to.await(to.tables().views().find(to.await(to.snapshot()), name))).contains(view);
+  }
+
+  @Test
+  void restoresUsersOnlyIntoAClusterWithoutUsers() {
+    AsyncClient from = source.client();
+    AsyncClient to = target.client();
+    UserAccount ann =
+        new UserAccount(
+            "ann/1",
+            7,
+            Optional.of(
+                new UserAccount.PasswordHash(5, Bytes.ofUtf8("salt"), Bytes.ofUtf8("hash"))),
+            Set.of(new UserAccount.Grant("shop", "", "SELECT")));
+    from.await(from.tables().users().change(users -> users.put(ann.name(), ann)));
+    backup(SMALL_FILES, BackupListener.SILENT);
+    restore();
+    UserAccounts restored = to.tables().users();
+    assertThat(to.await(restored.read(to.await(to.snapshot()))).users().values())
+        .containsExactly(ann);
+
+    to.await(
+        to.retrying(
+            transaction -> restored.restore(transaction, Map.of("bob", Bytes.ofUtf8("x")))));
+    assertThat(to.await(restored.read(to.await(to.snapshot()))).users().values())
+        .containsExactly(ann);
   }
 
   @Test

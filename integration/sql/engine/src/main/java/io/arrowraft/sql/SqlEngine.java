@@ -77,7 +77,18 @@ public final class SqlEngine implements AutoCloseable {
    * @throws SqlException {@link SqlError#TOO_MANY_CONNECTIONS}
    */
   public SqlSession open(SqlUser user, Dialect dialect, String clientAddress, Runnable disconnect) {
-    return new SqlSession(this, sessions.open(user, dialect, clientAddress, disconnect));
+    return open(newSessionId(), user, dialect, clientAddress, disconnect);
+  }
+
+  /** Opens a session with an id from {@link #newSessionId}, which no open session may have. */
+  public SqlSession open(
+      long id, SqlUser user, Dialect dialect, String clientAddress, Runnable disconnect) {
+    return new SqlSession(this, sessions.open(id, user, dialect, clientAddress, disconnect));
+  }
+
+  /** Allocates the id of a session, for a protocol that announces it before authentication. */
+  public long newSessionId() {
+    return sessions.newId();
   }
 
   SessionRegistry sessions() {
@@ -101,6 +112,7 @@ public final class SqlEngine implements AutoCloseable {
   @Override
   public void close() {
     sessions.close();
+    accounts.close();
     planned.queries().close();
     SharedClients.instance().release(context.location());
   }

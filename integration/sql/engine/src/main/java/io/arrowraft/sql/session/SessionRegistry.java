@@ -85,19 +85,24 @@ public final class SessionRegistry implements AutoCloseable {
     return handle;
   }
 
+  /** Returns an id that no session has. */
+  public synchronized long newId() {
+    do {
+      nextId = nextId % Integer.MAX_VALUE + 1;
+    } while (sessions.containsKey(nextId));
+    return nextId;
+  }
+
   /** Registers a new session, unless the server has reached its limit. */
   public synchronized ClientSession open(
-      SqlUser user, Dialect dialect, String address, Runnable disconnect) {
+      long id, SqlUser user, Dialect dialect, String address, Runnable disconnect) {
     int limit = engine.settings().get(SqlSettings.SESSIONS_MAX);
     if (sessions.size() >= limit) {
       throw SqlError.TOO_MANY_CONNECTIONS.exception(
           "Too many connections: the server allows %d. Close some, or increase the setting %s.",
           limit, SqlSettings.SESSIONS_MAX);
     }
-    do {
-      nextId = nextId % Integer.MAX_VALUE + 1;
-    } while (sessions.containsKey(nextId));
-    ClientSession session = new ClientSession(nextId, user, dialect, address, disconnect, engine);
+    ClientSession session = new ClientSession(id, user, dialect, address, disconnect, engine);
     sessions.put(session.id(), session);
     return session;
   }

@@ -21,12 +21,15 @@ public enum SystemVariable {
   AUTO_INCREMENT_INCREMENT(1L),
   AUTO_INCREMENT_OFFSET(1L),
   AUTOCOMMIT(1L, SystemVariable::flag),
-  CHARACTER_SET_CLIENT("utf8mb4", oneOf("utf8mb4", "utf8mb3", "utf8")),
-  CHARACTER_SET_CONNECTION("utf8mb4", oneOf("utf8mb4", "utf8mb3", "utf8")),
+  CHARACTER_SET_CLIENT("utf8mb4", oneOf("utf8mb4", "utf8mb3", "utf8", "latin1", "ascii")),
+  CHARACTER_SET_CONNECTION("utf8mb4", oneOf("utf8mb4", "utf8mb3", "utf8", "latin1", "ascii")),
   CHARACTER_SET_DATABASE("utf8mb4"),
   CHARACTER_SET_RESULTS(
       "utf8mb4",
-      value -> value == null ? null : oneOf("utf8mb4", "utf8mb3", "utf8", "binary").apply(value)),
+      value ->
+          value == null
+              ? null
+              : oneOf("utf8mb4", "utf8mb3", "utf8", "latin1", "ascii", "binary").apply(value)),
   CHARACTER_SET_SERVER("utf8mb4"),
   CHARACTER_SET_SYSTEM("utf8mb4"),
   /** Drivers set their usual collation when they connect, so any name is accepted and replaced. */
@@ -44,7 +47,7 @@ public enum SystemVariable {
   LICENSE("Apache License 2.0"),
   /** Names keep their spelling, and are compared without regard to case. */
   LOWER_CASE_TABLE_NAMES(2L),
-  MAX_ALLOWED_PACKET(64L << 20),
+  MAX_ALLOWED_PACKET(settings -> settings.get(SqlSettings.MAX_ALLOWED_PACKET), null),
   MAX_CONNECTIONS(settings -> (long) settings.get(SqlSettings.SESSIONS_MAX), null),
   MAX_EXECUTION_TIME(
       settings -> settings.get(SqlSettings.STATEMENT_TIMEOUT).toMillis(), between(0, 86_400_000)),

@@ -5,6 +5,7 @@ import io.arrowraft.sql.error.SqlException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.StringJoiner;
 
@@ -201,9 +202,20 @@ public final class SqlText {
       return SqlError.SYNTAX.exception("Syntax error at the end of the statement: %s.", problem);
     }
     long line = 1 + source.chars().limit(offset).filter(c -> c == '\n').count();
+    if (mayContainPassword(source)) {
+      return SqlError.SYNTAX.exception(
+          "Syntax error at line %d, column %d: %s.",
+          line, offset - source.lastIndexOf('\n', offset - 1), problem);
+    }
     String excerpt = source.substring(offset, Math.min(source.length(), offset + EXCERPT_LENGTH));
     return SqlError.SYNTAX.exception(
         "Syntax error near '%s' at line %d: %s.", excerpt, line, problem);
+  }
+
+  /** Examines the characters, because an invalid statement may have no tokens. */
+  private static boolean mayContainPassword(String source) {
+    String lower = source.toLowerCase(Locale.ROOT);
+    return lower.contains("identified") || (lower.contains("password") && lower.contains("set"));
   }
 
   @Override

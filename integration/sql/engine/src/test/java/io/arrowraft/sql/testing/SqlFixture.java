@@ -52,6 +52,7 @@ public final class SqlFixture {
   public static Configuration settings() {
     return SqlSettings.fixed()
         .with(SqlSettings.PD_ENDPOINTS, List.of(CLUSTER.pdAddress()))
+        .with(SqlSettings.PASSWORD_ITERATIONS, 1_000)
         .with(SqlSettings.MYSQL_PORT, 0)
         .with(SqlSettings.FLIGHT_PORT, 0);
   }

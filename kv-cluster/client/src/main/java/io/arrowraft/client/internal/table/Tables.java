@@ -463,6 +463,11 @@ public final class Tables {
     return new Views(transactions);
   }
 
+  /** Returns the users of the SQL servers, and their grants. */
+  public UserAccounts users() {
+    return new UserAccounts(transactions);
+  }
+
   /** Lists all namespaces, sorted by name. */
   public CompletableFuture<List<String>> namespaces() {
     return namespaces.all();

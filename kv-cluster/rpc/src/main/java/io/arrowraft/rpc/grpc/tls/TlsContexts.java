@@ -39,6 +39,11 @@ public final class TlsContexts {
     return ((JdkSslContext) build(identify(builder, PemFiles.read(options)))).context();
   }
 
+  static SSLContext jdkServer(PemFiles files) {
+    SslContextBuilder builder = SslContextBuilder.forServer(files.privateKey(), files.chain());
+    return ((JdkSslContext) build(builder.sslProvider(SslProvider.JDK))).context();
+  }
+
   static SslContext client(PemFiles files) {
     return build(identify(GrpcSslContexts.configure(SslContextBuilder.forClient()), files));
   }

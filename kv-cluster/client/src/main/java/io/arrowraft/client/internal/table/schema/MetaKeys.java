@@ -14,6 +14,7 @@ public final class MetaKeys {
   private static final String NAMESPACES = ROOT + "namespace/";
   private static final String TABLES = ROOT + "table/";
   private static final String VIEWS = ROOT + "view/";
+  private static final String USERS = ROOT + "user/";
   private static final String JOBS = ROOT + "job/";
   private static final String ENDED = ROOT + "ended-job/";
   private static final String FILLS = ROOT + "fill/";
@@ -84,6 +85,24 @@ public final class MetaKeys {
    */
   public static Bytes namespaceGuard() {
     return Bytes.ofUtf8(ROOT + "namespace-guard");
+  }
+
+  /** Returns the key of a user, whose name may contain slashes. */
+  public static Bytes user(String name) {
+    return Bytes.ofUtf8(USERS + name);
+  }
+
+  public static Bytes users() {
+    return Bytes.ofUtf8(USERS);
+  }
+
+  public static String userOf(Bytes key) {
+    return text(key).substring(USERS.length());
+  }
+
+  /** Returns the key of the counter that every change of a user increments. */
+  public static Bytes usersVersion() {
+    return Bytes.ofUtf8(ROOT + "counter/users-version");
   }
 
   public static Bytes tableIds() {

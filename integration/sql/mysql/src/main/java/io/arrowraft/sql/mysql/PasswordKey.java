@@ -1,0 +1,53 @@
+package io.arrowraft.sql.mysql;
+
+import io.arrowraft.sql.error.SqlError;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import javax.crypto.Cipher;
+
+/**
+ * The RSA key with which clients without TLS encrypt their passwords. It exists only in memory, and
+ * is generated on first use. Thread-safe.
+ */
+final class PasswordKey {
+  private static final int BITS = 2_048;
+  private static final int PEM_LINE_LENGTH = 64;
+
+  private KeyPair pair;
+
+  private synchronized KeyPair pair() {
+    if (pair == null) {
+      try {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+        generator.initialize(BITS);
+        pair = generator.generateKeyPair();
+      } catch (NoSuchAlgorithmException impossible) {
+        throw new IllegalStateException("Every JDK supports RSA", impossible);
+      }
+    }
+    return pair;
+  }
+
+  String publicPem() {
+    return "-----BEGIN PUBLIC KEY-----\n"
+        + Base64.getMimeEncoder(PEM_LINE_LENGTH, new byte[] {'\n'})
+            .encodeToString(pair().getPublic().getEncoded())
+        + "\n-----END PUBLIC KEY-----\n";
+  }
+
+  byte[] decrypt(byte[] message) {
+    try {
+      Cipher cipher = Cipher.getInstance("RSA/ECB/OAEPWithSHA-1AndMGF1Padding");
+      cipher.init(Cipher.DECRYPT_MODE, pair().getPrivate());
+      return cipher.doFinal(message);
+    } catch (GeneralSecurityException invalid) {
+      // The reason is not reported, because it would help to attack the padding.
+      throw SqlError.ACCESS_DENIED.exception(
+          "Access denied: the password was not encrypted with this server's public key. Use TLS,"
+              + " or let the client retrieve the key.");
+    }
+  }
+}

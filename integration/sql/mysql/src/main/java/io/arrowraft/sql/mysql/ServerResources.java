@@ -1,0 +1,30 @@
+package io.arrowraft.sql.mysql;
+
+import io.arrowraft.config.Configuration;
+import io.arrowraft.rpc.grpc.tls.ServerCertificate;
+import io.arrowraft.sql.SqlEngine;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+
+/**
+ * The resources that all connections of a server share.
+ *
+ * @param certificate empty if TLS is disabled
+ * @param freeMemory the bytes that connections may still reserve
+ * @param handshakes one permit for each connection that may be unauthenticated
+ */
+record ServerResources(
+    SqlEngine engine,
+    Optional<ServerCertificate> certificate,
+    PasswordKey passwordKey,
+    AtomicLong freeMemory,
+    Semaphore handshakes,
+    LongSupplier uptimeSeconds,
+    LongAdder commands) {
+  Configuration settings() {
+    return engine.context().settings();
+  }
+}

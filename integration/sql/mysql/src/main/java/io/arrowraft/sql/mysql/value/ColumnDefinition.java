@@ -1,0 +1,212 @@
+package io.arrowraft.sql.mysql.value;
+
+import io.arrowraft.sql.mysql.wire.PacketWriter;
+import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.DataType.Kind;
+import io.arrowraft.table.IndexSchema;
+import io.arrowraft.table.IntervalType;
+import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.TextType;
+import java.nio.charset.StandardCharsets;
+import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.BinaryType;
+import org.apache.spark.sql.types.BooleanType;
+import org.apache.spark.sql.types.ByteType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.DateType;
+import org.apache.spark.sql.types.DayTimeIntervalType;
+import org.apache.spark.sql.types.DecimalType;
+import org.apache.spark.sql.types.DoubleType;
+import org.apache.spark.sql.types.FloatType;
+import org.apache.spark.sql.types.IntegerType;
+import org.apache.spark.sql.types.LongType;
+import org.apache.spark.sql.types.MapType;
+import org.apache.spark.sql.types.NullType;
+import org.apache.spark.sql.types.ShortType;
+import org.apache.spark.sql.types.StringType;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.types.TimeType;
+import org.apache.spark.sql.types.TimestampNTZType;
+import org.apache.spark.sql.types.TimestampType;
+import org.apache.spark.sql.types.VariantType;
+
+/**
+ * The MySQL type of a result column.
+ *
+ * @param type a {@link FieldType}
+ * @param length the maximum length of a value as text, in characters
+ * @param decimals the number of digits after the decimal point
+ * @param characters whether the values are strings in the connection's character set
+ */
+public record ColumnDefinition(int type, long length, int decimals, int flags, boolean characters) {
+  private static final int NOT_NULL = 1;
+  private static final int PRIMARY_KEY = 1 << 1;
+  private static final int UNIQUE_KEY = 1 << 2;
+  private static final int MULTIPLE_KEY = 1 << 3;
+  private static final int BLOB = 1 << 4;
+  private static final int UNSIGNED = 1 << 5;
+  private static final int BINARY = 1 << 7;
+  private static final int AUTO_INCREMENT = 1 << 9;
+  private static final int NO_DEFAULT = 1 << 12;
+  private static final int PART_OF_KEY = 1 << 14;
+  private static final int NUMBER = 1 << 15;
+
+  private static final int BINARY_COLLATION = 63;
+  private static final int FLOATING_DECIMALS = 31;
+  private static final long LENGTH_MAX = 0xFFFF_FFFFL;
+
+  /** The length that is reported for computed strings: that of MySQL's longest VARCHAR. */
+  private static final int COMPUTED_LENGTH = 16_383;
+
+  private static final byte[] CATALOG = "def".getBytes(StandardCharsets.US_ASCII);
+
+  /** Returns the type in which the values of a Catalyst type are sent. */
+  static ColumnDefinition of(DataType type) {
+    if (type instanceof StringType) {
+      return new ColumnDefinition(FieldType.VAR_STRING, COMPUTED_LENGTH, 0, 0, true);
+    } else if (type instanceof IntegerType) {
+      return number(FieldType.LONG, 11, 0);
+    } else if (type instanceof LongType) {
+      return number(FieldType.LONGLONG, 20, 0);
+    } else if (type instanceof ShortType) {
+      return number(FieldType.SHORT, 6, 0);
+    } else if (type instanceof ByteType) {
+      return number(FieldType.TINY, 4, 0);
+    } else if (type instanceof BooleanType) {
+      return number(FieldType.TINY, 1, 0);
+    } else if (type instanceof FloatType) {
+      return number(FieldType.FLOAT, 12, FLOATING_DECIMALS);
+    } else if (type instanceof DoubleType) {
+      return number(FieldType.DOUBLE, 22, FLOATING_DECIMALS);
+    } else if (type instanceof DecimalType decimal) {
+      int signAndPoint = decimal.scale() > 0 ? 2 : 1;
+      return number(FieldType.NEWDECIMAL, decimal.precision() + signAndPoint, decimal.scale());
+    } else if (type instanceof DateType) {
+      return binary(FieldType.DATE, 10, 0);
+    } else if (type instanceof TimestampType) {
+      return binary(FieldType.TIMESTAMP, 26, 6);
+    } else if (type instanceof TimestampNTZType) {
+      return binary(FieldType.DATETIME, 26, 6);
+    } else if (isTime(type)) {
+      return binary(FieldType.TIME, 17, 6);
+    } else if (type instanceof BinaryType) {
+      return new ColumnDefinition(FieldType.BLOB, LENGTH_MAX, 0, BLOB | BINARY, false);
+    } else if (type instanceof NullType) {
+      return binary(FieldType.NULL, 0, 0);
+    }
+    return isJson(type) ? json() : of(DataTypes.StringType);
+  }
+
+  private static boolean isTime(DataType type) {
+    return type instanceof TimeType
+        || (type instanceof DayTimeIntervalType interval
+            && interval.startField() == DayTimeIntervalType.HOUR()
+            && interval.endField() == DayTimeIntervalType.SECOND());
+  }
+
+  private static boolean isJson(DataType type) {
+    return type instanceof VariantType
+        || type instanceof ArrayType
+        || type instanceof MapType
+        || type instanceof StructType;
+  }
+
+  private static ColumnDefinition number(int type, int length, int decimals) {
+    return new ColumnDefinition(type, length, decimals, NUMBER, false);
+  }
+
+  private static ColumnDefinition binary(int type, int length, int decimals) {
+    return new ColumnDefinition(type, length, decimals, BINARY, false);
+  }
+
+  private static ColumnDefinition json() {
+    return new ColumnDefinition(FieldType.JSON, LENGTH_MAX, 0, BLOB, true);
+  }
+
+  /** Returns the type of a result column, with the details that its table declares. */
+  static ColumnDefinition of(ResultColumn result) {
+    ColumnDefinition definition = of(result.type()).withFlags(result.nullable() ? 0 : NOT_NULL);
+    if (result.source().isEmpty()) {
+      return definition;
+    }
+    TableSchema table = result.source().get().table();
+    return table
+        .column(result.source().get().column())
+        .map(column -> definition.declaredAs(column).withFlags(flags(table, column)))
+        .orElse(definition);
+  }
+
+  private ColumnDefinition declaredAs(Column column) {
+    if (column.isUnsigned() && column.type().kind() == Kind.DECIMAL) {
+      return new ColumnDefinition(FieldType.LONGLONG, 20, 0, flags | UNSIGNED, false);
+    }
+    if (column.isUnsigned()) {
+      // The values have the next wider type.
+      return switch (type) {
+        case FieldType.SHORT -> new ColumnDefinition(FieldType.TINY, 3, 0, flags | UNSIGNED, false);
+        case FieldType.LONG -> new ColumnDefinition(FieldType.SHORT, 5, 0, flags | UNSIGNED, false);
+        case FieldType.LONGLONG ->
+            new ColumnDefinition(FieldType.LONG, 10, 0, flags | UNSIGNED, false);
+        default -> this;
+      };
+    }
+    if (type != FieldType.VAR_STRING || column.declared() instanceof IntervalType) {
+      return this;
+    }
+    if (column.type().kind() == Kind.JSON) {
+      return json().withFlags(flags);
+    }
+    if (column.declared() instanceof TextType text && text.length().isPresent()) {
+      int code = text.padded() ? FieldType.STRING : FieldType.VAR_STRING;
+      return new ColumnDefinition(code, text.length().getAsInt(), 0, flags, true);
+    }
+    return new ColumnDefinition(FieldType.BLOB, LENGTH_MAX, 0, flags | BLOB, true);
+  }
+
+  private static int flags(TableSchema table, Column column) {
+    int flags = table.primaryKeyColumns().contains(column) ? PRIMARY_KEY | PART_OF_KEY : 0;
+    for (IndexSchema index : table.indexes()) {
+      int position = index.columnIds().indexOf(column.id());
+      if (position >= 0) {
+        flags |= PART_OF_KEY;
+      }
+      if (position == 0) {
+        flags |= index.unique() && index.columnIds().size() == 1 ? UNIQUE_KEY : MULTIPLE_KEY;
+      }
+    }
+    if (table.identityOf(column).isPresent()) {
+      return flags | AUTO_INCREMENT;
+    }
+    boolean hasDefault =
+        column.nullable() || column.defaultValue().isPresent() || column.generator().isPresent();
+    return hasDefault ? flags : flags | NO_DEFAULT;
+  }
+
+  private ColumnDefinition withFlags(int added) {
+    return new ColumnDefinition(type, length, decimals, flags | added, characters);
+  }
+
+  /** Starts a packet with the definition of a column. */
+  public static PacketWriter write(ResultColumn column, ClientCharset charset, PacketWriter out) {
+    ColumnDefinition definition = of(column);
+    ResultColumn.Source source = column.source().orElse(null);
+    byte[] table = charset.encodeLabel(source == null ? "" : source.table().name());
+    long bytes = definition.length * (definition.characters ? charset.characterBytesMax() : 1);
+    return out.begin()
+        .lengthEncoded(CATALOG)
+        .lengthEncoded(charset.encodeLabel(source == null ? "" : source.table().namespace()))
+        .lengthEncoded(table)
+        .lengthEncoded(table)
+        .lengthEncoded(charset.encodeLabel(column.name()))
+        .lengthEncoded(charset.encodeLabel(source == null ? "" : source.column()))
+        .lengthEncoded(12) // The length of the remaining fields.
+        .int2(definition.characters ? charset.collation() : BINARY_COLLATION)
+        .integer(Math.min(bytes, LENGTH_MAX), 4)
+        .int1(definition.type)
+        .int2(definition.flags)
+        .int1(definition.decimals)
+        .zeros(2);
+  }
+}

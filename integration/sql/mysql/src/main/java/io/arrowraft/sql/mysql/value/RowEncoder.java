@@ -1,0 +1,242 @@
+package io.arrowraft.sql.mysql.value;
+
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.mysql.wire.PacketWriter;
+import io.arrowraft.sql.result.ResultColumn;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.json.StructsToJsonEvaluator;
+import org.apache.spark.sql.catalyst.util.DateTimeUtils;
+import org.apache.spark.sql.types.BinaryType;
+import org.apache.spark.sql.types.ByteType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.DecimalType;
+import org.apache.spark.sql.types.IntegerType;
+import org.apache.spark.sql.types.LongType;
+import org.apache.spark.sql.types.ShortType;
+import org.apache.spark.sql.types.StringType;
+import org.apache.spark.sql.types.TimeType;
+import org.apache.spark.unsafe.types.UTF8String;
+import scala.Option;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** Encodes the rows of one result, in the text or the binary protocol. */
+public final class RowEncoder {
+  private static final int TEXT_NULL = 0xFB;
+
+  /** In a binary row, a header byte and two unused bits precede the bits for NULL. */
+  private static final int FIRST_NULL_BIT = 10;
+
+  private static final int YEAR_MAX = 9_999;
+
+  /** Writes a value that is not NULL. */
+  @FunctionalInterface
+  private interface ValueEncoder {
+    void write(InternalRow row, int column, PacketWriter out);
+  }
+
+  private final ValueEncoder[] encoders;
+  private final boolean binary;
+  private final ClientCharset charset;
+  private final ZoneId zone;
+
+  /**
+   * @param zone the zone in which TIMESTAMP values are shown
+   */
+  public RowEncoder(
+      List<ResultColumn> columns, boolean binary, ClientCharset charset, ZoneId zone) {
+    this.binary = binary;
+    this.charset = charset;
+    this.zone = zone;
+    this.encoders = new ValueEncoder[columns.size()];
+    for (int i = 0; i < encoders.length; i++) {
+      encoders[i] = encoder(columns.get(i).type(), ColumnDefinition.of(columns.get(i)).type());
+    }
+  }
+
+  /** Starts a packet with a row. */
+  public PacketWriter write(InternalRow row, PacketWriter out) {
+    out.begin();
+    if (binary) {
+      out.zeros((FIRST_NULL_BIT + encoders.length + 7) / 8);
+    }
+    for (int i = 0; i < encoders.length; i++) {
+      if (!row.isNullAt(i)) {
+        encoders[i].write(row, i, out);
+      } else if (binary) {
+        out.setBit(FIRST_NULL_BIT + i);
+      } else {
+        out.int1(TEXT_NULL);
+      }
+    }
+    return out;
+  }
+
+  private ValueEncoder encoder(DataType type, int fieldType) {
+    if (type instanceof StringType) {
+      return (row, i, out) -> string(row.getUTF8String(i), out);
+    } else if (type instanceof BinaryType) {
+      return (row, i, out) -> out.lengthEncoded(row.getBinary(i));
+    }
+    return switch (fieldType) {
+      case FieldType.TINY -> integer(type, 1);
+      case FieldType.SHORT -> integer(type, 2);
+      case FieldType.LONG -> integer(type, 4);
+      case FieldType.LONGLONG -> integer(type, 8);
+      case FieldType.FLOAT ->
+          binary
+              ? (row, i, out) -> out.int4(Float.floatToIntBits(row.getFloat(i)))
+              : (row, i, out) ->
+                  ascii(TextFormats.floatingPoint(Float.toString(row.getFloat(i))), out);
+      case FieldType.DOUBLE ->
+          binary
+              ? (row, i, out) -> out.integer(Double.doubleToLongBits(row.getDouble(i)), 8)
+              : (row, i, out) ->
+                  ascii(TextFormats.floatingPoint(Double.toString(row.getDouble(i))), out);
+      case FieldType.NEWDECIMAL -> decimal((DecimalType) type);
+      case FieldType.DATE -> (row, i, out) -> date(LocalDate.ofEpochDay(row.getInt(i)), out);
+      case FieldType.DATETIME -> dateTime(ZoneOffset.UTC);
+      case FieldType.TIMESTAMP -> dateTime(zone);
+      case FieldType.TIME -> time(type instanceof TimeType ? 1_000 : 1);
+      case FieldType.JSON -> json(type);
+      default -> castToString(type);
+    };
+  }
+
+  private void string(UTF8String value, PacketWriter out) {
+    if (charset == ClientCharset.UTF8) {
+      out.lengthEncoded(value);
+    } else {
+      out.lengthEncoded(charset.encode(value.toString()));
+    }
+  }
+
+  private static void ascii(String value, PacketWriter out) {
+    out.lengthEncoded(value.length()).ascii(value);
+  }
+
+  private ValueEncoder integer(DataType type, int width) {
+    if (type instanceof DecimalType unsigned) {
+      return binary
+          ? (row, i, out) -> out.integer(decimalAt(row, i, unsigned).longValue(), width)
+          : decimal(unsigned);
+    } else if (type instanceof IntegerType) {
+      return (row, i, out) -> integer(row.getInt(i), width, out);
+    } else if (type instanceof LongType) {
+      return (row, i, out) -> integer(row.getLong(i), width, out);
+    } else if (type instanceof ShortType) {
+      return (row, i, out) -> integer(row.getShort(i), width, out);
+    } else if (type instanceof ByteType) {
+      return (row, i, out) -> integer(row.getByte(i), width, out);
+    }
+    return (row, i, out) -> integer(row.getBoolean(i) ? 1 : 0, width, out);
+  }
+
+  private void integer(long value, int width, PacketWriter out) {
+    if (binary) {
+      out.integer(value, width);
+    } else {
+      ascii(Long.toString(value), out);
+    }
+  }
+
+  private static ValueEncoder decimal(DecimalType type) {
+    return (row, i, out) -> ascii(decimalAt(row, i, type).toPlainString(), out);
+  }
+
+  private static BigDecimal decimalAt(InternalRow row, int column, DecimalType type) {
+    BigDecimal value = row.getDecimal(column, type.precision(), type.scale()).toJavaBigDecimal();
+    return value.scale() < type.scale() ? value.setScale(type.scale()) : value;
+  }
+
+  private void date(LocalDate value, PacketWriter out) {
+    requireMysqlYear(value);
+    if (binary) {
+      binaryDate(value, out.int1(4));
+    } else {
+      ascii(value.toString(), out);
+    }
+  }
+
+  private ValueEncoder dateTime(ZoneId shownIn) {
+    return (row, i, out) -> {
+      LocalDateTime value =
+          LocalDateTime.ofInstant(DateTimeUtils.microsToInstant(row.getLong(i)), shownIn);
+      requireMysqlYear(value.toLocalDate());
+      if (!binary) {
+        ascii(TextFormats.dateTime(value), out);
+        return;
+      }
+      int micros = value.getNano() / 1_000;
+      binaryDate(value.toLocalDate(), out.int1(micros == 0 ? 7 : 11));
+      out.int1(value.getHour()).int1(value.getMinute()).int1(value.getSecond());
+      if (micros != 0) {
+        out.int4(micros);
+      }
+    };
+  }
+
+  private static void binaryDate(LocalDate value, PacketWriter out) {
+    out.int2(value.getYear()).int1(value.getMonthValue()).int1(value.getDayOfMonth());
+  }
+
+  private static void requireMysqlYear(LocalDate value) {
+    if (value.getYear() < 0 || value.getYear() > YEAR_MAX) {
+      throw SqlError.OUT_OF_RANGE.exception(
+          "The date %s is outside the years 0 to 9999 that MySQL drivers accept."
+              + " Cast it to a string.",
+          value);
+    }
+  }
+
+  private ValueEncoder time(int unitsPerMicro) {
+    return (row, i, out) -> {
+      Duration signed = Duration.of(row.getLong(i) / unitsPerMicro, ChronoUnit.MICROS);
+      Duration value = signed.abs();
+      int minutes = value.toMinutesPart();
+      int seconds = value.toSecondsPart();
+      int micros = value.getNano() / 1_000;
+      if (binary) {
+        out.int1(12).int1(signed.isNegative() ? 1 : 0).int4((int) value.toDays());
+        out.int1(value.toHoursPart()).int1(minutes).int1(seconds).int4(micros);
+      } else {
+        ascii(
+            TextFormats.time(signed.isNegative(), value.toHours(), minutes, seconds, micros), out);
+      }
+    };
+  }
+
+  private ValueEncoder json(DataType type) {
+    // By default, Spark omits NULL fields and the microseconds of timestamps.
+    Map<String, String> options =
+        Map.of(
+            "ignoreNullFields", "false",
+            "timestampFormat", "yyyy-MM-dd'T'HH:mm:ss.SSSSSSXXX",
+            "timestampNTZFormat", "yyyy-MM-dd'T'HH:mm:ss.SSSSSS");
+    StructsToJsonEvaluator json =
+        new StructsToJsonEvaluator(
+            scala.collection.immutable.Map.from(CollectionConverters.asScala(options)),
+            type,
+            Option.apply(zone.getId()));
+    return (row, i, out) -> string((UTF8String) json.evaluate(row.get(i, type)), out);
+  }
+
+  private ValueEncoder castToString(DataType type) {
+    Option<String> zoneId = Option.apply(zone.getId());
+    return (row, i, out) -> {
+      Cast cast = new Cast(new Literal(row.get(i, type), type), DataTypes.StringType, zoneId);
+      string((UTF8String) cast.eval(null), out);
+    };
+  }
+}

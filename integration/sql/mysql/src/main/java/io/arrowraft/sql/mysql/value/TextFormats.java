@@ -1,0 +1,42 @@
+package io.arrowraft.sql.mysql.value;
+
+import java.math.BigDecimal;
+import java.time.LocalDateTime;
+
+/** Formats values as MySQL's text protocol does. */
+final class TextFormats {
+  private TextFormats() {}
+
+  /** Converts Java's form of a float or double: {@code 1.0} to 1, and {@code 1.0E20} to 1e20. */
+  static String floatingPoint(String java) {
+    int marker = java.indexOf('E');
+    if (marker < 0) {
+      return java.endsWith(".0") ? java.substring(0, java.length() - 2) : java;
+    }
+    int exponent = Integer.parseInt(java.substring(marker + 1));
+    return exponent >= -15 && exponent < 15
+        ? new BigDecimal(java).stripTrailingZeros().toPlainString()
+        : floatingPoint(java.substring(0, marker)) + "e" + exponent;
+  }
+
+  static String dateTime(LocalDateTime value) {
+    return value.toLocalDate()
+        + " "
+        + time(
+            false, value.getHour(), value.getMinute(), value.getSecond(), value.getNano() / 1_000);
+  }
+
+  /** Omits a fraction of zero. */
+  static String time(boolean negative, long hours, int minutes, int seconds, int micros) {
+    StringBuilder text = new StringBuilder(negative ? "-" : "");
+    pad(text, hours, 2).append(':');
+    pad(text, minutes, 2).append(':');
+    pad(text, seconds, 2);
+    return (micros == 0 ? text : pad(text.append('.'), micros, 6)).toString();
+  }
+
+  private static StringBuilder pad(StringBuilder text, long value, int width) {
+    String digits = Long.toString(value);
+    return text.append("0".repeat(Math.max(0, width - digits.length()))).append(digits);
+  }
+}
