@@ -23,6 +23,7 @@ import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.write.WriteExecutor;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
 import java.util.Optional;
 
 /** The SQL engine of one server, without a protocol. Thread-safe. */
@@ -42,7 +43,7 @@ public final class SqlEngine implements AutoCloseable {
     QueryRouter queries = new QueryRouter(context, new LocalExecutor(context));
     this.planned = new PlannedStatements(planner, queries, new WriteExecutor(context, queries));
     this.ddl = new DdlCommands(planner, queries);
-    this.show = new ShowCommands(context);
+    this.show = new ShowCommands((query, statement) -> planned.execute(query, List.of(), statement));
     this.meters = new StatementMeters(context.meters());
     this.sessions = new SessionRegistry(context);
   }

@@ -38,24 +38,26 @@ public interface IndexedTable extends SupportsIndex {
       Map<NamedReference, Map<String, String>> ofColumns,
       Map<String, String> options)
       throws IndexAlreadyExistsException {
+    Map<String, String> all = new TreeMap<>(options);
+    ofColumns.forEach((column, own) -> own.forEach((key, value) -> all.put(column + "." + key, value)));
+    boolean unique = isUnique(index, all);
+    if (indexExists(index)) {
+      throw new IndexAlreadyExistsException(index, name(), Option.empty());
+    }
+    change(new SchemaChange.AddIndex(index, unique, KeyConstraint.names(columns)));
+  }
+
+  /** Returns whether the options of an index make it unique, and rejects any other option. */
+  static boolean isUnique(String index, Map<String, String> options) {
     Map<String, String> unknown = new TreeMap<>(new CaseInsensitiveStringMap(options));
     unknown.replaceAll((option, value) -> value.toLowerCase(Locale.ROOT));
     boolean unique = unknown.remove(UNIQUE, "true");
     unknown.remove(UNIQUE, "false");
     unknown.remove(PROP_TYPE, "btree");
-    ofColumns.values().forEach(unknown::putAll);
     if (!unknown.isEmpty()) {
-      throw TableProperties.invalid(
-          "Index "
-              + index
-              + " has unsupported options "
-              + unknown
-              + ". Only OPTIONS (unique = true) is supported.");
+      throw TableProperties.invalid("Index " + index + " has unsupported options " + unknown + ". Only OPTIONS (unique = true) is supported.");
     }
-    if (indexExists(index)) {
-      throw new IndexAlreadyExistsException(index, name(), Option.empty());
-    }
-    change(new SchemaChange.AddIndex(index, unique, KeyConstraint.names(columns)));
+    return unique;
   }
 
   @Override

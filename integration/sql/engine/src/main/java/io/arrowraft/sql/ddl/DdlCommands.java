@@ -1,5 +1,7 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.sql.error.SqlErrors;
+import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.SessionlessSpark;
 import io.arrowraft.sql.plan.SqlPlanner;
@@ -39,7 +41,11 @@ public final class DdlCommands {
 
   /** Returns the command, or empty if the statement is of another kind. */
   public Optional<SqlCommand> parse(SqlText text) {
-    boolean isDdl = VERBS.contains(text.keyword(0)) || text.cursor().at("REPLACE", "TABLE");
+    TokenCursor tokens = text.cursor();
+    if (tokens.accept("SHOW", "PARTITIONS")) {
+      return Optional.of(command(MaintenanceStatements.showPartitions(tokens), false));
+    }
+    boolean isDdl = VERBS.contains(text.keyword(0)) || tokens.at("REPLACE", "TABLE");
     if (!isDdl || text.keyword(1).equals("USER")) {
       return Optional.empty();
     }
@@ -47,8 +53,11 @@ public final class DdlCommands {
       throw SqlError.UNSUPPORTED.exception(
           "A DDL statement cannot have placeholders. Use literals.");
     }
-    SchemaStatement statement = statement(text);
-    return Optional.of(
+    return Optional.of(command(statement(text), true));
+  }
+
+  private SqlCommand command(SchemaStatement statement, boolean commits) {
+    return 
         new SqlCommand() {
           @Override
           public StatementResult execute(StatementContext context) {
@@ -58,9 +67,7 @@ public final class DdlCommands {
 
           @Override
           public boolean commitsTransaction() {
-            return true;
-          }
-        });
+            return commits; } };
   }
 
   private static SchemaStatement statement(SqlText text) {
@@ -90,13 +97,51 @@ public final class DdlCommands {
     return switch (verb) {
       case "DROP" -> drop(tokens);
       case "RENAME" -> rename(tokens);
-      default -> inEitherSyntax(text);
+      case "TRUNCATE" -> MaintenanceStatements.truncate(tokens);
+      case "ANALYZE" -> MaintenanceStatements.analyze(tokens);
+      case "CALL" -> MaintenanceStatements.call(tokens);
+      case "COMMENT" -> SparkStatements.parse(text);
+      default -> createLike(text.cursor()).orElseGet(() -> inEitherSyntax(text));
     };
   }
 
-  /** Prefers the syntax of the session's dialect, and reports its error if neither applies. */
+  /** Prefers the syntax of the session's dialect, and its error if neither parses the statement. */
   private static SchemaStatement inEitherSyntax(SqlText text) {
-    return MySqlStatements.parse(text);
+    boolean isMySql = text.dialect() == Dialect.MYSQL;
+    try {
+      return isMySql ? MySqlStatements.parse(text) : SparkStatements.parse(text);
+    } catch (Exception preferred) { // Spark's ParseException is checked, but not declared.
+      try {
+        return isMySql ? SparkStatements.parse(text) : MySqlStatements.parse(text);
+      } catch (Exception other) {
+        if (isSyntaxError(preferred) && !isSyntaxError(other)) {
+          throw other;
+        }
+        throw preferred;
+      }
+    }
+  }
+
+  private static boolean isSyntaxError(Exception failure) {
+    return SqlErrors.translate(failure).error() == SqlError.SYNTAX;
+  }
+
+  private static Optional<SchemaStatement> createLike(TokenCursor tokens) {
+    if (!tokens.accept("CREATE", "TABLE")) {
+      return Optional.empty();
+    }
+    CreateMode mode = CreateMode.creating(tokens.accept("IF", "NOT", "EXISTS"));
+    List<String> name = tokens.qualifiedName();
+    boolean enclosed = tokens.accept("(", "LIKE");
+    if (!enclosed && !tokens.accept("LIKE")) {
+      return Optional.empty();
+    }
+    List<String> source = tokens.qualifiedName();
+    if (enclosed) {
+      tokens.expect(")");
+    }
+    tokens.expectEnd();
+    return Optional.of(SchemaStatement.of(schemas -> schemas.createLike(name, mode, source)));
   }
 
   private static SchemaStatement drop(TokenCursor tokens) {

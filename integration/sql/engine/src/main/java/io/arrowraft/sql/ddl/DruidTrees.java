@@ -39,8 +39,10 @@ final class DruidTrees {
     try {
       return SQLUtils.parseSingleStatement(
           SqlText.join(withQuotedSparkTypes(tokens)), DbType.mysql, SQLParserFeature.PipesAsConcat);
-    } catch (ParserException invalid) {
-      throw new SqlException(SqlError.SYNTAX, "Syntax error: " + invalid.getMessage(), invalid);
+    } catch (RuntimeException invalid) { // Druid fails in various ways on malformed input.
+      // Druid's positions refer to the joined tokens, which the client has not seen.
+      String problem = invalid instanceof ParserException ? String.valueOf(invalid.getMessage()).replaceAll("^syntax error, |,? pos \\d+, line \\d+, column \\d+", "") : "the statement is malformed";
+      throw new SqlException(SqlError.SYNTAX, "Syntax error: " + problem + ".", invalid);
     }
   }
 

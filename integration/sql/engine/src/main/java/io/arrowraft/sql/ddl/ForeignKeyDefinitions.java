@@ -1,7 +1,11 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.client.internal.txn.SnapshotReader;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.table.TableKeys;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.internal.table.change.SchemaChange;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.sql.ddl.TableElement.ForeignKeySpec;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -234,7 +238,10 @@ final class ForeignKeyDefinitions {
    * fails, {@code undo} drops all of these keys.
    */
   void validateRows(TableSchema before, TableSchema after, Deque<SchemaChange> undo) {
-    List<ForeignKey> keys = areChecked() ? added(before, after) : List.of();
+    List<ForeignKey> keys = added(before, after);
+    if (keys.isEmpty() || !areChecked() || isEmpty(after)) {
+      return;
+    }
     keys.stream()
         .map(key -> drop(key.name()))
         .filter(drop -> !undo.contains(drop))
@@ -266,6 +273,13 @@ final class ForeignKeyDefinitions {
         }
       }
     }
+  }
+
+  private boolean isEmpty(TableSchema table) {
+    StatementContext context = schemas.context();
+    KeyRange range = TableKeys.tableRange(table.tableId());
+    SnapshotReader now = context.await(context.engine().client().snapshot());
+    return context.await(now.scan(range.start(), range.end(), 1)).pairs().isEmpty();
   }
 
   /** Follows renamed columns, and removes the back-references of dropped foreign keys. */

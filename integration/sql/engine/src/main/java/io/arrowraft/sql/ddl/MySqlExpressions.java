@@ -86,6 +86,10 @@ final class MySqlExpressions {
           "uuid",
           "year");
 
+  /** The functions that MySQL does not have, and the operators that Spark parses as functions. */
+  private static final Set<String> SPARK_FUNCTIONS =
+      Set.of("array", "between", "contains", "date_trunc", "endswith", "localtimestamp", "map", "named_struct", "nvl", "parse_json", "size", "startswith", "struct", "variant_get");
+
   private MySqlExpressions() {}
 
   static String translate(SQLExpr expression) {
@@ -93,16 +97,23 @@ final class MySqlExpressions {
         new MySqlASTVisitorAdapter() {
           @Override
           public void preVisit(SQLObject node) {
-            if (node instanceof SQLCastExpr
-                || (node instanceof SQLMethodInvokeExpr call
-                    && !COMMON_FUNCTIONS.contains(nameOf(call)))) {
-              throw SqlError.UNSUPPORTED.exception(
-                  "A table cannot store the expression %s with MySQL's meaning. Use the functions that the manual lists under \"Define tables\", such as char_length instead of length.",
-                  node);
+            if (node instanceof SQLMethodInvokeExpr call) {
+              requireSameMeaning(nameOf(call));
+            } else if (node instanceof SQLCastExpr) {
+              requireSameMeaning("cast");
             }
           }
         });
     return SqlText.join(SqlText.parse(SQLUtils.toMySqlString(expression)).tokens());
+  }
+
+  /** Rejects a function that may have another meaning in Spark than in MySQL. */
+  static void requireSameMeaning(String function) {
+    if (!COMMON_FUNCTIONS.contains(function) && !SPARK_FUNCTIONS.contains(function)) {
+      throw SqlError.UNSUPPORTED.exception(
+          "A table cannot store the function %s with MySQL's meaning. Use the functions that the manual lists under \"Define tables\", such as char_length instead of length.",
+          function);
+    }
   }
 
   /** Returns the default of a column, converted to its type, or empty for NULL. */

@@ -1,5 +1,15 @@
 package io.arrowraft.sql.ddl;
 
+import org.apache.spark.sql.connector.catalog.Table;
+import io.arrowraft.spark.catalog.ddl.CreateTableTranslator;
+import io.arrowraft.spark.catalog.ddl.StoredConstraint;
+import io.arrowraft.sql.metadata.SessionlessSpark;
+import io.arrowraft.sql.result.StatementResult;
+import io.arrowraft.sql.write.ForeignKeyReferences;
+import io.arrowraft.table.TableConstraint;
+import java.util.stream.Stream;
+import org.apache.spark.sql.connector.catalog.TableInfo;
+import org.apache.spark.sql.connector.catalog.constraints.Constraint;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
@@ -92,6 +102,11 @@ final class SchemaExecutor {
     return queries.execute((QueryPlan) query.plan(), query.parameters(), context);
   }
 
+  /** Runs Spark SQL without any check. */
+  StatementResult executeOnSpark(String sql) {
+    return queries.executeOnSpark(sql, context);
+  }
+
   /** Returns the stored name of a table or view, on which the user must have some privileges. */
   TableName resolve(List<String> parts, Privilege... privileges) {
     TableName name = catalog().resolve(parts);
@@ -157,6 +172,20 @@ final class SchemaExecutor {
                 reportExisting(table.name(), mode);
               }
             });
+  }
+
+  /** Creates an empty copy of a table. As in MySQL, it has no enforced foreign keys. */
+  void createLike(List<String> parts, CreateMode mode, List<String> sourceParts) {
+    TableSchema source = catalog().existingTable(resolve(sourceParts, Privilege.SELECT));
+    Table table = SessionlessSpark.resolved(context, source).table();
+    List<String> omitted = ForeignKeyReferences.enforcedKeys(source).stream().map(TableConstraint::name).toList();
+    TableInfo info =
+        new TableInfo.Builder()
+            .withColumns(table.columns())
+            .withPartitions(table.partitioning())
+            .withConstraints(Stream.of(table.constraints()).filter(each -> !(each instanceof StoredConstraint && omitted.contains(each.name()))).toArray(Constraint[]::new))
+            .build();
+    create(parts, mode, name -> CreateTableTranslator.definition(name, info, table.properties()));
   }
 
   /** Returns the table that a statement replaces, if any, and checks that it can be replaced. */

@@ -72,6 +72,9 @@ public final class CatalogReader {
    * there is none, returns the name that a new table would get. Checks no privileges.
    */
   public TableName resolve(List<String> parts) {
+    if (parts.size() == 3 && parts.get(0).equalsIgnoreCase(SessionlessSpark.CATALOG)) {
+      return resolve(parts.subList(1, 3));
+    }
     if (parts.size() > 2) {
       throw SqlError.UNSUPPORTED.exception(
           "The name %s has too many parts. Use database.table.", String.join(".", parts));

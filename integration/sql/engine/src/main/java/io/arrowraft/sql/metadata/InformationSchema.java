@@ -176,20 +176,12 @@ public final class InformationSchema {
     own(scope)
         .forEach(
             relation -> table(rows, new TableName(NAME, relation.name()), "SYSTEM VIEW", Map.of()));
-    scope
-        .tables()
-        .forEach(table -> table(rows, table.tableName(), "BASE TABLE", table.properties()));
-    scope
-        .views()
-        .forEach(
-            (name, view) ->
-                table(
-                    rows,
-                    name,
-                    "VIEW",
-                    Map.of(
-                        TableSchema.COMMENT,
-                        view.properties().getOrDefault(TableSchema.COMMENT, "VIEW"))));
+    Map<TableName, Runnable> sorted = new TreeMap<>();
+    for (TableSchema table : scope.tables()) {
+      sorted.put(table.tableName(), () -> table(rows, table.tableName(), "BASE TABLE", table.properties()));
+    }
+    scope.views().forEach((name, view) -> sorted.put(name, () -> table(rows, name, "VIEW", view.properties())));
+    sorted.values().forEach(Runnable::run);
   }
 
   private static void table(
@@ -217,7 +209,7 @@ public final class InformationSchema {
         stored ? BINARY_COLLATION : null,
         null,
         "",
-        properties.getOrDefault(TableSchema.COMMENT, ""));
+        properties.getOrDefault(TableSchema.COMMENT, type.equals("VIEW") ? type : ""));
   }
 
   private static void columns(CatalogScope scope, Rows rows) {
@@ -236,7 +228,7 @@ public final class InformationSchema {
                 columns(
                     rows,
                     name,
-                    ColumnDescription.of((StructType) DataType.fromJson(view.columns()))));
+                    ColumnDescription.of(DefinitionReports.columnsOf(view))));
   }
 
   private static void columns(Rows rows, TableName table, List<ColumnDescription> columns) {

@@ -1,5 +1,11 @@
 package io.arrowraft.sql.metadata;
 
+import io.arrowraft.spark.catalog.NameResolver;
+import io.arrowraft.spark.catalog.TikvTable;
+import io.arrowraft.table.TableSchema;
+import java.util.OptionalLong;
+import org.apache.spark.sql.catalyst.analysis.ResolvedTable;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.sql.session.StatementContext;
@@ -26,5 +32,12 @@ public final class SessionlessSpark {
     TikvCatalog catalog = new TikvCatalog();
     catalog.initialize(CATALOG, ConnectedCluster.at(context.engine().location()));
     return catalog;
+  }
+
+  /** Returns a table as Spark's analyzer would resolve it. */
+  public static ResolvedTable resolved(StatementContext context, TableSchema schema) {
+    TikvCatalog catalog = catalog(context);
+    TikvTable table = TikvTable.of(catalog.names().cluster(), schema, CaseInsensitiveStringMap.empty(), OptionalLong.empty());
+    return ResolvedTable.create(catalog, NameResolver.identifier(schema.tableName()), table);
   }
 }

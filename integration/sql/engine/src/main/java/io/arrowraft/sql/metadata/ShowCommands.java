@@ -1,16 +1,135 @@
 package io.arrowraft.sql.metadata;
 
-import io.arrowraft.sql.session.EngineContext;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.session.SqlCommand;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.Token;
+import io.arrowraft.sql.text.TokenCursor;
+import io.arrowraft.table.TableName;
+import java.util.List;
 import java.util.Optional;
-
-/** Parses {@code DESCRIBE} and the {@code SHOW} statements about schemas. Thread-safe. */
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+/**
+ * Parses {@code DESCRIBE} and the {@code SHOW} statements about schemas. A statement that lists
+ * objects becomes a query on {@link InformationSchema}, so that it can have any {@code WHERE}
+ * clause. Thread-safe.
+ */
 public final class ShowCommands {
-  public ShowCommands(EngineContext engine) {}
+  private final BiFunction<SqlText, StatementContext, StatementResult> queries;
+
+  /** Creates the parser. {@code queries} plans and runs a query. */
+  public ShowCommands(BiFunction<SqlText, StatementContext, StatementResult> queries) {
+    this.queries = queries;
+  }
 
   /** Returns the command, or empty if the statement is of another kind. */
   public Optional<SqlCommand> parse(SqlText text) {
-    return Optional.empty();
+    TokenCursor tokens = text.cursor();
+    Optional<SqlCommand> command =
+        switch (tokens.acceptAny("SHOW", "DESCRIBE", "DESC", "EXPLAIN")) {
+          case "" -> Optional.empty();
+          case "SHOW" -> Optional.ofNullable(show(tokens, text.dialect()));
+          default -> Optional.of(describe(tokens, text.dialect()));
+        };
+    command.ifPresent(parsed -> tokens.expectEnd());
+    return command.map(parsed -> context -> SessionlessSpark.withSettingsOf(context, () -> parsed.execute(context)));
+  }
+
+  private SqlCommand show(TokenCursor tokens, Dialect dialect) {
+    boolean full = tokens.accept("FULL");
+    boolean spark = dialect == Dialect.SPARK && !full;
+    tokens.accept("STORAGE");
+    String subject = tokens.next().keyword();
+    return switch (subject) {
+      case "DATABASES", "SCHEMAS", "NAMESPACES" -> ofServer(spark ? Listing.SPARK_NAMESPACES : Listing.DATABASES, tokens, dialect);
+      case "TABLES" -> ofNamespace(spark ? Listing.SPARK_TABLES : full ? Listing.FULL_TABLES : Listing.TABLES, tokens, dialect);
+      case "VIEWS" -> ofNamespace(Listing.VIEWS, tokens, dialect);
+      case "TRIGGERS" -> ofNamespace(Listing.TRIGGERS, tokens, dialect);
+      case "EVENTS" -> ofNamespace(Listing.EVENTS, tokens, dialect);
+      case "TABLE" -> tokens.accept("STATUS") ? ofNamespace(Listing.TABLE_STATUS, tokens, dialect) : null;
+      case "FUNCTION", "PROCEDURE" -> tokens.accept("STATUS") ? ofServer(Listing.ROUTINES, tokens, dialect) : null;
+      case "COLUMNS", "FIELDS" -> ofTable(spark ? Listing.SPARK_COLUMNS : full ? Listing.FULL_COLUMNS : Listing.COLUMNS, tokens, dialect);
+      case "INDEX", "INDEXES", "KEYS" -> ofTable(Listing.INDEXES, tokens, dialect);
+      case "ENGINES" -> ofServer(Listing.ENGINES, tokens, dialect);
+      case "COLLATION" -> ofServer(Listing.COLLATIONS, tokens, dialect);
+      case "CHARSET", "CHARACTER" -> subject.equals("CHARSET") || tokens.accept("SET") ? ofServer(Listing.CHARACTER_SETS, tokens, dialect) : null;
+      case "TBLPROPERTIES" -> properties(tokens);
+      case "CREATE" -> showCreate(tokens, dialect);
+      default -> null;
+    };
+  }
+
+  private static SqlCommand showCreate(TokenCursor tokens, Dialect dialect) {
+    String kind = tokens.acceptAny("TABLE", "VIEW", "DATABASE", "SCHEMA");
+    if (kind.equals("TABLE") || kind.equals("VIEW")) {
+      List<String> name = tokens.qualifiedName();
+      return context -> new DefinitionReports(context).showCreate(name, kind.equals("VIEW"), dialect);
+    }
+    if (kind.isEmpty()) {
+      return null;
+    }
+    boolean ifNotExists = tokens.accept("IF", "NOT", "EXISTS");
+    String name = tokens.identifier();
+    return context -> new DefinitionReports(context).showCreateDatabase(name, ifNotExists);
+  }
+
+  private static SqlCommand properties(TokenCursor tokens) {
+    List<String> name = tokens.qualifiedName();
+    Optional<String> key = tokens.at("(") ? Optional.of(tokens.parenthesized().stream().map(Token::text).collect(Collectors.joining())) : Optional.empty();
+    return context -> new DefinitionReports(context).properties(name, key);
+  }
+
+  private SqlCommand describe(TokenCursor tokens, Dialect dialect) {
+    if (tokens.peek(1).isName() && !tokens.acceptAny("DATABASE", "SCHEMA", "NAMESPACE").isEmpty()) {
+      tokens.accept("EXTENDED");
+      String name = tokens.identifier();
+      return context -> new DefinitionReports(context).describeNamespace(name);
+    }
+    tokens.accept("TABLE");
+    if (tokens.peek(1).isName() && (tokens.at("EXTENDED") || tokens.at("FORMATTED"))) {
+      throw SqlError.UNSUPPORTED.exception("DESCRIBE EXTENDED is not supported. Use SHOW CREATE TABLE.");
+    }
+    List<String> name = tokens.qualifiedName();
+    if (dialect == Dialect.SPARK) {
+      return context -> new DefinitionReports(context).describe(name);
+    }
+    Listing.Filter filter = tokens.atEnd() ? Listing.Filter.NONE : Listing.Filter.like(tokens.identifierOrString(), dialect);
+    return ofTable(Listing.COLUMNS, name, filter, dialect);
+  }
+
+  private SqlCommand ofServer(Listing listing, TokenCursor tokens, Dialect dialect) {
+    Listing.Filter filter = Listing.Filter.parse(tokens, dialect);
+    return context -> queries.apply(listing.query(List.of(), filter, dialect), context);
+  }
+
+  private SqlCommand ofNamespace(Listing listing, TokenCursor tokens, Dialect dialect) {
+    Optional<String> namespace = namespace(tokens);
+    Listing.Filter filter = Listing.Filter.parse(tokens, dialect);
+    return context -> {
+      String stored = new DefinitionReports(context).visibleNamespace(namespace);
+      return queries.apply(listing.query(List.of(stored), filter, dialect), context);
+    };
+  }
+
+  private SqlCommand ofTable(Listing listing, TokenCursor tokens, Dialect dialect) {
+    tokens.expectAny("FROM", "IN");
+    List<String> written = tokens.qualifiedName();
+    List<String> name = namespace(tokens).map(namespace -> List.of(namespace, written.get(written.size() - 1))).orElse(written);
+    return ofTable(listing, name, Listing.Filter.parse(tokens, dialect), dialect);
+  }
+
+  private SqlCommand ofTable(Listing listing, List<String> name, Listing.Filter filter, Dialect dialect) {
+    return context -> {
+      TableName stored = new DefinitionReports(context).visibleRelation(name);
+      return queries.apply(listing.query(List.of(stored.namespace(), stored.name()), filter, dialect), context);
+    };
+  }
+
+  private static Optional<String> namespace(TokenCursor tokens) {
+    return tokens.acceptAny("FROM", "IN").isEmpty() ? Optional.empty() : Optional.of(tokens.identifier());
   }
 }

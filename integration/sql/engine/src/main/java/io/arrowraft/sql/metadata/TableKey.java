@@ -1,5 +1,7 @@
 package io.arrowraft.sql.metadata;
 
+import java.util.Map;
+import java.util.TreeMap;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.RowExpression;
@@ -14,6 +16,9 @@ import java.util.stream.Stream;
 public record TableKey(String name, boolean unique, List<String> columns) {
   /** The name of every primary key. */
   public static final String PRIMARY = "PRIMARY";
+
+  /** The start of the table properties that list the tables whose foreign keys refer to a table. */
+  public static final String BACK_REFERENCE_PREFIX = "referenced-by.";
 
   /** Returns the primary key, then the unique indexes, then the other indexes that can be read. */
   public static List<TableKey> of(TableSchema table) {
@@ -49,6 +54,12 @@ public record TableKey(String name, boolean unique, List<String> columns) {
 
   private static List<String> names(TableSchema table, Stream<Long> ids) {
     return ids.map(id -> table.columnById(id).orElseThrow().name()).toList();
+  }
+
+  static Map<String, String> withoutBackReferences(Map<String, String> properties) {
+    Map<String, String> shown = new TreeMap<>(properties);
+    shown.keySet().removeIf(name -> name.startsWith(BACK_REFERENCE_PREFIX));
+    return shown;
   }
 
   public boolean isPrimary() {

@@ -5,6 +5,7 @@ import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.metadata.TableKey;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.TableConstraint.ForeignKey;
@@ -26,7 +27,7 @@ import java.util.TreeMap;
  * foreign key is harmless, so DDL that fails in between needs no recovery.
  */
 public final class ForeignKeyReferences {
-  private static final String PREFIX = "referenced-by.";
+  private static final String PREFIX = TableKey.BACK_REFERENCE_PREFIX;
 
   /** An enforced foreign key and the table that has it. */
   public record Referrer(TableSchema child, ForeignKey key) {}

@@ -1,0 +1,187 @@
+package io.arrowraft.sql.ddl;
+
+import io.arrowraft.spark.catalog.ddl.TableProperties;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.metadata.SessionlessSpark;
+import io.arrowraft.sql.metadata.SqlQuoting;
+import io.arrowraft.sql.metadata.TextResults;
+import io.arrowraft.sql.result.QueryResult;
+import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.sql.result.StatementResult;
+import io.arrowraft.sql.result.UpdateResult;
+import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.Token;
+import io.arrowraft.sql.text.TokenCursor;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.connector.catalog.Identifier;
+import org.apache.spark.sql.connector.read.LocalScan;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.unsafe.types.UTF8String;
+/**
+ * Parses {@code TRUNCATE}, {@code ANALYZE}, {@code CALL} and the statements about partitions. Those
+ * that read or delete many rows run on Spark, as text that consists of names and literals.
+ */
+final class MaintenanceStatements {
+  private static final Map<String, List<String>> PARAMETERS =
+      Map.of(
+          "create_index", List.of("table", "name", "columns", "is_unique"),
+          "drop_index", List.of("table", "name"),
+          "indexes", List.of("table"),
+          "analyze", List.of("table", "columns"),
+          "statistics", List.of("table"));
+
+  private MaintenanceStatements() {}
+
+  static SchemaStatement truncate(TokenCursor tokens) {
+    tokens.accept("TABLE");
+    List<String> name = tokens.qualifiedName();
+    if (tokens.at("PARTITION")) {
+      return deletePartitions("TRUNCATE TABLE", name, partition(tokens));
+    }
+    tokens.expectEnd();
+    return SchemaStatement.of(schemas -> schemas.truncate(name));
+  }
+
+  /** Returns a statement that deletes the rows of the partitions that {@code clause} names. */
+  static SchemaStatement deletePartitions(String verb, List<String> name, List<Token> clause) {
+    return schemas -> {
+      TableSchema table = schemas.catalog().existingTable(schemas.resolve(name, Privilege.DROP));
+      schemas.foreignKeys().requireUnreferenced(table, "delete partitions of", List.of());
+      return onSpark(schemas, verb, table, SqlText.join(clause));
+    };
+  }
+
+  static SchemaStatement showPartitions(TokenCursor tokens) {
+    List<String> name = tokens.qualifiedName();
+    String clause = tokens.atEnd() ? "" : SqlText.join(partition(tokens));
+    return schemas -> onSpark(schemas, "SHOW PARTITIONS", schemas.catalog().existingTable(schemas.resolve(name, Privilege.SELECT)), clause);
+  }
+
+  /** Returns the final {@code PARTITION} clause, in which Spark's grammar allows only literals. */
+  private static List<Token> partition(TokenCursor tokens) {
+    int start = tokens.position();
+    tokens.expect("PARTITION");
+    tokens.parenthesized();
+    tokens.expectEnd();
+    tokens.seek(start);
+    return tokens.rest();
+  }
+
+  private static StatementResult onSpark(SchemaExecutor schemas, String verb, TableSchema table, String clause) {
+    return schemas.executeOnSpark("%s %s.%s %s".formatted(verb, SessionlessSpark.CATALOG, SqlQuoting.table(table.tableName()), clause));
+  }
+
+  static SchemaStatement analyze(TokenCursor tokens) {
+    tokens.acceptAny("NO_WRITE_TO_BINLOG", "LOCAL");
+    tokens.expect("TABLE");
+    List<List<String>> names = tokens.commaSeparated(tokens::qualifiedName);
+    boolean isSpark = tokens.accept("COMPUTE", "STATISTICS");
+    String clause =
+        tokens.accept("FOR", "ALL", "COLUMNS")
+            ? "FOR ALL COLUMNS"
+            : tokens.accept("FOR", "COLUMNS") ? "FOR COLUMNS " + SqlQuoting.identifiers(tokens.commaSeparated(tokens::identifier)) : tokens.acceptAny("NOSCAN");
+    tokens.expectEnd();
+    return schemas -> {
+      List<List<String>> report = new ArrayList<>();
+      for (List<String> name : names) {
+        TableSchema table = schemas.catalog().existingTable(schemas.resolve(name, Privilege.SELECT, Privilege.INSERT));
+        onSpark(schemas, "ANALYZE TABLE", table, "COMPUTE STATISTICS " + clause);
+        report.add(List.of(table.tableName().toString(), "analyze", "status", "OK"));
+      }
+      return isSpark ? UpdateResult.NONE : TextResults.of(List.of("Table", "Op", "Msg_type", "Msg_text"), report);
+    };
+  }
+
+  static SchemaStatement call(TokenCursor tokens) {
+    List<String> parts = tokens.qualifiedName();
+    String procedure = parts.get(parts.size() - 1).toLowerCase(Locale.ROOT);
+    if (parts.size() < 2 || !parts.get(parts.size() - 2).equalsIgnoreCase("system") || !PARAMETERS.containsKey(procedure)) {
+      throw SqlError.UNKNOWN_FUNCTION.exception(
+          "Procedure %s does not exist. The namespace system has the procedures %s.", String.join(".", parts), new TreeSet<>(PARAMETERS.keySet()));
+    }
+    Map<String, String> arguments = arguments(tokens, PARAMETERS.get(procedure));
+    Function<String, String> required =
+        name -> Optional.ofNullable(arguments.get(name)).orElseThrow(() -> SqlError.INVALID_ARGUMENT.exception("Procedure %s requires the argument '%s'.", procedure, name));
+    List<String> table = List.of(required.apply("table").split("\\.", -1));
+    return switch (procedure) {
+      case "create_index" -> {
+        var index = new TableElement.IndexSpec(Optional.of(required.apply("name")), isUnique(arguments), TableProperties.names(required.apply("columns")));
+        yield changeIndexes(table, altered -> altered.add(index));
+      }
+      case "drop_index" -> {
+        String index = required.apply("name");
+        yield changeIndexes(table, altered -> altered.dropIndex(index, false));
+      }
+      case "analyze" ->
+          schemas ->
+              schemas.executeOnSpark(
+                  "CALL %s.system.analyze(%s, %s)".formatted(
+                      SessionlessSpark.CATALOG,
+                      SqlQuoting.string(schemas.resolve(table, Privilege.SELECT, Privilege.INSERT).toString()),
+                      SqlQuoting.string(arguments.getOrDefault("columns", "*"))));
+      default -> schemas -> list(schemas, procedure, schemas.resolve(table, Privilege.SELECT));
+    };
+  }
+
+  private static boolean isUnique(Map<String, String> arguments) {
+    String value = arguments.getOrDefault("is_unique", "false");
+    if (!value.equals("true") && !value.equals("false")) {
+      throw SqlError.INVALID_ARGUMENT.exception("The argument 'is_unique' must be TRUE or FALSE, not %s.", value);
+    }
+    return value.equals("true");
+  }
+
+  private static Map<String, String> arguments(TokenCursor tokens, List<String> parameters) {
+    Map<String, String> arguments = new TreeMap<>();
+    tokens.expect("(");
+    do {
+      String name = arguments.size() < parameters.size() ? parameters.get(arguments.size()) : "";
+      if (tokens.peek().isName() && !tokens.peek(1).is(",") && !tokens.peek(1).is(")")) {
+        name = tokens.identifier().toLowerCase(Locale.ROOT);
+        if (!tokens.accept("=", ">")) {
+          tokens.expect("=>");
+        }
+      }
+      Object value = tokens.literal().value();
+      if (value == null || !parameters.contains(name) || arguments.put(name, value.toString()) != null) {
+        throw tokens.error("expected one value other than NULL for each of " + parameters);
+      }
+    } while (tokens.accept(","));
+    tokens.expect(")");
+    tokens.expectEnd();
+    return arguments;
+  }
+
+  private static SchemaStatement changeIndexes(List<String> table, Consumer<MySqlAlteration> action) {
+    return schemas -> {
+      MySqlStatements.alter(table, List.of(action)).run(schemas);
+      return list(schemas, "indexes", schemas.resolve(table));
+    };
+  }
+
+  /** Calls a procedure of the connector that only reads the catalog. */
+  private static QueryResult list(SchemaExecutor schemas, String procedure, TableName table) {
+    schemas.catalog().existingTable(table);
+    LocalScan scan =
+        (LocalScan) SessionlessSpark.catalog(schemas.context())
+            .loadProcedure(Identifier.of(new String[] {"system"}, procedure))
+            .bind(new StructType())
+            .call(new GenericInternalRow(new Object[] {UTF8String.fromString(table.toString())}))
+            .next();
+    return QueryResult.of(
+        Stream.of(scan.readSchema().fields()).map(field -> ResultColumn.of(field.name(), field.dataType())).toList(), List.of(scan.rows()));
+  }
+}
