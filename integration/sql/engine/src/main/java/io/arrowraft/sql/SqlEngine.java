@@ -43,7 +43,8 @@ public final class SqlEngine implements AutoCloseable {
     QueryRouter queries = new QueryRouter(context, new LocalExecutor(context));
     this.planned = new PlannedStatements(planner, queries, new WriteExecutor(context, queries));
     this.ddl = new DdlCommands(planner, queries);
-    this.show = new ShowCommands((query, statement) -> planned.execute(query, List.of(), statement));
+    this.show =
+        new ShowCommands((query, statement) -> planned.execute(query, List.of(), statement));
     this.meters = new StatementMeters(context.meters());
     this.sessions = new SessionRegistry(context);
   }

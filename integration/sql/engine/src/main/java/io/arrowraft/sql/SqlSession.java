@@ -95,7 +95,7 @@ public final class SqlSession implements AutoCloseable {
   private Optional<SqlCommand> parse(Supplier<Optional<SqlCommand>> parser) {
     try {
       return parser.get();
-    } catch (RuntimeException | StackOverflowError failure) {
+    } catch (Exception | StackOverflowError failure) {
       SqlException error = SqlErrors.translate(failure);
       engine.meters().onError(error.error());
       state.recordError(error);

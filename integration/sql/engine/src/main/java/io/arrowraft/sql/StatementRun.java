@@ -60,7 +60,8 @@ final class StatementRun implements RowStream {
               Duration.ofMillis(Math.min(RETRY_PAUSE_MAX.toMillis(), 1L << Math.min(attempt, 20))));
         }
         return attempt(command);
-      } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
+      } catch (Exception | StackOverflowError | OutOfMemoryError thrown) {
+        // Scala code throws checked exceptions, such as AnalysisException, without declaring them.
         SqlException error = undo(thrown);
         if (!retryable
             || error.error() != SqlError.DEADLOCK
@@ -124,7 +125,7 @@ final class StatementRun implements RowStream {
         succeed();
       }
       return next;
-    } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
+    } catch (Exception | StackOverflowError | OutOfMemoryError thrown) {
       throw fail(undo(thrown));
     }
   }

@@ -39,7 +39,8 @@ public interface IndexedTable extends SupportsIndex {
       Map<String, String> options)
       throws IndexAlreadyExistsException {
     Map<String, String> all = new TreeMap<>(options);
-    ofColumns.forEach((column, own) -> own.forEach((key, value) -> all.put(column + "." + key, value)));
+    ofColumns.forEach(
+        (column, own) -> own.forEach((key, value) -> all.put(column + "." + key, value)));
     boolean unique = isUnique(index, all);
     if (indexExists(index)) {
       throw new IndexAlreadyExistsException(index, name(), Option.empty());
@@ -55,7 +56,12 @@ public interface IndexedTable extends SupportsIndex {
     unknown.remove(UNIQUE, "false");
     unknown.remove(PROP_TYPE, "btree");
     if (!unknown.isEmpty()) {
-      throw TableProperties.invalid("Index " + index + " has unsupported options " + unknown + ". Only OPTIONS (unique = true) is supported.");
+      throw TableProperties.invalid(
+          "Index "
+              + index
+              + " has unsupported options "
+              + unknown
+              + ". Only OPTIONS (unique = true) is supported.");
     }
     return unique;
   }

@@ -45,13 +45,22 @@ public final class ShowCreateTableRule extends Rule<LogicalPlan> {
         && GeneratedValues.of(table.tableSchema()).isPresent())) {
       return plan;
     }
-    return LocalRelation.fromExternalRows(show.output(), Trees.seq(List.of(RowFactory.create(statement(resolved)))));
+    return LocalRelation.fromExternalRows(
+        show.output(), Trees.seq(List.of(RowFactory.create(statement(resolved)))));
   }
 
   /** Returns the statement that creates one of the connector's tables. Needs no Spark session. */
   public static String statement(ResolvedTable resolved) {
-    ResolvedTable shown = new ResolvedTable(resolved.catalog(), resolved.identifier(), new WithClauses((TikvTable) resolved.table()), resolved.outputAttributes());
-    return new ShowCreateTableExec(ShowCreateTable.getoutputAttrs(), shown).executeCollect()[0].getString(0).replace(" DEFAULT " + MARK, " GENERATED ");
+    ResolvedTable shown =
+        new ResolvedTable(
+            resolved.catalog(),
+            resolved.identifier(),
+            new WithClauses((TikvTable) resolved.table()),
+            resolved.outputAttributes());
+    return new ShowCreateTableExec(ShowCreateTable.getoutputAttrs(), shown)
+        .executeCollect()[0]
+        .getString(0)
+        .replace(" DEFAULT " + MARK, " GENERATED ");
   }
 
   private record WithClauses(TikvTable table) implements Table {

@@ -1,14 +1,14 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.sql.error.SqlErrors;
-import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlErrors;
 import io.arrowraft.sql.metadata.SessionlessSpark;
 import io.arrowraft.sql.plan.SqlPlanner;
 import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.route.QueryRouter;
 import io.arrowraft.sql.session.SqlCommand;
 import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.TokenCursor;
 import java.util.List;
@@ -57,17 +57,18 @@ public final class DdlCommands {
   }
 
   private SqlCommand command(SchemaStatement statement, boolean commits) {
-    return 
-        new SqlCommand() {
-          @Override
-          public StatementResult execute(StatementContext context) {
-            return SessionlessSpark.withSettingsOf(
-                context, () -> statement.run(new SchemaExecutor(context, planner, queries)));
-          }
+    return new SqlCommand() {
+      @Override
+      public StatementResult execute(StatementContext context) {
+        return SessionlessSpark.withSettingsOf(
+            context, () -> statement.run(new SchemaExecutor(context, planner, queries)));
+      }
 
-          @Override
-          public boolean commitsTransaction() {
-            return commits; } };
+      @Override
+      public boolean commitsTransaction() {
+        return commits;
+      }
+    };
   }
 
   private static SchemaStatement statement(SqlText text) {

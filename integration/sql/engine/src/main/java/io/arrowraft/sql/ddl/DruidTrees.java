@@ -41,7 +41,11 @@ final class DruidTrees {
           SqlText.join(withQuotedSparkTypes(tokens)), DbType.mysql, SQLParserFeature.PipesAsConcat);
     } catch (RuntimeException invalid) { // Druid fails in various ways on malformed input.
       // Druid's positions refer to the joined tokens, which the client has not seen.
-      String problem = invalid instanceof ParserException ? String.valueOf(invalid.getMessage()).replaceAll("^syntax error, |,? pos \\d+, line \\d+, column \\d+", "") : "the statement is malformed";
+      String problem =
+          invalid instanceof ParserException
+              ? String.valueOf(invalid.getMessage())
+                  .replaceAll("^syntax error, |,? pos \\d+, line \\d+, column \\d+", "")
+              : "the statement is malformed";
       throw new SqlException(SqlError.SYNTAX, "Syntax error: " + problem + ".", invalid);
     }
   }

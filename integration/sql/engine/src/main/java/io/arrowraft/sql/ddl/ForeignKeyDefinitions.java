@@ -1,10 +1,8 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.client.internal.txn.SnapshotReader;
-import io.arrowraft.sql.session.StatementContext;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.internal.table.change.SchemaChange;
+import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.sql.ddl.TableElement.ForeignKeySpec;
 import io.arrowraft.sql.error.SqlError;
@@ -13,6 +11,7 @@ import io.arrowraft.sql.metadata.SqlQuoting;
 import io.arrowraft.sql.metadata.TableKey;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.write.ForeignKeyReferences;
@@ -24,6 +23,7 @@ import io.arrowraft.table.SchemaStep;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableConstraint.ForeignKey;
 import io.arrowraft.table.TableConstraint.ReferentialAction;
+import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;

@@ -30,6 +30,7 @@ import org.apache.spark.sql.connector.catalog.Identifier;
 import org.apache.spark.sql.connector.read.LocalScan;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
+
 /**
  * Parses {@code TRUNCATE}, {@code ANALYZE}, {@code CALL} and the statements about partitions. Those
  * that read or delete many rows run on Spark, as text that consists of names and literals.
@@ -67,7 +68,12 @@ final class MaintenanceStatements {
   static SchemaStatement showPartitions(TokenCursor tokens) {
     List<String> name = tokens.qualifiedName();
     String clause = tokens.atEnd() ? "" : SqlText.join(partition(tokens));
-    return schemas -> onSpark(schemas, "SHOW PARTITIONS", schemas.catalog().existingTable(schemas.resolve(name, Privilege.SELECT)), clause);
+    return schemas ->
+        onSpark(
+            schemas,
+            "SHOW PARTITIONS",
+            schemas.catalog().existingTable(schemas.resolve(name, Privilege.SELECT)),
+            clause);
   }
 
   /** Returns the final {@code PARTITION} clause, in which Spark's grammar allows only literals. */
@@ -80,8 +86,12 @@ final class MaintenanceStatements {
     return tokens.rest();
   }
 
-  private static StatementResult onSpark(SchemaExecutor schemas, String verb, TableSchema table, String clause) {
-    return schemas.executeOnSpark("%s %s.%s %s".formatted(verb, SessionlessSpark.CATALOG, SqlQuoting.table(table.tableName()), clause));
+  private static StatementResult onSpark(
+      SchemaExecutor schemas, String verb, TableSchema table, String clause) {
+    return schemas.executeOnSpark(
+        "%s %s.%s %s"
+            .formatted(
+                verb, SessionlessSpark.CATALOG, SqlQuoting.table(table.tableName()), clause));
   }
 
   static SchemaStatement analyze(TokenCursor tokens) {
@@ -92,33 +102,52 @@ final class MaintenanceStatements {
     String clause =
         tokens.accept("FOR", "ALL", "COLUMNS")
             ? "FOR ALL COLUMNS"
-            : tokens.accept("FOR", "COLUMNS") ? "FOR COLUMNS " + SqlQuoting.identifiers(tokens.commaSeparated(tokens::identifier)) : tokens.acceptAny("NOSCAN");
+            : tokens.accept("FOR", "COLUMNS")
+                ? "FOR COLUMNS " + SqlQuoting.identifiers(tokens.commaSeparated(tokens::identifier))
+                : tokens.acceptAny("NOSCAN");
     tokens.expectEnd();
     return schemas -> {
       List<List<String>> report = new ArrayList<>();
       for (List<String> name : names) {
-        TableSchema table = schemas.catalog().existingTable(schemas.resolve(name, Privilege.SELECT, Privilege.INSERT));
+        TableSchema table =
+            schemas
+                .catalog()
+                .existingTable(schemas.resolve(name, Privilege.SELECT, Privilege.INSERT));
         onSpark(schemas, "ANALYZE TABLE", table, "COMPUTE STATISTICS " + clause);
         report.add(List.of(table.tableName().toString(), "analyze", "status", "OK"));
       }
-      return isSpark ? UpdateResult.NONE : TextResults.of(List.of("Table", "Op", "Msg_type", "Msg_text"), report);
+      return isSpark
+          ? UpdateResult.NONE
+          : TextResults.of(List.of("Table", "Op", "Msg_type", "Msg_text"), report);
     };
   }
 
   static SchemaStatement call(TokenCursor tokens) {
     List<String> parts = tokens.qualifiedName();
     String procedure = parts.get(parts.size() - 1).toLowerCase(Locale.ROOT);
-    if (parts.size() < 2 || !parts.get(parts.size() - 2).equalsIgnoreCase("system") || !PARAMETERS.containsKey(procedure)) {
+    if (parts.size() < 2
+        || !parts.get(parts.size() - 2).equalsIgnoreCase("system")
+        || !PARAMETERS.containsKey(procedure)) {
       throw SqlError.UNKNOWN_FUNCTION.exception(
-          "Procedure %s does not exist. The namespace system has the procedures %s.", String.join(".", parts), new TreeSet<>(PARAMETERS.keySet()));
+          "Procedure %s does not exist. The namespace system has the procedures %s.",
+          String.join(".", parts), new TreeSet<>(PARAMETERS.keySet()));
     }
     Map<String, String> arguments = arguments(tokens, PARAMETERS.get(procedure));
     Function<String, String> required =
-        name -> Optional.ofNullable(arguments.get(name)).orElseThrow(() -> SqlError.INVALID_ARGUMENT.exception("Procedure %s requires the argument '%s'.", procedure, name));
+        name ->
+            Optional.ofNullable(arguments.get(name))
+                .orElseThrow(
+                    () ->
+                        SqlError.INVALID_ARGUMENT.exception(
+                            "Procedure %s requires the argument '%s'.", procedure, name));
     List<String> table = List.of(required.apply("table").split("\\.", -1));
     return switch (procedure) {
       case "create_index" -> {
-        var index = new TableElement.IndexSpec(Optional.of(required.apply("name")), isUnique(arguments), TableProperties.names(required.apply("columns")));
+        var index =
+            new TableElement.IndexSpec(
+                Optional.of(required.apply("name")),
+                isUnique(arguments),
+                TableProperties.names(required.apply("columns")));
         yield changeIndexes(table, altered -> altered.add(index));
       }
       case "drop_index" -> {
@@ -128,10 +157,14 @@ final class MaintenanceStatements {
       case "analyze" ->
           schemas ->
               schemas.executeOnSpark(
-                  "CALL %s.system.analyze(%s, %s)".formatted(
-                      SessionlessSpark.CATALOG,
-                      SqlQuoting.string(schemas.resolve(table, Privilege.SELECT, Privilege.INSERT).toString()),
-                      SqlQuoting.string(arguments.getOrDefault("columns", "*"))));
+                  "CALL %s.system.analyze(%s, %s)"
+                      .formatted(
+                          SessionlessSpark.CATALOG,
+                          SqlQuoting.string(
+                              schemas
+                                  .resolve(table, Privilege.SELECT, Privilege.INSERT)
+                                  .toString()),
+                          SqlQuoting.string(arguments.getOrDefault("columns", "*"))));
       default -> schemas -> list(schemas, procedure, schemas.resolve(table, Privilege.SELECT));
     };
   }
@@ -139,7 +172,8 @@ final class MaintenanceStatements {
   private static boolean isUnique(Map<String, String> arguments) {
     String value = arguments.getOrDefault("is_unique", "false");
     if (!value.equals("true") && !value.equals("false")) {
-      throw SqlError.INVALID_ARGUMENT.exception("The argument 'is_unique' must be TRUE or FALSE, not %s.", value);
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "The argument 'is_unique' must be TRUE or FALSE, not %s.", value);
     }
     return value.equals("true");
   }
@@ -156,7 +190,9 @@ final class MaintenanceStatements {
         }
       }
       Object value = tokens.literal().value();
-      if (value == null || !parameters.contains(name) || arguments.put(name, value.toString()) != null) {
+      if (value == null
+          || !parameters.contains(name)
+          || arguments.put(name, value.toString()) != null) {
         throw tokens.error("expected one value other than NULL for each of " + parameters);
       }
     } while (tokens.accept(","));
@@ -165,7 +201,8 @@ final class MaintenanceStatements {
     return arguments;
   }
 
-  private static SchemaStatement changeIndexes(List<String> table, Consumer<MySqlAlteration> action) {
+  private static SchemaStatement changeIndexes(
+      List<String> table, Consumer<MySqlAlteration> action) {
     return schemas -> {
       MySqlStatements.alter(table, List.of(action)).run(schemas);
       return list(schemas, "indexes", schemas.resolve(table));
@@ -176,12 +213,17 @@ final class MaintenanceStatements {
   private static QueryResult list(SchemaExecutor schemas, String procedure, TableName table) {
     schemas.catalog().existingTable(table);
     LocalScan scan =
-        (LocalScan) SessionlessSpark.catalog(schemas.context())
-            .loadProcedure(Identifier.of(new String[] {"system"}, procedure))
-            .bind(new StructType())
-            .call(new GenericInternalRow(new Object[] {UTF8String.fromString(table.toString())}))
-            .next();
+        (LocalScan)
+            SessionlessSpark.catalog(schemas.context())
+                .loadProcedure(Identifier.of(new String[] {"system"}, procedure))
+                .bind(new StructType())
+                .call(
+                    new GenericInternalRow(new Object[] {UTF8String.fromString(table.toString())}))
+                .next();
     return QueryResult.of(
-        Stream.of(scan.readSchema().fields()).map(field -> ResultColumn.of(field.name(), field.dataType())).toList(), List.of(scan.rows()));
+        Stream.of(scan.readSchema().fields())
+            .map(field -> ResultColumn.of(field.name(), field.dataType()))
+            .toList(),
+        List.of(scan.rows()));
   }
 }

@@ -88,7 +88,21 @@ final class MySqlExpressions {
 
   /** The functions that MySQL does not have, and the operators that Spark parses as functions. */
   private static final Set<String> SPARK_FUNCTIONS =
-      Set.of("array", "between", "contains", "date_trunc", "endswith", "localtimestamp", "map", "named_struct", "nvl", "parse_json", "size", "startswith", "struct", "variant_get");
+      Set.of(
+          "array",
+          "between",
+          "contains",
+          "date_trunc",
+          "endswith",
+          "localtimestamp",
+          "map",
+          "named_struct",
+          "nvl",
+          "parse_json",
+          "size",
+          "startswith",
+          "struct",
+          "variant_get");
 
   private MySqlExpressions() {}
 

@@ -1,15 +1,5 @@
 package io.arrowraft.sql.ddl;
 
-import org.apache.spark.sql.connector.catalog.Table;
-import io.arrowraft.spark.catalog.ddl.CreateTableTranslator;
-import io.arrowraft.spark.catalog.ddl.StoredConstraint;
-import io.arrowraft.sql.metadata.SessionlessSpark;
-import io.arrowraft.sql.result.StatementResult;
-import io.arrowraft.sql.write.ForeignKeyReferences;
-import io.arrowraft.table.TableConstraint;
-import java.util.stream.Stream;
-import org.apache.spark.sql.connector.catalog.TableInfo;
-import org.apache.spark.sql.connector.catalog.constraints.Constraint;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
@@ -17,19 +7,25 @@ import io.arrowraft.client.internal.table.Tables;
 import io.arrowraft.client.internal.table.change.SchemaChange;
 import io.arrowraft.client.internal.table.change.SchemaJob;
 import io.arrowraft.client.internal.table.schema.NameMatching;
+import io.arrowraft.spark.catalog.ddl.CreateTableTranslator;
+import io.arrowraft.spark.catalog.ddl.StoredConstraint;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.metadata.CatalogReader;
 import io.arrowraft.sql.metadata.InformationSchema;
+import io.arrowraft.sql.metadata.SessionlessSpark;
 import io.arrowraft.sql.plan.BoundStatement;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.plan.SqlPlanner;
 import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.route.QueryRouter;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.write.ForeignKeyReferences;
+import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayDeque;
@@ -41,6 +37,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.spark.sql.connector.catalog.Table;
+import org.apache.spark.sql.connector.catalog.TableInfo;
+import org.apache.spark.sql.connector.catalog.constraints.Constraint;
 
 /**
  * Runs the table operations of one statement, whichever syntax it has: resolves names, checks
@@ -178,12 +178,18 @@ final class SchemaExecutor {
   void createLike(List<String> parts, CreateMode mode, List<String> sourceParts) {
     TableSchema source = catalog().existingTable(resolve(sourceParts, Privilege.SELECT));
     Table table = SessionlessSpark.resolved(context, source).table();
-    List<String> omitted = ForeignKeyReferences.enforcedKeys(source).stream().map(TableConstraint::name).toList();
+    List<String> omitted =
+        ForeignKeyReferences.enforcedKeys(source).stream().map(TableConstraint::name).toList();
     TableInfo info =
         new TableInfo.Builder()
             .withColumns(table.columns())
             .withPartitions(table.partitioning())
-            .withConstraints(Stream.of(table.constraints()).filter(each -> !(each instanceof StoredConstraint && omitted.contains(each.name()))).toArray(Constraint[]::new))
+            .withConstraints(
+                Stream.of(table.constraints())
+                    .filter(
+                        each ->
+                            !(each instanceof StoredConstraint && omitted.contains(each.name())))
+                    .toArray(Constraint[]::new))
             .build();
     create(parts, mode, name -> CreateTableTranslator.definition(name, info, table.properties()));
   }

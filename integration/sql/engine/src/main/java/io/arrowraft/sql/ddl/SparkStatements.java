@@ -1,14 +1,5 @@
 package io.arrowraft.sql.ddl;
 
-import org.apache.spark.sql.catalyst.expressions.Literal;
-import java.util.Locale;
-import java.util.Set;
-import java.util.stream.Collectors;
-import org.apache.spark.sql.catalyst.analysis.ExpressionWithUnresolvedIdentifier;
-import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction;
-import org.apache.spark.sql.catalyst.expressions.Cast;
-import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.catalog.ddl.CreateTableTranslator;
@@ -21,36 +12,48 @@ import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.metadata.SessionlessSpark;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
-import io.arrowraft.sql.text.Token;
 import io.arrowraft.sql.text.TokenCursor;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.spark.sql.catalyst.FunctionIdentifier;
 import org.apache.spark.sql.catalyst.analysis.Analyzer;
-import org.apache.spark.sql.catalyst.analysis.FunctionRegistry;
+import org.apache.spark.sql.catalyst.analysis.ExpressionWithUnresolvedIdentifier;
 import org.apache.spark.sql.catalyst.analysis.ResolvedIdentifier;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedIdentifier;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedRelation;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedTable;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedTableOrView;
+import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.CheckConstraint;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.parser.CatalystSqlParser;
 import org.apache.spark.sql.catalyst.plans.logical.AddCheckConstraint;
 import org.apache.spark.sql.catalyst.plans.logical.AlterTableCommand;
 import org.apache.spark.sql.catalyst.plans.logical.ColumnDefinition;
 import org.apache.spark.sql.catalyst.plans.logical.CommentOnTable;
+import org.apache.spark.sql.catalyst.plans.logical.CreateIndex;
+import org.apache.spark.sql.catalyst.plans.logical.CreateTable;
 import org.apache.spark.sql.catalyst.plans.logical.DropPartitions;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.RenameTable;
 import org.apache.spark.sql.catalyst.plans.logical.ReplaceTable;
 import org.apache.spark.sql.catalyst.plans.logical.TableSpec;
 import org.apache.spark.sql.catalyst.plans.logical.UnresolvedTableSpec;
 import org.apache.spark.sql.catalyst.plans.logical.V2CreateTablePlan;
+import org.apache.spark.sql.catalyst.util.GeneratedColumnAnalyzer$;
 import org.apache.spark.sql.connector.catalog.CatalogV2Util;
+import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.TableChange;
 import org.apache.spark.sql.connector.catalog.TableInfo;
 import org.apache.spark.sql.connector.catalog.constraints.Constraint;
@@ -58,11 +61,6 @@ import org.apache.spark.sql.connector.catalog.index.SupportsIndex;
 import org.apache.spark.sql.connector.expressions.Transform;
 import org.apache.spark.sql.types.StructField;
 import scala.jdk.javaapi.CollectionConverters;
-import org.apache.spark.sql.catalyst.plans.logical.CreateIndex;
-import org.apache.spark.sql.catalyst.plans.logical.CreateTable;
-import org.apache.spark.sql.catalyst.plans.logical.RenameTable;
-import org.apache.spark.sql.catalyst.util.GeneratedColumnAnalyzer$;
-import org.apache.spark.sql.connector.catalog.Column;
 
 /**
  * Parses Spark's statements about tables. The executor resolves the table's name, Catalyst resolves
@@ -70,7 +68,9 @@ import org.apache.spark.sql.connector.catalog.Column;
  */
 final class SparkStatements {
   private static final Set<String> FUNCTIONS =
-      Trees.list(DialectRules.of(Dialect.SPARK).functions().listFunction()).stream().map(FunctionIdentifier::funcName).collect(Collectors.toUnmodifiableSet());
+      Trees.list(DialectRules.of(Dialect.SPARK).functions().listFunction()).stream()
+          .map(FunctionIdentifier::funcName)
+          .collect(Collectors.toUnmodifiableSet());
 
   private final SqlText text;
   private final LogicalPlan parsed;
@@ -86,9 +86,11 @@ final class SparkStatements {
     boolean creates = text.keyword(0).equals("CREATE") || text.keyword(0).equals("REPLACE");
     int query = creates ? CreateAsSelect.startOfQuery(text) : -1;
     SqlText head = query < 0 ? text : text.range(0, query);
-    
+
     // The planner reads the query, by the rules of the session's dialect.
-    String sql = (text.dialect() == Dialect.SPARK ? head.source() : SqlText.join(head.tokens())) + (query < 0 ? "" : " SELECT 1");
+    String sql =
+        (text.dialect() == Dialect.SPARK ? head.source() : SqlText.join(head.tokens()))
+            + (query < 0 ? "" : " SELECT 1");
     LogicalPlan parsed = new CatalystSqlParser().parsePlan(sql);
     Trees.list(parsed.expressions()).forEach(expression -> check(expression, text.dialect()));
     return new SparkStatements(text, parsed).statement(query);
@@ -99,9 +101,15 @@ final class SparkStatements {
     if (node instanceof ColumnDefinition column && column.generationExpression().isDefined()) {
       check(new CatalystSqlParser().parseExpression(column.generationExpression().get()), dialect);
     }
-    String function = node instanceof UnresolvedFunction call ? call.nameParts().last().toLowerCase(Locale.ROOT) : "";
-    if (node instanceof ExpressionWithUnresolvedIdentifier || node instanceof SubqueryExpression || !(function.isEmpty() || FUNCTIONS.contains(function))) {
-      throw DruidTrees.unsupported("The expression " + (function.isEmpty() ? node.prettyName() : function));
+    String function =
+        node instanceof UnresolvedFunction call
+            ? call.nameParts().last().toLowerCase(Locale.ROOT)
+            : "";
+    if (node instanceof ExpressionWithUnresolvedIdentifier
+        || node instanceof SubqueryExpression
+        || !(function.isEmpty() || FUNCTIONS.contains(function))) {
+      throw DruidTrees.unsupported(
+          "The expression " + (function.isEmpty() ? node.prettyName() : function));
     }
     if (dialect == Dialect.MYSQL && (node instanceof Cast || !function.isEmpty())) {
       MySqlExpressions.requireSameMeaning(function.isEmpty() ? "cast" : function);
@@ -131,8 +139,12 @@ final class SparkStatements {
     }
     if (parsed instanceof AddCheckConstraint add) {
       CheckConstraint check = add.checkConstraint();
-      Constraint constraint = Constraint.check(check.name()).predicateSql(check.condition()).build();
-      return SchemaStatement.of(schemas -> schemas.alter(name, table -> table.apply(TableChange.addConstraint(constraint, null))));
+      Constraint constraint =
+          Constraint.check(check.name()).predicateSql(check.condition()).build();
+      return SchemaStatement.of(
+          schemas ->
+              schemas.alter(
+                  name, table -> table.apply(TableChange.addConstraint(constraint, null))));
     }
     if (parsed instanceof AlterTableCommand || parsed instanceof CreateIndex) {
       return SchemaStatement.of(schemas -> schemas.alter(name, table -> alter(table, schemas)));
@@ -141,7 +153,10 @@ final class SparkStatements {
       List<String> to = Trees.list(rename.newName());
       // In Spark, a table stays in its namespace unless the new name has another one.
       return SchemaStatement.of(
-          schemas -> schemas.rename(name, to.size() == 1 ? List.of(schemas.resolve(name).namespace(), to.get(0)) : to));
+          schemas ->
+              schemas.rename(
+                  name,
+                  to.size() == 1 ? List.of(schemas.resolve(name).namespace(), to.get(0)) : to));
     }
     if (parsed instanceof DropPartitions) {
       TokenCursor tokens = text.cursor();
@@ -160,43 +175,69 @@ final class SparkStatements {
     CreateMode mode =
         Trees.field(parsed, "orCreate")
             .map(orCreate -> CreateMode.replacing(orCreate.equals(true)))
-            .orElseGet(() -> CreateMode.creating(Trees.field(parsed, "ignoreIfExists").orElseThrow().equals(true)));
+            .orElseGet(
+                () ->
+                    CreateMode.creating(
+                        Trees.field(parsed, "ignoreIfExists").orElseThrow().equals(true)));
     UnresolvedTableSpec spec = (UnresolvedTableSpec) Trees.field(parsed, "tableSpec").orElseThrow();
     if (spec.location().isDefined() || spec.external() || spec.serde().isDefined()) {
       throw SqlError.UNSUPPORTED.exception(
           "LOCATION, EXTERNAL and file formats are not supported, because all tables are stored in the cluster.");
     }
     if (query < 0) {
-      return SchemaStatement.of(schemas -> schemas.create(name, mode, target -> definition(target, parsed, schemas)));
+      return SchemaStatement.of(
+          schemas -> schemas.create(name, mode, target -> definition(target, parsed, schemas)));
     }
     return schemas ->
         new CreateAsSelect(schemas, text.from(query))
-            .run(name, mode, (target, fields) -> definition(target, withColumns(fields, spec), schemas));
+            .run(
+                name,
+                mode,
+                (target, fields) -> definition(target, withColumns(fields, spec), schemas));
   }
 
   private LogicalPlan withColumns(List<StructField> fields, UnresolvedTableSpec spec) {
     V2CreateTablePlan create = (V2CreateTablePlan) parsed;
-    List<ColumnDefinition> columns = fields.stream().map(field -> ColumnDefinition.fromV1Column(field, new CatalystSqlParser())).toList();
+    List<ColumnDefinition> columns =
+        fields.stream()
+            .map(field -> ColumnDefinition.fromV1Column(field, new CatalystSqlParser()))
+            .toList();
     return new CreateTable(create.name(), Trees.seq(columns), create.partitioning(), spec, false);
   }
 
-  private static TableDefinition definition(TableName target, LogicalPlan create, SchemaExecutor schemas) {
+  private static TableDefinition definition(
+      TableName target, LogicalPlan create, SchemaExecutor schemas) {
     LogicalPlan plan =
-        analyze(create, new ResolvedIdentifier(SessionlessSpark.catalog(schemas.context()), NameResolver.identifier(target), Trees.seq(List.of())));
+        analyze(
+            create,
+            new ResolvedIdentifier(
+                SessionlessSpark.catalog(schemas.context()),
+                NameResolver.identifier(target),
+                Trees.seq(List.of())));
     TableSpec spec = (TableSpec) Trees.field(plan, "tableSpec").orElseThrow();
-    List<ColumnDefinition> columns = Trees.list(plan instanceof ReplaceTable replace ? replace.columns() : ((CreateTable) plan).columns());
-    Map<String, String> properties = CollectionConverters.asJava(CatalogV2Util.convertTableProperties(spec));
+    List<ColumnDefinition> columns =
+        Trees.list(
+            plan instanceof ReplaceTable replace
+                ? replace.columns()
+                : ((CreateTable) plan).columns());
+    Map<String, String> properties =
+        CollectionConverters.asJava(CatalogV2Util.convertTableProperties(spec));
     TableInfo info =
         new TableInfo.Builder()
-            .withColumns(columns.stream().map(column -> column.toV2Column("CREATE TABLE")).toArray(Column[]::new))
-            .withPartitions(Trees.list(((V2CreateTablePlan) plan).partitioning()).toArray(Transform[]::new))
+            .withColumns(
+                columns.stream()
+                    .map(column -> column.toV2Column("CREATE TABLE"))
+                    .toArray(Column[]::new))
+            .withPartitions(
+                Trees.list(((V2CreateTablePlan) plan).partitioning()).toArray(Transform[]::new))
             .withConstraints(Trees.list(spec.constraints()).toArray(Constraint[]::new))
             .build();
     return CreateTableTranslator.definition(target, info, properties);
   }
 
   private void alter(TableChanges changes, SchemaExecutor schemas) {
-    LogicalPlan plan = analyze(parsed, SessionlessSpark.resolved(schemas.context(), changes.schema()));
+    LogicalPlan plan =
+        analyze(parsed, SessionlessSpark.resolved(schemas.context(), changes.schema()));
     if (!(plan instanceof CreateIndex index)) {
       changes.apply(Trees.list(((AlterTableCommand) plan).changes()).toArray(TableChange[]::new));
     } else if (!index.ignoreIfExists() || changes.schema().index(index.indexName()).isEmpty()) {
@@ -207,10 +248,15 @@ final class SparkStatements {
       List<String> columns = new ArrayList<>();
       for (var column : Trees.list(index.columns())) {
         columns.add(column._1().name().mkString("."));
-        CollectionConverters.asJava(column._2()).forEach((key, value) -> options.put(column._1().name().last() + "." + key, value));
+        CollectionConverters.asJava(column._2())
+            .forEach((key, value) -> options.put(column._1().name().last() + "." + key, value));
       }
       new MySqlAlteration(changes, schemas)
-          .add(new TableElement.IndexSpec(Optional.of(index.indexName()), IndexedTable.isUnique(index.indexName(), options), columns));
+          .add(
+              new TableElement.IndexSpec(
+                  Optional.of(index.indexName()),
+                  IndexedTable.isUnique(index.indexName(), options),
+                  columns));
     }
   }
 
@@ -219,8 +265,14 @@ final class SparkStatements {
     Analyzer analyzer = GeneratedColumnAnalyzer$.MODULE$;
     // The connector resolves the condition of a check from its text.
     LogicalPlan prepared =
-        command.withNewChildren(Trees.seq(List.of(table)))
-            .transformExpressionsUp(Trees.everywhere(node -> node instanceof CheckConstraint ? node.mapChildren(condition -> Literal.TrueLiteral()) : node));
+        command
+            .withNewChildren(Trees.seq(List.of(table)))
+            .transformExpressionsUp(
+                Trees.everywhere(
+                    node ->
+                        node instanceof CheckConstraint
+                            ? node.mapChildren(condition -> Literal.TrueLiteral())
+                            : node));
     LogicalPlan plan = new ConstraintDdlRule().apply(analyzer.execute(prepared));
     analyzer.checkAnalysis(plan);
     return plan;

@@ -30,6 +30,7 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import scala.jdk.javaapi.OptionConverters;
+
 /** The results of the statements that show the definition of one namespace, table or view. */
 final class DefinitionReports {
   private final StatementContext context;
@@ -50,7 +51,8 @@ final class DefinitionReports {
     if (!user().canSee(stored.orElse(written), null)) {
       user().require(Privilege.SELECT, stored.orElse(written), null);
     }
-    return stored.orElseThrow(() -> SqlError.UNKNOWN_DATABASE.exception("Unknown database '%s'", written));
+    return stored.orElseThrow(
+        () -> SqlError.UNKNOWN_DATABASE.exception("Unknown database '%s'", written));
   }
 
   /** Returns the stored name of a table or view that the user can see. */
@@ -60,10 +62,14 @@ final class DefinitionReports {
       name = catalog.resolve(parts);
     } catch (SqlException invalid) {
       // pandas tests whether a query is the name of a table by describing it.
-      throw invalid.getCause() instanceof SchemaException ? unknown(String.join(".", parts)) : invalid;
+      throw invalid.getCause() instanceof SchemaException
+          ? unknown(String.join(".", parts))
+          : invalid;
     }
     if (InformationSchema.isNamed(name.namespace())) {
-      return new TableName(InformationSchema.NAME, InformationSchema.relation(name.name()).orElseThrow(() -> unknown(name)).name());
+      return new TableName(
+          InformationSchema.NAME,
+          InformationSchema.relation(name.name()).orElseThrow(() -> unknown(name)).name());
     }
     if (!user().canSee(name.namespace(), name.name())) {
       user().require(Privilege.SELECT, name.namespace(), name.name());
@@ -85,28 +91,50 @@ final class DefinitionReports {
       throw SqlError.WRONG_OBJECT.exception("'%s' is not a view. Use SHOW CREATE TABLE.", name);
     }
     if (dialect == Dialect.SPARK) {
-      String text = view.isPresent() ? sparkView(name) : ShowCreateTableRule.statement(SessionlessSpark.resolved(context, catalog.existingTable(name)));
+      String text =
+          view.isPresent()
+              ? sparkView(name)
+              : ShowCreateTableRule.statement(
+                  SessionlessSpark.resolved(context, catalog.existingTable(name)));
       return TextResults.of(List.of("createtab_stmt"), List.of(List.of(text)));
     }
     if (view.isPresent()) {
       String text =
-          "CREATE ALGORITHM=UNDEFINED SQL SECURITY INVOKER VIEW %s (%s) AS %s".formatted(
-              SqlQuoting.identifier(name.name()), SqlQuoting.identifiers(List.of(columnsOf(view.get()).fieldNames())), view.get().query());
+          "CREATE ALGORITHM=UNDEFINED SQL SECURITY INVOKER VIEW %s (%s) AS %s"
+              .formatted(
+                  SqlQuoting.identifier(name.name()),
+                  SqlQuoting.identifiers(List.of(columnsOf(view.get()).fieldNames())),
+                  view.get().query());
       return TextResults.of(
           List.of("View", "Create View", "character_set_client", "collation_connection"),
-          List.of(List.of(name.name(), text, ColumnDescription.CHARACTER_SET, ColumnDescription.BINARY_COLLATION)));
+          List.of(
+              List.of(
+                  name.name(),
+                  text,
+                  ColumnDescription.CHARACTER_SET,
+                  ColumnDescription.BINARY_COLLATION)));
     }
     TableSchema table = catalog.existingTable(name);
     for (String omitted : MySqlCreateTable.omissions(table)) {
-      context.session().warn(SqlError.UNSUPPORTED, "MySQL's syntax cannot express " + omitted + ". Run the statement in Spark's dialect to see it.");
+      context
+          .session()
+          .warn(
+              SqlError.UNSUPPORTED,
+              "MySQL's syntax cannot express "
+                  + omitted
+                  + ". Run the statement in Spark's dialect to see it.");
     }
-    return TextResults.of(List.of("Table", "Create Table"), List.of(List.of(name.name(), MySqlCreateTable.of(table))));
+    return TextResults.of(
+        List.of("Table", "Create Table"),
+        List.of(List.of(name.name(), MySqlCreateTable.of(table))));
   }
 
   private String sparkView(TableName name) {
     try {
       var view = SessionlessSpark.catalog(context).loadView(NameResolver.identifier(name));
-      return new ShowCreateV2ViewExec(ShowCreateTable.getoutputAttrs(), SqlQuoting.table(name), view).executeCollect()[0].getString(0);
+      return new ShowCreateV2ViewExec(
+              ShowCreateTable.getoutputAttrs(), SqlQuoting.table(name), view)
+          .executeCollect()[0].getString(0);
     } catch (NoSuchViewException dropped) {
       throw new SqlException(SqlError.UNKNOWN_TABLE, dropped.getMessage(), dropped);
     }
@@ -115,8 +143,12 @@ final class DefinitionReports {
   QueryResult showCreateDatabase(String written, boolean ifNotExists) {
     String name = visibleNamespace(Optional.of(written));
     String text =
-        "CREATE DATABASE %s%s /*!40100 DEFAULT CHARACTER SET %s COLLATE %s */".formatted(
-            ifNotExists ? "/*!32312 IF NOT EXISTS*/ " : "", SqlQuoting.identifier(name), ColumnDescription.CHARACTER_SET, ColumnDescription.BINARY_COLLATION);
+        "CREATE DATABASE %s%s /*!40100 DEFAULT CHARACTER SET %s COLLATE %s */"
+            .formatted(
+                ifNotExists ? "/*!32312 IF NOT EXISTS*/ " : "",
+                SqlQuoting.identifier(name),
+                ColumnDescription.CHARACTER_SET,
+                ColumnDescription.BINARY_COLLATION);
     return TextResults.of(List.of("Database", "Create Database"), List.of(List.of(name, text)));
   }
 
@@ -124,7 +156,9 @@ final class DefinitionReports {
     String name = visibleNamespace(Optional.of(written));
     List<List<String>> rows = new ArrayList<>(List.of(List.of("Namespace Name", name)));
     if (!InformationSchema.isNamed(name)) {
-      context.await(context.engine().client().tables().namespace(name)).forEach((key, value) -> rows.add(List.of(key, value)));
+      context
+          .await(context.engine().client().tables().namespace(name))
+          .forEach((key, value) -> rows.add(List.of(key, value)));
     }
     return TextResults.of(List.of("info_name", "info_value"), rows);
   }
@@ -139,11 +173,19 @@ final class DefinitionReports {
             : catalog.view(name).map(DefinitionReports::columnsOf);
     if (derived.isPresent()) {
       for (StructField field : derived.get().fields()) {
-        rows.add(Arrays.asList(field.name(), field.dataType().catalogString(), OptionConverters.toJava(field.getComment()).orElse(null)));
+        rows.add(
+            Arrays.asList(
+                field.name(),
+                field.dataType().catalogString(),
+                OptionConverters.toJava(field.getComment()).orElse(null)));
       }
     } else {
       for (Column column : catalog.existingTable(name).columns()) {
-        rows.add(Arrays.asList(column.name(), SparkTypes.declared(column.declared()).catalogString(), column.comment().orElse(null)));
+        rows.add(
+            Arrays.asList(
+                column.name(),
+                SparkTypes.declared(column.declared()).catalogString(),
+                column.comment().orElse(null)));
       }
     }
     return TextResults.of(List.of("col_name", "data_type", "comment"), rows);
@@ -152,7 +194,11 @@ final class DefinitionReports {
   QueryResult properties(List<String> parts, Optional<String> key) {
     TableName name = visibleRelation(parts);
     Map<String, String> properties =
-        TableKey.withoutBackReferences(catalog.view(name).map(ViewDefinition::properties).orElseGet(() -> TableProperties.of(catalog.existingTable(name))));
+        TableKey.withoutBackReferences(
+            catalog
+                .view(name)
+                .map(ViewDefinition::properties)
+                .orElseGet(() -> TableProperties.of(catalog.existingTable(name))));
     properties.keySet().removeAll(Trees.list(CatalogV2Util.TABLE_RESERVED_PROPERTIES()));
     return TextResults.of(
         List.of("key", "value"),

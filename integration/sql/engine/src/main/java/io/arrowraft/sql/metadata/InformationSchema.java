@@ -13,8 +13,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.spark.sql.connector.catalog.TableCatalog;
-import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.StructType;
 
 /** The tables of {@code information_schema}, with the columns that they have in MySQL 8. */
 public final class InformationSchema {
@@ -178,9 +176,14 @@ public final class InformationSchema {
             relation -> table(rows, new TableName(NAME, relation.name()), "SYSTEM VIEW", Map.of()));
     Map<TableName, Runnable> sorted = new TreeMap<>();
     for (TableSchema table : scope.tables()) {
-      sorted.put(table.tableName(), () -> table(rows, table.tableName(), "BASE TABLE", table.properties()));
+      sorted.put(
+          table.tableName(),
+          () -> table(rows, table.tableName(), "BASE TABLE", table.properties()));
     }
-    scope.views().forEach((name, view) -> sorted.put(name, () -> table(rows, name, "VIEW", view.properties())));
+    scope
+        .views()
+        .forEach(
+            (name, view) -> sorted.put(name, () -> table(rows, name, "VIEW", view.properties())));
     sorted.values().forEach(Runnable::run);
   }
 
@@ -225,10 +228,7 @@ public final class InformationSchema {
         .views()
         .forEach(
             (name, view) ->
-                columns(
-                    rows,
-                    name,
-                    ColumnDescription.of(DefinitionReports.columnsOf(view))));
+                columns(rows, name, ColumnDescription.of(DefinitionReports.columnsOf(view))));
   }
 
   private static void columns(Rows rows, TableName table, List<ColumnDescription> columns) {

@@ -6,30 +6,54 @@ import io.arrowraft.sql.text.TokenCursor;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+
 /** The {@code SHOW} statements that list objects, as queries on {@link InformationSchema}. */
 enum Listing {
   DATABASES("SCHEMATA", "SCHEMA_NAME", "SCHEMA_NAME `Database`"),
   SPARK_NAMESPACES("SCHEMATA", "SCHEMA_NAME", "SCHEMA_NAME namespace"),
   TABLES("TABLES", "TABLE_NAME", "TABLE_NAME %s"),
   FULL_TABLES("TABLES", "TABLE_NAME", "TABLE_NAME %s, TABLE_TYPE Table_type"),
-  SPARK_TABLES("TABLES", "TABLE_NAME", "TABLE_SCHEMA namespace, TABLE_NAME tableName, FALSE isTemporary"),
+  SPARK_TABLES(
+      "TABLES", "TABLE_NAME", "TABLE_SCHEMA namespace, TABLE_NAME tableName, FALSE isTemporary"),
   VIEWS("VIEWS", "TABLE_NAME", "TABLE_SCHEMA namespace, TABLE_NAME viewName, FALSE isTemporary"),
-  TABLE_STATUS("TABLES", "TABLE_NAME",
+  TABLE_STATUS(
+      "TABLES",
+      "TABLE_NAME",
       "TABLE_NAME `Name`, Engine, Version, Row_format, TABLE_ROWS `Rows`, Avg_row_length, Data_length, Max_data_length, Index_length, Data_free, Auto_increment, Create_time, Update_time, Check_time, TABLE_COLLATION `Collation`, Checksum, Create_options, TABLE_COMMENT `Comment`"),
-  COLUMNS("COLUMNS", "COLUMN_NAME", "COLUMN_NAME `Field`, COLUMN_TYPE `Type`, IS_NULLABLE `Null`, COLUMN_KEY `Key`, COLUMN_DEFAULT `Default`, EXTRA `Extra`"),
-  FULL_COLUMNS("COLUMNS", "COLUMN_NAME",
+  COLUMNS(
+      "COLUMNS",
+      "COLUMN_NAME",
+      "COLUMN_NAME `Field`, COLUMN_TYPE `Type`, IS_NULLABLE `Null`, COLUMN_KEY `Key`, COLUMN_DEFAULT `Default`, EXTRA `Extra`"),
+  FULL_COLUMNS(
+      "COLUMNS",
+      "COLUMN_NAME",
       "COLUMN_NAME `Field`, COLUMN_TYPE `Type`, COLLATION_NAME `Collation`, IS_NULLABLE `Null`, COLUMN_KEY `Key`, COLUMN_DEFAULT `Default`, EXTRA `Extra`, PRIVILEGES `Privileges`, COLUMN_COMMENT `Comment`"),
   SPARK_COLUMNS("COLUMNS", "COLUMN_NAME", "COLUMN_NAME col_name"),
-  INDEXES("STATISTICS", "INDEX_NAME",
+  INDEXES(
+      "STATISTICS",
+      "INDEX_NAME",
       "TABLE_NAME `Table`, Non_unique, INDEX_NAME Key_name, Seq_in_index, Column_name, `Collation`, Cardinality, Sub_part, Packed, NULLABLE `Null`, Index_type, `Comment`, Index_comment, IS_VISIBLE Visible, Expression"),
   ENGINES("ENGINES", "ENGINE", "Engine, Support, `Comment`, Transactions, XA, Savepoints"),
-  COLLATIONS("COLLATIONS", "COLLATION_NAME", "COLLATION_NAME `Collation`, CHARACTER_SET_NAME `Charset`, Id, IS_DEFAULT `Default`, IS_COMPILED Compiled, Sortlen, Pad_attribute"),
-  CHARACTER_SETS("CHARACTER_SETS", "CHARACTER_SET_NAME", "CHARACTER_SET_NAME `Charset`, Description, DEFAULT_COLLATE_NAME `Default collation`, Maxlen"),
-  ROUTINES("ROUTINES", "ROUTINE_NAME",
+  COLLATIONS(
+      "COLLATIONS",
+      "COLLATION_NAME",
+      "COLLATION_NAME `Collation`, CHARACTER_SET_NAME `Charset`, Id, IS_DEFAULT `Default`, IS_COMPILED Compiled, Sortlen, Pad_attribute"),
+  CHARACTER_SETS(
+      "CHARACTER_SETS",
+      "CHARACTER_SET_NAME",
+      "CHARACTER_SET_NAME `Charset`, Description, DEFAULT_COLLATE_NAME `Default collation`, Maxlen"),
+  ROUTINES(
+      "ROUTINES",
+      "ROUTINE_NAME",
       "ROUTINE_SCHEMA Db, ROUTINE_NAME `Name`, ROUTINE_TYPE `Type`, `Definer`, LAST_ALTERED Modified, Created, Security_type, ROUTINE_COMMENT `Comment`, character_set_client, collation_connection, DATABASE_COLLATION `Database Collation`"),
-  TRIGGERS("TRIGGERS", "EVENT_OBJECT_TABLE",
+  TRIGGERS(
+      "TRIGGERS",
+      "EVENT_OBJECT_TABLE",
       "TRIGGER_NAME `Trigger`, EVENT_MANIPULATION Event, EVENT_OBJECT_TABLE `Table`, ACTION_STATEMENT Statement, ACTION_TIMING Timing, Created, sql_mode, `Definer`, character_set_client, collation_connection, DATABASE_COLLATION `Database Collation`"),
-  EVENTS("EVENTS", "EVENT_NAME", "EVENT_SCHEMA Db, EVENT_NAME `Name`, `Definer`, TIME_ZONE `Time zone`, EVENT_TYPE `Type`, Status");
+  EVENTS(
+      "EVENTS",
+      "EVENT_NAME",
+      "EVENT_SCHEMA Db, EVENT_NAME `Name`, `Definer`, TIME_ZONE `Time zone`, EVENT_TYPE `Type`, Status");
 
   /**
    * The last clause of a statement.
@@ -67,10 +91,13 @@ enum Listing {
     this.columns = columns;
   }
 
-  /** Returns the query for the objects in {@code scope}: nothing, a namespace, or it and a table. */
+  /**
+   * Returns the query for the objects in {@code scope}: nothing, a namespace, or it and a table.
+   */
   SqlText query(List<String> scope, Filter filter, Dialect dialect) {
     StringJoiner conditions = new StringJoiner(" AND ").add("TRUE");
-    List<String> scopeColumns = this == TRIGGERS || this == EVENTS ? List.of() : List.of("TABLE_SCHEMA", "TABLE_NAME");
+    List<String> scopeColumns =
+        this == TRIGGERS || this == EVENTS ? List.of() : List.of("TABLE_SCHEMA", "TABLE_NAME");
     for (int i = 0; i < Math.min(scope.size(), scopeColumns.size()); i++) {
       conditions.add(scopeColumns.get(i) + " = " + SqlQuoting.string(scope.get(i)));
     }
@@ -79,7 +106,12 @@ enum Listing {
     // Each relation returns its rows in the order in which they are shown.
     return SqlText.parse(
         "SELECT * FROM (SELECT %s FROM %s.`%s` WHERE %s) listing WHERE (%s)"
-            .formatted(columns.replace("%s", label), InformationSchema.NAME, relation, conditions, filter.condition().orElse("TRUE")),
+            .formatted(
+                columns.replace("%s", label),
+                InformationSchema.NAME,
+                relation,
+                conditions,
+                filter.condition().orElse("TRUE")),
         dialect);
   }
 }

@@ -1,10 +1,16 @@
 package io.arrowraft.sql.metadata;
 
+import static io.arrowraft.sql.metadata.SqlQuoting.identifier;
+import static io.arrowraft.sql.metadata.SqlQuoting.identifiers;
+
 import io.arrowraft.spark.options.TableProperty;
 import io.arrowraft.table.AutoId;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ColumnProperties;
 import io.arrowraft.table.TableConstraint;
+import io.arrowraft.table.TableConstraint.Check;
+import io.arrowraft.table.TableConstraint.ForeignKey;
+import io.arrowraft.table.TableConstraint.ReferentialActions;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.TextType;
 import java.util.ArrayList;
@@ -12,12 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
-import static io.arrowraft.sql.metadata.SqlQuoting.identifier;
-import static io.arrowraft.sql.metadata.SqlQuoting.identifiers;
-
-import io.arrowraft.table.TableConstraint.Check;
-import io.arrowraft.table.TableConstraint.ForeignKey;
-import io.arrowraft.table.TableConstraint.ReferentialActions;
 
 /**
  * Formats a table as MySQL's {@code SHOW CREATE TABLE} does. SQLAlchemy parses the text line by
@@ -27,37 +27,57 @@ final class MySqlCreateTable {
   private MySqlCreateTable() {}
 
   static String of(TableSchema table) {
-    StringJoiner lines = new StringJoiner(",\n  ", "CREATE TABLE " + identifier(table.name()) + " (\n  ", "\n)");
+    StringJoiner lines =
+        new StringJoiner(",\n  ", "CREATE TABLE " + identifier(table.name()) + " (\n  ", "\n)");
     ColumnDescription.of(table).forEach(column -> lines.add(column(column)));
     for (TableKey key : TableKey.of(table)) {
-      String kind = key.isPrimary() ? "PRIMARY KEY" : (key.unique() ? "UNIQUE KEY " : "KEY ") + identifier(key.name());
+      String kind =
+          key.isPrimary()
+              ? "PRIMARY KEY"
+              : (key.unique() ? "UNIQUE KEY " : "KEY ") + identifier(key.name());
       lines.add(kind + " (" + identifiers(key.columns()) + ")");
     }
     TableKey.foreignKeys(table).forEach(key -> lines.add(foreignKey(table, key)));
     KeyRelations.checks(table).forEach(check -> lines.add(check(table, check)));
     long start = identities(table).mapToLong(ColumnGenerator.Identity::start).findFirst().orElse(1);
     String comment = table.properties().get(TableSchema.COMMENT);
-    return "%s ENGINE=%s%s DEFAULT CHARSET=%s COLLATE=%s%s".formatted(
-        lines, InformationSchema.ENGINE, start > 1 ? " AUTO_INCREMENT=" + start : "", ColumnDescription.CHARACTER_SET,
-        ColumnDescription.BINARY_COLLATION, comment == null ? "" : " COMMENT=" + SqlQuoting.string(comment));
+    return "%s ENGINE=%s%s DEFAULT CHARSET=%s COLLATE=%s%s"
+        .formatted(
+            lines,
+            InformationSchema.ENGINE,
+            start > 1 ? " AUTO_INCREMENT=" + start : "",
+            ColumnDescription.CHARACTER_SET,
+            ColumnDescription.BINARY_COLLATION,
+            comment == null ? "" : " COMMENT=" + SqlQuoting.string(comment));
   }
 
   /** Returns the features of a table that MySQL's syntax cannot express. */
   static List<String> omissions(TableSchema table) {
     List<String> omitted = new ArrayList<>();
-    
+
     TableKey.withoutBackReferences(table.properties()).keySet().stream()
-        .filter(name -> !List.of(TableSchema.COMMENT, TableProperty.PRIMARY_KEY_NAME.key()).contains(name) && ColumnProperties.columnOf(name).isEmpty())
+        .filter(
+            name ->
+                !List.of(TableSchema.COMMENT, TableProperty.PRIMARY_KEY_NAME.key()).contains(name)
+                    && ColumnProperties.columnOf(name).isEmpty())
         .forEach(name -> omitted.add("the property " + name));
-    if (table.autoId() instanceof AutoId.Random || identities(table).anyMatch(each -> each.always() || each.step() != 1 || each.start() < 1)) {
+    if (table.autoId() instanceof AutoId.Random
+        || identities(table)
+            .anyMatch(each -> each.always() || each.step() != 1 || each.start() < 1)) {
       omitted.add("the options of its identity column");
     }
     TableKey.foreignKeys(table).stream()
         .filter(key -> key.actions().isEmpty())
         .forEach(key -> omitted.add("that foreign key " + key.name() + " is not enforced"));
     table.columns().stream()
-        .filter(column -> column.isUnsigned() || (column.declared() instanceof TextType text && text.padded()))
-        .forEach(column -> omitted.add("that column " + column.name() + " is stored as " + column.declared().sql()));
+        .filter(
+            column ->
+                column.isUnsigned()
+                    || (column.declared() instanceof TextType text && text.padded()))
+        .forEach(
+            column ->
+                omitted.add(
+                    "that column " + column.name() + " is stored as " + column.declared().sql()));
     return omitted;
   }
 
@@ -66,16 +86,30 @@ final class MySqlCreateTable {
   }
 
   private static String column(ColumnDescription column) {
-    StringJoiner line = new StringJoiner(" ").add(identifier(column.name())).add(column.type().sql());
+    StringJoiner line =
+        new StringJoiner(" ").add(identifier(column.name())).add(column.type().sql());
     String type = column.type().name();
-    column.collation().filter(name -> !name.equals(ColumnDescription.BINARY_COLLATION)).ifPresent(name -> line.add("COLLATE " + name));
+    column
+        .collation()
+        .filter(name -> !name.equals(ColumnDescription.BINARY_COLLATION))
+        .ifPresent(name -> line.add("COLLATE " + name));
     column.generatedAs().ifPresent(sql -> line.add("GENERATED ALWAYS AS (" + sql + ") STORED"));
     if (!column.nullable() || type.equals("timestamp")) {
       line.add(column.nullable() ? "NULL" : "NOT NULL");
     }
-    boolean showsNull = column.nullable() && column.generatedAs().isEmpty() && !type.endsWith("text") && !type.endsWith("blob");
-    column.constantDefault().map(value -> constant(value, type))
-        .or(() -> column.defaultExpression().map(sql -> sql.startsWith("CURRENT_TIMESTAMP") ? sql : "(" + sql + ")"))
+    boolean showsNull =
+        column.nullable()
+            && column.generatedAs().isEmpty()
+            && !type.endsWith("text")
+            && !type.endsWith("blob");
+    column
+        .constantDefault()
+        .map(value -> constant(value, type))
+        .or(
+            () ->
+                column
+                    .defaultExpression()
+                    .map(sql -> sql.startsWith("CURRENT_TIMESTAMP") ? sql : "(" + sql + ")"))
         .or(() -> Optional.of("NULL").filter(none -> showsNull))
         .ifPresent(sql -> line.add("DEFAULT " + sql));
     column.onUpdate().ifPresent(sql -> line.add("ON UPDATE " + sql));
@@ -96,11 +130,18 @@ final class MySqlCreateTable {
   }
 
   private static String foreignKey(TableSchema table, ForeignKey key) {
-    String parent = key.parent().namespace().equals(table.namespace()) ? identifier(key.parent().name()) : SqlQuoting.table(key.parent());
-    return "CONSTRAINT %s FOREIGN KEY (%s) REFERENCES %s (%s)%s%s".formatted(
-        identifier(key.name()), identifiers(TableKey.columnsOf(table, key)), parent, identifiers(key.parentColumns()),
-        action(" ON DELETE ", KeyRelations.action(key, ReferentialActions::onDelete)),
-        action(" ON UPDATE ", KeyRelations.action(key, ReferentialActions::onUpdate)));
+    String parent =
+        key.parent().namespace().equals(table.namespace())
+            ? identifier(key.parent().name())
+            : SqlQuoting.table(key.parent());
+    return "CONSTRAINT %s FOREIGN KEY (%s) REFERENCES %s (%s)%s%s"
+        .formatted(
+            identifier(key.name()),
+            identifiers(TableKey.columnsOf(table, key)),
+            parent,
+            identifiers(key.parentColumns()),
+            action(" ON DELETE ", KeyRelations.action(key, ReferentialActions::onDelete)),
+            action(" ON UPDATE ", KeyRelations.action(key, ReferentialActions::onUpdate)));
   }
 
   private static String action(String event, String action) {
@@ -108,8 +149,12 @@ final class MySqlCreateTable {
   }
 
   private static String check(TableSchema table, Check check) {
-    return "CONSTRAINT %s CHECK ((%s))%s".formatted(
-        identifier(check.name()), ColumnDescription.sql(check.condition(), table),
-        check.enforcement() == TableConstraint.Enforcement.NOT_ENFORCED ? " /*!80016 NOT ENFORCED */" : "");
+    return "CONSTRAINT %s CHECK ((%s))%s"
+        .formatted(
+            identifier(check.name()),
+            ColumnDescription.sql(check.condition(), table),
+            check.enforcement() == TableConstraint.Enforcement.NOT_ENFORCED
+                ? " /*!80016 NOT ENFORCED */"
+                : "");
   }
 }

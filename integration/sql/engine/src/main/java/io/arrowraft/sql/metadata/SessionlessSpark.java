@@ -1,16 +1,16 @@
 package io.arrowraft.sql.metadata;
 
+import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.table.TableSchema;
-import java.util.OptionalLong;
-import org.apache.spark.sql.catalyst.analysis.ResolvedTable;
-import org.apache.spark.sql.util.CaseInsensitiveStringMap;
-import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.table.TableSchema;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
+import org.apache.spark.sql.catalyst.analysis.ResolvedTable;
 import org.apache.spark.sql.internal.SQLConf;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /** The environment in which Spark's parser, analyzer and commands run without a Spark session. */
 public final class SessionlessSpark {
@@ -37,7 +37,12 @@ public final class SessionlessSpark {
   /** Returns a table as Spark's analyzer would resolve it. */
   public static ResolvedTable resolved(StatementContext context, TableSchema schema) {
     TikvCatalog catalog = catalog(context);
-    TikvTable table = TikvTable.of(catalog.names().cluster(), schema, CaseInsensitiveStringMap.empty(), OptionalLong.empty());
+    TikvTable table =
+        TikvTable.of(
+            catalog.names().cluster(),
+            schema,
+            CaseInsensitiveStringMap.empty(),
+            OptionalLong.empty());
     return ResolvedTable.create(catalog, NameResolver.identifier(schema.tableName()), table);
   }
 }

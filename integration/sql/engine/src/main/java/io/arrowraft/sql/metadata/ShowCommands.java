@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+
 /**
  * Parses {@code DESCRIBE} and the {@code SHOW} statements about schemas. A statement that lists
  * objects becomes a query on {@link InformationSchema}, so that it can have any {@code WHERE}
@@ -36,7 +37,9 @@ public final class ShowCommands {
           default -> Optional.of(describe(tokens, text.dialect()));
         };
     command.ifPresent(parsed -> tokens.expectEnd());
-    return command.map(parsed -> context -> SessionlessSpark.withSettingsOf(context, () -> parsed.execute(context)));
+    return command.map(
+        parsed ->
+            context -> SessionlessSpark.withSettingsOf(context, () -> parsed.execute(context)));
   }
 
   private SqlCommand show(TokenCursor tokens, Dialect dialect) {
@@ -45,18 +48,32 @@ public final class ShowCommands {
     tokens.accept("STORAGE");
     String subject = tokens.next().keyword();
     return switch (subject) {
-      case "DATABASES", "SCHEMAS", "NAMESPACES" -> ofServer(spark ? Listing.SPARK_NAMESPACES : Listing.DATABASES, tokens, dialect);
-      case "TABLES" -> ofNamespace(spark ? Listing.SPARK_TABLES : full ? Listing.FULL_TABLES : Listing.TABLES, tokens, dialect);
+      case "DATABASES", "SCHEMAS", "NAMESPACES" ->
+          ofServer(spark ? Listing.SPARK_NAMESPACES : Listing.DATABASES, tokens, dialect);
+      case "TABLES" ->
+          ofNamespace(
+              spark ? Listing.SPARK_TABLES : full ? Listing.FULL_TABLES : Listing.TABLES,
+              tokens,
+              dialect);
       case "VIEWS" -> ofNamespace(Listing.VIEWS, tokens, dialect);
       case "TRIGGERS" -> ofNamespace(Listing.TRIGGERS, tokens, dialect);
       case "EVENTS" -> ofNamespace(Listing.EVENTS, tokens, dialect);
-      case "TABLE" -> tokens.accept("STATUS") ? ofNamespace(Listing.TABLE_STATUS, tokens, dialect) : null;
-      case "FUNCTION", "PROCEDURE" -> tokens.accept("STATUS") ? ofServer(Listing.ROUTINES, tokens, dialect) : null;
-      case "COLUMNS", "FIELDS" -> ofTable(spark ? Listing.SPARK_COLUMNS : full ? Listing.FULL_COLUMNS : Listing.COLUMNS, tokens, dialect);
+      case "TABLE" ->
+          tokens.accept("STATUS") ? ofNamespace(Listing.TABLE_STATUS, tokens, dialect) : null;
+      case "FUNCTION", "PROCEDURE" ->
+          tokens.accept("STATUS") ? ofServer(Listing.ROUTINES, tokens, dialect) : null;
+      case "COLUMNS", "FIELDS" ->
+          ofTable(
+              spark ? Listing.SPARK_COLUMNS : full ? Listing.FULL_COLUMNS : Listing.COLUMNS,
+              tokens,
+              dialect);
       case "INDEX", "INDEXES", "KEYS" -> ofTable(Listing.INDEXES, tokens, dialect);
       case "ENGINES" -> ofServer(Listing.ENGINES, tokens, dialect);
       case "COLLATION" -> ofServer(Listing.COLLATIONS, tokens, dialect);
-      case "CHARSET", "CHARACTER" -> subject.equals("CHARSET") || tokens.accept("SET") ? ofServer(Listing.CHARACTER_SETS, tokens, dialect) : null;
+      case "CHARSET", "CHARACTER" ->
+          subject.equals("CHARSET") || tokens.accept("SET")
+              ? ofServer(Listing.CHARACTER_SETS, tokens, dialect)
+              : null;
       case "TBLPROPERTIES" -> properties(tokens);
       case "CREATE" -> showCreate(tokens, dialect);
       default -> null;
@@ -67,7 +84,8 @@ public final class ShowCommands {
     String kind = tokens.acceptAny("TABLE", "VIEW", "DATABASE", "SCHEMA");
     if (kind.equals("TABLE") || kind.equals("VIEW")) {
       List<String> name = tokens.qualifiedName();
-      return context -> new DefinitionReports(context).showCreate(name, kind.equals("VIEW"), dialect);
+      return context ->
+          new DefinitionReports(context).showCreate(name, kind.equals("VIEW"), dialect);
     }
     if (kind.isEmpty()) {
       return null;
@@ -79,7 +97,11 @@ public final class ShowCommands {
 
   private static SqlCommand properties(TokenCursor tokens) {
     List<String> name = tokens.qualifiedName();
-    Optional<String> key = tokens.at("(") ? Optional.of(tokens.parenthesized().stream().map(Token::text).collect(Collectors.joining())) : Optional.empty();
+    Optional<String> key =
+        tokens.at("(")
+            ? Optional.of(
+                tokens.parenthesized().stream().map(Token::text).collect(Collectors.joining()))
+            : Optional.empty();
     return context -> new DefinitionReports(context).properties(name, key);
   }
 
@@ -91,13 +113,17 @@ public final class ShowCommands {
     }
     tokens.accept("TABLE");
     if (tokens.peek(1).isName() && (tokens.at("EXTENDED") || tokens.at("FORMATTED"))) {
-      throw SqlError.UNSUPPORTED.exception("DESCRIBE EXTENDED is not supported. Use SHOW CREATE TABLE.");
+      throw SqlError.UNSUPPORTED.exception(
+          "DESCRIBE EXTENDED is not supported. Use SHOW CREATE TABLE.");
     }
     List<String> name = tokens.qualifiedName();
     if (dialect == Dialect.SPARK) {
       return context -> new DefinitionReports(context).describe(name);
     }
-    Listing.Filter filter = tokens.atEnd() ? Listing.Filter.NONE : Listing.Filter.like(tokens.identifierOrString(), dialect);
+    Listing.Filter filter =
+        tokens.atEnd()
+            ? Listing.Filter.NONE
+            : Listing.Filter.like(tokens.identifierOrString(), dialect);
     return ofTable(Listing.COLUMNS, name, filter, dialect);
   }
 
@@ -118,18 +144,25 @@ public final class ShowCommands {
   private SqlCommand ofTable(Listing listing, TokenCursor tokens, Dialect dialect) {
     tokens.expectAny("FROM", "IN");
     List<String> written = tokens.qualifiedName();
-    List<String> name = namespace(tokens).map(namespace -> List.of(namespace, written.get(written.size() - 1))).orElse(written);
+    List<String> name =
+        namespace(tokens)
+            .map(namespace -> List.of(namespace, written.get(written.size() - 1)))
+            .orElse(written);
     return ofTable(listing, name, Listing.Filter.parse(tokens, dialect), dialect);
   }
 
-  private SqlCommand ofTable(Listing listing, List<String> name, Listing.Filter filter, Dialect dialect) {
+  private SqlCommand ofTable(
+      Listing listing, List<String> name, Listing.Filter filter, Dialect dialect) {
     return context -> {
       TableName stored = new DefinitionReports(context).visibleRelation(name);
-      return queries.apply(listing.query(List.of(stored.namespace(), stored.name()), filter, dialect), context);
+      return queries.apply(
+          listing.query(List.of(stored.namespace(), stored.name()), filter, dialect), context);
     };
   }
 
   private static Optional<String> namespace(TokenCursor tokens) {
-    return tokens.acceptAny("FROM", "IN").isEmpty() ? Optional.empty() : Optional.of(tokens.identifier());
+    return tokens.acceptAny("FROM", "IN").isEmpty()
+        ? Optional.empty()
+        : Optional.of(tokens.identifier());
   }
 }

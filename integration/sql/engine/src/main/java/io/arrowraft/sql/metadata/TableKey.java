@@ -1,7 +1,5 @@
 package io.arrowraft.sql.metadata;
 
-import java.util.Map;
-import java.util.TreeMap;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.RowExpression;
@@ -10,6 +8,8 @@ import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The primary key or an index of a table. */

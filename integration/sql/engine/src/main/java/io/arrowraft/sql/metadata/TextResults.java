@@ -6,6 +6,7 @@ import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.unsafe.types.UTF8String;
+
 /** Builds results whose columns are all strings. */
 public final class TextResults {
   private TextResults() {}
@@ -14,6 +15,8 @@ public final class TextResults {
   public static QueryResult of(List<String> columns, List<List<String>> rows) {
     return QueryResult.of(
         columns.stream().map(name -> ResultColumn.of(name, DataTypes.StringType)).toList(),
-        rows.stream().map(row -> new GenericInternalRow(row.stream().map(UTF8String::fromString).toArray())).toList());
+        rows.stream()
+            .map(row -> new GenericInternalRow(row.stream().map(UTF8String::fromString).toArray()))
+            .toList());
   }
 }
