@@ -79,6 +79,10 @@ public final class SqlSettings {
 
   // Planning.
 
+  public static final Setting<Long> PLAN_CACHE_SIZE =
+      Setting.size("sql.plan-cache-size", "64MiB")
+          .description("Estimated heap for cached plans, which all sessions share.");
+
   // Execution.
 
   // Writes.

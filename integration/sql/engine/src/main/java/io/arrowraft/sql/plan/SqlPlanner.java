@@ -1,27 +1,195 @@
 package io.arrowraft.sql.plan;
 
+import io.arrowraft.client.error.ArrowraftException;
+import io.arrowraft.sql.catalog.SystemTables;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.session.EngineContext;
+import io.arrowraft.sql.session.SessionState;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.SqlValue;
+import io.arrowraft.sql.text.StatementTemplate;
+import io.arrowraft.sql.text.StatementTemplate.Position;
+import io.arrowraft.sql.text.Token;
+import io.arrowraft.sql.text.TokenCursor;
+import io.micrometer.core.instrument.Counter;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.internal.SQLConf;
 
 /** Plans queries and DML with Catalyst, and caches the plans. Thread-safe. */
 public final class SqlPlanner {
-  public SqlPlanner(EngineContext engine) {}
+  /** The property of a view that is {@code mysql} if its query is in MySQL's dialect. */
+  public static final String VIEW_DIALECT = "arrowraft.sql.dialect";
+
+  private static final int PLAN_BYTES = 12_000;
+  private static final int EXPRESSION_BYTES = 800;
+
+  private final WritePlanner writes;
+  private final SystemTables systemTables;
+  private final PlanCache cache;
+  private final Counter hits;
+  private final Counter misses;
+
+  /** Creates a planner without DML and system tables. */
+  public SqlPlanner(EngineContext engine) {
+    this(
+        engine,
+        (tokens, planning) -> {
+          throw SqlError.UNSUPPORTED.exception("This planner supports only queries.");
+        },
+        (namespace, table, context) -> Optional.empty());
+  }
+
+  public SqlPlanner(EngineContext engine, WritePlanner writes, SystemTables systemTables) {
+    this.writes = writes;
+    this.systemTables = systemTables;
+    this.cache = new PlanCache(engine);
+    this.hits =
+        Counter.builder("arrowraft_sql_plan_cache_hits_total")
+            .description("Statements that used a cached plan.")
+            .register(engine.meters());
+    this.misses =
+        Counter.builder("arrowraft_sql_plan_cache_misses_total")
+            .description("Statements that had to be planned.")
+            .register(engine.meters());
+  }
 
   /**
    * Returns a plan that is valid for the schemas that the statement reads, and checks the
    * privileges of the user.
    */
   public BoundStatement plan(SqlText text, List<SqlValue> arguments, StatementContext context) {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    SqlText statement = text.in(context.session().dialect());
+    List<StatementTemplate> rows =
+        StatementTemplate.of(statement, arguments, context.session()::variable);
+    CachedPlan plan = find(statement, rows.get(0), context);
+    BoundStatement first = plan.bind(rows.get(0), context);
+    if (rows.size() == 1) {
+      return first;
+    }
+    List<BoundStatement> more = new ArrayList<>(rows.size() - 1);
+    for (int i = 1; i < rows.size(); i++) {
+      StatementTemplate row = rows.get(i);
+      if (!plan.pinned().isEmpty() || !row.key().equals(rows.get(i - 1).key())) {
+        context.checkCancelled();
+        plan = find(statement, row, context);
+      }
+      more.add(plan.bind(row, context));
+    }
+    return new BoundStatement(first.plan(), first.parameters(), more);
   }
 
   /** Returns the result columns of a statement whose arguments are unknown; none for DML. */
   public List<ResultColumn> describe(SqlText text, StatementContext context) {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    SqlText statement = text.in(context.session().dialect());
+    StatementTemplate template =
+        StatementTemplate.of(statement, null, context.session()::variable).get(0);
+    return find(statement, template, context).plan() instanceof QueryPlan query
+        ? query.columns()
+        : List.of();
+  }
+
+  private CachedPlan find(SqlText text, StatementTemplate template, StatementContext context) {
+    SessionState session = context.session();
+    BitSet pinned = new BitSet();
+    if (template.dependsOnClock()) {
+      pinned.set(0, template.parameters().size());
+    } else {
+      CachedPlan cached = cache.find(template, session);
+      if (cached != null && cached.isCurrent(context)) {
+        cached.checkPrivileges(session.user());
+        hits.increment();
+        return cached;
+      }
+      pinned.or(cache.pinned(template, session));
+    }
+    misses.increment();
+    CachedPlan planned;
+    try {
+      planned =
+          SQLConf.withExistingConf(
+              CatalystSetup.settings(session.timeZone()),
+              () -> planWithFewestConstants(text, template, pinned, context));
+    } catch (StackOverflowError tooDeep) {
+      throw new SqlException(
+          SqlError.UNSUPPORTED,
+          "The statement is too complex to plan. Shorten its longest chain of operators or joins.",
+          tooDeep);
+    }
+    if (!template.dependsOnClock()) {
+      cache.put(template, session, planned);
+    }
+    return planned;
+  }
+
+  /**
+   * Plans a statement, and retries with more constants if Catalyst rejects its parameters. The last
+   * attempt has no parameters, so an error is always that of the statement as it was written.
+   */
+  private CachedPlan planWithFewestConstants(
+      SqlText text, StatementTemplate template, BitSet pinned, StatementContext context) {
+    while (true) {
+      Relations relations = new Relations(context, systemTables);
+      Parameters parameters = new Parameters(template.parameters(), pinned, context);
+      Planning planning = new Planning(text, relations, parameters, context);
+      List<Token> tokens = template.restore(pinned);
+      PlannedStatement plan;
+      try {
+        plan =
+            text.isWrite()
+                ? writes.plan(new TokenCursor(text, tokens), planning)
+                : planning.query(planning.parseQuery(tokens));
+      } catch (Exception failure) {
+        // Catalyst throws checked exceptions without declaring them.
+        if (!mayNeedConstants(failure) || !pinMore(template, parameters, pinned)) {
+          throw failure;
+        }
+        continue;
+      }
+      if (parameters.valueDependent().isEmpty()) {
+        return new CachedPlan(
+            plan,
+            relations.dependencies(),
+            relations.requirements(),
+            parameters.sessionValues(),
+            pinned,
+            relations.isCacheable() && !parameters.containsSessionConstant(),
+            PLAN_BYTES + EXPRESSION_BYTES * Math.min(planning.expressionCount(), 1 << 20));
+      }
+      pinned.or(parameters.valueDependent());
+    }
+  }
+
+  private static boolean mayNeedConstants(Exception failure) {
+    if (failure instanceof SqlException known) {
+      return switch (known.error()) {
+        case SYNTAX, UNSUPPORTED, INVALID_ARGUMENT -> true;
+        default -> false;
+      };
+    }
+    return !(failure instanceof ArrowraftException);
+  }
+
+  /** Pins the next group: parameters outside conditions, all parameters, then session values. */
+  private static boolean pinMore(StatementTemplate template, Parameters parameters, BitSet pinned) {
+    int before = pinned.cardinality();
+    int count = template.parameters().size();
+    for (int slot = 0; slot < count; slot++) {
+      if (template.parameters().get(slot).position() == Position.OTHER) {
+        pinned.set(slot);
+      }
+    }
+    if (pinned.cardinality() == before) {
+      pinned.set(0, count);
+    }
+    if (pinned.cardinality() == before && !parameters.sessionValues().isEmpty()) {
+      pinned.set(count);
+    }
+    return pinned.cardinality() > before;
   }
 }

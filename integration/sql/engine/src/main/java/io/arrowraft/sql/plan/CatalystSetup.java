@@ -1,0 +1,90 @@
+package io.arrowraft.sql.plan;
+
+import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+
+import io.arrowraft.sql.dialect.DialectRules;
+import io.arrowraft.sql.text.Dialect;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.spark.SparkConf;
+import org.apache.spark.sql.catalyst.analysis.Analyzer;
+import org.apache.spark.sql.catalyst.analysis.FakeV2SessionCatalog$;
+import org.apache.spark.sql.catalyst.analysis.RelationCache$;
+import org.apache.spark.sql.catalyst.catalog.InMemoryCatalog;
+import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
+import org.apache.spark.sql.catalyst.optimizer.Optimizer;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.connector.catalog.CatalogManager;
+import org.apache.spark.sql.connector.catalog.DefaultCatalogManager;
+import org.apache.spark.sql.internal.SQLConf;
+import scala.Option;
+import scala.collection.immutable.Seq;
+
+/** Creates Catalyst's analyzer and optimizer for a dialect, without a session. Thread-safe. */
+final class CatalystSetup {
+  private static final CatalystSetup MYSQL = new CatalystSetup(Dialect.MYSQL);
+  private static final CatalystSetup SPARK = new CatalystSetup(Dialect.SPARK);
+
+  private final CatalogManager catalogs;
+  private final Optimizer optimizer;
+
+  private CatalystSetup(Dialect dialect) {
+    DialectRules rules = DialectRules.of(dialect);
+    InMemoryCatalog empty = new InMemoryCatalog(new SparkConf(false), new Configuration(false));
+    catalogs =
+        new DefaultCatalogManager(
+            FakeV2SessionCatalog$.MODULE$,
+            new SessionCatalog(
+                empty, rules.functions(), rules.tableFunctions(), settings(ZoneOffset.UTC)));
+    optimizer = new Optimizer(catalogs) {};
+  }
+
+  static CatalystSetup of(Dialect dialect) {
+    return dialect == Dialect.MYSQL ? MYSQL : SPARK;
+  }
+
+  static SQLConf settings(ZoneId timeZone) {
+    SQLConf settings = new SQLConf();
+    settings.setConfString("spark.sql.session.timeZone", timeZone.getId());
+    settings.setConfString("spark.sql.ansi.enabled", "true");
+    settings.setConfString("spark.sql.parser.eagerEvalOfUnresolvedInlineTable", "false");
+    return settings;
+  }
+
+  /**
+   * Creates an analyzer for one query.
+   *
+   * @param relations runs before any other name is resolved, and again in each iteration
+   * @param resolution runs in each iteration
+   * @param resolved runs once, before the plan is checked
+   */
+  Analyzer analyzer(
+      UnaryOperator<LogicalPlan> relations,
+      UnaryOperator<LogicalPlan> resolution,
+      UnaryOperator<LogicalPlan> resolved) {
+    return new Analyzer(catalogs, RelationCache$.MODULE$.empty(), Option.empty()) {
+      @Override
+      public Seq<Rule<LogicalPlan>> hintResolutionRules() {
+        return seq(List.of(PlanTrees.rule(relations)));
+      }
+
+      @Override
+      public Seq<Rule<LogicalPlan>> extendedResolutionRules() {
+        return seq(List.of(PlanTrees.rule(relations), PlanTrees.rule(resolution)));
+      }
+
+      @Override
+      public Seq<Rule<LogicalPlan>> postHocResolutionRules() {
+        return seq(List.of(PlanTrees.rule(resolved)));
+      }
+    };
+  }
+
+  LogicalPlan optimize(LogicalPlan analyzed) {
+    return optimizer.execute(analyzed);
+  }
+}

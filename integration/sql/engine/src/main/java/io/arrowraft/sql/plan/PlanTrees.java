@@ -1,0 +1,95 @@
+package io.arrowraft.sql.plan;
+
+import static io.arrowraft.spark.extensions.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction$;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal$;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
+import org.apache.spark.sql.catalyst.plans.logical.UnresolvedWith;
+import org.apache.spark.sql.catalyst.rules.Rule;
+import scala.Option;
+import scala.Tuple3;
+
+/** Traverses whole plans. Catalyst's own traversals skip the {@code WITH} of a parsed plan. */
+final class PlanTrees {
+  private PlanTrees() {}
+
+  /** Transforms all operators bottom-up, including those of subqueries and {@code WITH}. */
+  static LogicalPlan transform(LogicalPlan plan, UnaryOperator<LogicalPlan> rule) {
+    return plan.transformUpWithSubqueries(
+        everywhere(
+            node -> rule.apply(node instanceof UnresolvedWith with ? inside(with, rule) : node)));
+  }
+
+  private static LogicalPlan inside(UnresolvedWith with, UnaryOperator<LogicalPlan> rule) {
+    List<Tuple3<String, SubqueryAlias, Option<Object>>> definitions = new ArrayList<>();
+    for (var each : list(with.cteRelations())) {
+      definitions.add(
+          new Tuple3<>(each._1(), (SubqueryAlias) transform(each._2(), rule), each._3()));
+    }
+    return new UnresolvedWith(with.child(), seq(definitions), with.allowRecursion());
+  }
+
+  /** Transforms all expressions bottom-up. */
+  static LogicalPlan transformExpressions(LogicalPlan plan, UnaryOperator<Expression> rule) {
+    return transform(plan, node -> node.transformExpressionsUp(everywhere(rule)));
+  }
+
+  /** Returns all expressions of a plan, with their parts. */
+  static List<Expression> expressions(LogicalPlan plan) {
+    List<Expression> all = new ArrayList<>();
+    transformExpressions(
+        plan,
+        expression -> {
+          all.add(expression);
+          return expression;
+        });
+    return all;
+  }
+
+  static boolean contains(Expression expression, Class<?> kind) {
+    return expression.exists(kind::isInstance);
+  }
+
+  static Alias alias(Expression value, String name) {
+    return new Alias(
+        value, name, NamedExpression.newExprId(), seq(List.of()), Option.empty(), seq(List.of()));
+  }
+
+  static Expression call(String function, Expression... arguments) {
+    return UnresolvedFunction$.MODULE$.apply(function, seq(List.of(arguments)), false);
+  }
+
+  static Expression literal(Object value) {
+    return Literal$.MODULE$.apply(value);
+  }
+
+  /** Combines expressions in a balanced tree, so that a long list does not overflow the stack. */
+  static Expression combine(List<Expression> parts, BinaryOperator<Expression> operator) {
+    int half = parts.size() / 2;
+    return half == 0
+        ? parts.get(0)
+        : operator.apply(
+            combine(parts.subList(0, half), operator),
+            combine(parts.subList(half, parts.size()), operator));
+  }
+
+  static Rule<LogicalPlan> rule(UnaryOperator<LogicalPlan> body) {
+    return new Rule<>() {
+      @Override
+      public LogicalPlan apply(LogicalPlan plan) {
+        return body.apply(plan);
+      }
+    };
+  }
+}

@@ -1,0 +1,105 @@
+package io.arrowraft.sql.plan;
+
+import io.arrowraft.sql.catalog.SqlTable;
+import io.arrowraft.sql.catalog.StoredRelation;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.Token;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.spark.sql.catalyst.expressions.CurrentTime;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+
+/**
+ * The planning of one statement. It records what the plan depends on: schemas, privileges and
+ * parameters. Confined to the statement's thread, on which {@code SQLConf.get()} returns the
+ * session's settings.
+ */
+public final class Planning {
+  private final SqlText text;
+  private final Relations relations;
+  private final Parameters parameters;
+  private final Optional<String> database;
+  private final QueryAnalysis analysis;
+  private int expressionCount;
+
+  Planning(SqlText text, Relations relations, Parameters parameters, StatementContext context) {
+    this.text = text;
+    this.relations = relations;
+    this.parameters = parameters;
+    this.database = context.session().database();
+    this.analysis = new QueryAnalysis(text, database, relations, parameters, context, 0);
+  }
+
+  /** Returns the statement as the client wrote it, for its dialect and for syntax errors. */
+  public SqlText text() {
+    return text;
+  }
+
+  /** Parses a query, with its MySQL syntax and locking clauses. The result is unresolved. */
+  public LogicalPlan parseQuery(List<Token> tokens) {
+    return analysis.parser(tokens).query();
+  }
+
+  /** Parses an expression. The result is unresolved. */
+  public Expression parseExpression(List<Token> tokens) {
+    return analysis.parser(tokens).expression();
+  }
+
+  /** Returns the schema of a table that is written, and requires a privilege on it. */
+  public TableSchema table(List<String> name, Privilege privilege) {
+    TableName written = Relations.qualify(name, database);
+    if (relations.stored(written, OptionalLong.empty(), privilege)
+        instanceof StoredRelation.OfTable table) {
+      return table.schema();
+    }
+    throw SqlError.UNSUPPORTED.exception("%s is a view. Write to its tables instead.", written);
+  }
+
+  /** Requires a privilege now and at every execution. */
+  public void require(Privilege privilege, TableName table) {
+    relations.require(privilege, table);
+  }
+
+  /**
+   * Returns a resolved relation with the table's name as its qualifier. Unlike a name in a parsed
+   * query, it does not require the {@code SELECT} privilege.
+   */
+  public LogicalPlan relation(SqlTable table) {
+    return QueryAnalysis.qualified(table.tableSchema().tableName(), table.relation());
+  }
+
+  /** Applies the dialect to an unresolved query, and resolves it. */
+  public LogicalPlan analyze(LogicalPlan parsed) {
+    return analysis.analyze(parsed);
+  }
+
+  /** Analyzes and optimizes an unresolved query. */
+  public QueryPlan query(LogicalPlan parsed) {
+    return optimize(analyze(parsed));
+  }
+
+  /** Optimizes a resolved query. */
+  public QueryPlan optimize(LogicalPlan resolved) {
+    LogicalPlan analyzed = parameters.replaceSessionValues(resolved);
+    List<Expression> expressions = PlanTrees.expressions(analyzed);
+    expressionCount += expressions.size();
+    parameters.findValueDependent(expressions);
+    if (expressions.stream().anyMatch(CurrentTime.class::isInstance)) {
+      relations.preventCaching();
+    }
+    LogicalPlan optimized =
+        KeyComparisons.apply(CatalystSetup.of(text.dialect()).optimize(analyzed));
+    return new QueryPlan(analyzed, optimized, ResultColumns.of(analyzed), relations.tables());
+  }
+
+  int expressionCount() {
+    return expressionCount;
+  }
+}

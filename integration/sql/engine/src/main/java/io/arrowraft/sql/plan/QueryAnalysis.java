@@ -1,0 +1,242 @@
+package io.arrowraft.sql.plan;
+
+import static io.arrowraft.spark.extensions.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+
+import io.arrowraft.client.internal.table.ViewDefinition;
+import io.arrowraft.keys.Timestamps;
+import io.arrowraft.spark.catalog.TikvTable;
+import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.catalog.SqlTable;
+import io.arrowraft.sql.catalog.StoredRelation;
+import io.arrowraft.sql.dialect.DialectRules;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.Token;
+import io.arrowraft.table.TableName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.spark.sql.catalyst.AliasIdentifier;
+import org.apache.spark.sql.catalyst.QueryPlanningTracker;
+import org.apache.spark.sql.catalyst.analysis.FunctionRegistry$;
+import org.apache.spark.sql.catalyst.analysis.FunctionRegistryBase;
+import org.apache.spark.sql.catalyst.analysis.RelationChanges;
+import org.apache.spark.sql.catalyst.analysis.RelationTimeTravel;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedRelation;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedTableValuedFunction;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.OneRowRelation;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.plans.logical.ScriptTransformation;
+import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
+import org.apache.spark.sql.catalyst.trees.TreePattern;
+import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
+import org.apache.spark.sql.internal.SQLConf;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import scala.Option;
+import scala.collection.immutable.Seq;
+
+/** Parses and analyzes one text: a statement, or the query of a view that it reads. */
+final class QueryAnalysis {
+  private static final int VIEW_DEPTH_MAX = 16;
+
+  private final SqlText text;
+  private final Optional<String> namespace;
+  private final Relations relations;
+  private final Parameters parameters;
+  private final StatementContext context;
+  private final int viewDepth;
+
+  QueryAnalysis(
+      SqlText text,
+      Optional<String> namespace,
+      Relations relations,
+      Parameters parameters,
+      StatementContext context,
+      int viewDepth) {
+    this.text = text;
+    this.namespace = namespace;
+    this.relations = relations;
+    this.parameters = parameters;
+    this.context = context;
+    this.viewDepth = viewDepth;
+  }
+
+  TokenParser parser(List<Token> tokens) {
+    List<Token> rewritten = LockingClauses.toHints(text, SyntaxRewrites.apply(text, tokens));
+    return new TokenParser(text, rewritten, parameters);
+  }
+
+  LogicalPlan analyze(LogicalPlan parsed) {
+    boolean mysql = text.dialect() == Dialect.MYSQL;
+    LogicalPlan rewritten =
+        DialectRules.of(text.dialect()).rewrite(QueryRewrites.apply(parsed, text.dialect()));
+    return CatalystSetup.of(text.dialect())
+        .analyzer(
+            this::resolveNames,
+            plan -> mysql ? GroupingRules.addDependentColumns(plan) : plan,
+            plan -> CharComparisons.pad(mysql ? GroupingRules.removeEmptyGrouping(plan) : plan))
+        .executeAndCheck(rewritten, new QueryPlanningTracker(Option.empty()));
+  }
+
+  /** Resolves relations and checks function names. The analyzer calls it for each subquery, too. */
+  private LogicalPlan resolveNames(LogicalPlan plan) {
+    context.checkCancelled();
+    return plan.resolveOperatorsUp(everywhere(this::resolveNode));
+  }
+
+  private LogicalPlan resolveNode(LogicalPlan node) {
+    if (node instanceof UnresolvedRelation relation) {
+      return relation(relation, OptionalLong.empty());
+    } else if (node instanceof RelationTimeTravel travel) {
+      return timeTravel(travel);
+    } else if (node instanceof UnresolvedTableValuedFunction call) {
+      requireFunction(call.name(), DialectRules.of(text.dialect()).tableFunctions());
+    } else if (node instanceof ScriptTransformation || node instanceof RelationChanges) {
+      throw SqlError.UNSUPPORTED.exception(
+          "%s is not supported in the SQL server. Run the query in a Spark application.",
+          node instanceof RelationChanges ? "CHANGES" : "TRANSFORM");
+    }
+    for (Expression expression : list(node.expressions())) {
+      if (expression.containsPattern(TreePattern.UNRESOLVED_FUNCTION())) {
+        for (UnresolvedFunction call : Trees.nodes(expression, UnresolvedFunction.class)) {
+          if (!call.isInternal()) {
+            requireFunction(call.nameParts(), DialectRules.of(text.dialect()).functions());
+          }
+        }
+      }
+    }
+    return LockingClauses.resolve(node);
+  }
+
+  private static void requireFunction(Seq<String> name, FunctionRegistryBase<?> functions) {
+    boolean builtin = name.size() == 1 || name.apply(name.size() - 2).equalsIgnoreCase("builtin");
+    if (!builtin
+        || !functions.functionExists(
+            FunctionRegistry$.MODULE$.builtinFunctionIdentifier(name.last()))) {
+      throw SqlError.UNKNOWN_FUNCTION.exception("FUNCTION %s does not exist", name.mkString("."));
+    }
+  }
+
+  private LogicalPlan timeTravel(RelationTimeTravel travel) {
+    if (!(travel.relation() instanceof UnresolvedRelation relation)) {
+      throw SqlError.UNSUPPORTED.exception("AS OF requires the name of a table.");
+    }
+    if (travel.version().isDefined()) {
+      return relation(relation, OptionalLong.of(TikvTable.parseVersion(travel.version().get())));
+    }
+    Expression time = new Cast(travel.timestamp().get(), DataTypes.TimestampType, Option.empty());
+    LogicalPlan query = new Project(seq(List.of(PlanTrees.alias(time, "t"))), new OneRowRelation());
+    Object micros =
+        CatalystSetup.of(text.dialect()).optimize(analyze(query)) instanceof Project folded
+                && folded.projectList().head() instanceof Alias alias
+                && alias.child() instanceof Literal literal
+            ? literal.value()
+            : null;
+    if (!(micros instanceof Long known) || known < 1_000) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "TIMESTAMP AS OF requires a constant time after 1970-01-01, but got %s.",
+          travel.timestamp().get().sql());
+    }
+    return relation(relation, OptionalLong.of(Timestamps.lastOf(known / 1_000)));
+  }
+
+  private LogicalPlan relation(UnresolvedRelation relation, OptionalLong timestamp) {
+    TableName name = Relations.qualify(list(relation.multipartIdentifier()), namespace);
+    if (relation.isStreaming() || !relation.options().isEmpty()) {
+      throw SqlError.UNSUPPORTED.exception(
+          "Table %s cannot be read as a stream or with options in the SQL server.", name);
+    }
+    LogicalPlan rows = relations.system(name).orElseGet(() -> stored(name, timestamp));
+    return qualified(name, rows);
+  }
+
+  static LogicalPlan qualified(TableName name, LogicalPlan rows) {
+    Seq<String> qualifier = seq(List.of(Relations.CATALOG, name.namespace()));
+    return new SubqueryAlias(new AliasIdentifier(name.name(), qualifier), rows);
+  }
+
+  private LogicalPlan stored(TableName name, OptionalLong timestamp) {
+    StoredRelation stored = relations.stored(name, timestamp, Privilege.SELECT);
+    if (stored instanceof StoredRelation.OfTable table) {
+      return new SqlTable(table.schema(), Optional.empty(), timestamp).relation();
+    }
+    if (timestamp.isPresent()) {
+      throw SqlError.UNSUPPORTED.exception("AS OF applies to tables, and %s is a view.", name);
+    }
+    return view(stored.name(), ((StoredRelation.OfView) stored).definition());
+  }
+
+  /** Analyzes a view with its own namespace and settings, and the privileges of the invoker. */
+  private LogicalPlan view(TableName name, ViewDefinition view) {
+    if (viewDepth == VIEW_DEPTH_MAX) {
+      throw SqlError.UNSUPPORTED.exception(
+          "View %s refers to itself, or more than %d views are nested.", name, VIEW_DEPTH_MAX);
+    }
+    boolean mysql = "mysql".equalsIgnoreCase(view.properties().get(SqlPlanner.VIEW_DIALECT));
+    SqlText query = SqlText.parse(view.query(), mysql ? Dialect.MYSQL : Dialect.SPARK);
+    Optional<String> own =
+        view.namespace().stream().findFirst().filter(n -> view.catalog().isEmpty());
+    QueryAnalysis inner =
+        new QueryAnalysis(query, own, relations, parameters, context, viewDepth + 1);
+    SQLConf settings = SQLConf.get().clone();
+    view.settings().forEach(settings::setConfString);
+    return SQLConf.withExistingConf(
+        settings,
+        () -> viewColumns(name, view, inner.analyze(inner.parser(query.tokens()).query())));
+  }
+
+  /** Selects, names and converts the columns that the view had when it was created. */
+  private static LogicalPlan viewColumns(TableName name, ViewDefinition view, LogicalPlan query) {
+    String mode = view.schemaMode().orElse("");
+    if (view.queryColumns().isEmpty() || mode.equals("EVOLUTION")) {
+      return new Project(seq(new ArrayList<>(list(query.output()))), query);
+    }
+    StructField[] declared = ((StructType) DataType.fromJson(view.columns())).fields();
+    List<Attribute> unused = new ArrayList<>(list(query.output()));
+    List<NamedExpression> columns = new ArrayList<>();
+    for (int i = 0; i < declared.length; i++) {
+      String wanted = view.queryColumns().get(i);
+      DataType type = CharVarcharUtils.replaceCharVarcharWithString(declared[i].dataType());
+      Attribute column =
+          unused.stream()
+              .filter(each -> each.name().equalsIgnoreCase(wanted))
+              .findFirst()
+              .orElse(null);
+      boolean keepsType =
+          column != null
+              && (mode.equals("TYPE EVOLUTION")
+                  || DataType.equalsIgnoreNullability(column.dataType(), type));
+      if (!keepsType
+          && (column == null
+              || !(mode.equals("BINDING")
+                  ? Cast.canUpCast(column.dataType(), type)
+                  : Cast.canAnsiCast(column.dataType(), type)))) {
+        throw SqlError.UNKNOWN_COLUMN.exception(
+            "The query of view %s no longer returns column '%s' as %s. Re-create the view.",
+            name, wanted, type.sql());
+      }
+      unused.remove(column);
+      Option<String> zone = Option.apply(SQLConf.get().sessionLocalTimeZone());
+      columns.add(
+          PlanTrees.alias(keepsType ? column : new Cast(column, type, zone), declared[i].name()));
+    }
+    return new Project(seq(columns), query);
+  }
+}

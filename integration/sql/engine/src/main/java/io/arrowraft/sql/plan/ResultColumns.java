@@ -1,0 +1,54 @@
+package io.arrowraft.sql.plan;
+
+import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+
+import io.arrowraft.sql.catalog.SqlTable;
+import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.table.TableSchema;
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.SetOperation;
+import org.apache.spark.sql.catalyst.plans.logical.UnionBase;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+
+/** Describes the output of an analyzed plan, and traces each column to its table. */
+final class ResultColumns {
+  private ResultColumns() {}
+
+  static List<ResultColumn> of(LogicalPlan plan) {
+    return list(plan.output()).stream()
+        .map(
+            column ->
+                new ResultColumn(
+                    column.name(), column.dataType(), column.nullable(), source(plan, column)))
+        .toList();
+  }
+
+  private static Optional<ResultColumn.Source> source(LogicalPlan plan, Attribute column) {
+    if (plan instanceof DataSourceV2Relation relation) {
+      TableSchema table = SqlTable.of(relation).tableSchema();
+      return table.column(column.name()).map(found -> new ResultColumn.Source(table, found.name()));
+    }
+    if (plan instanceof UnionBase || plan instanceof SetOperation) {
+      return Optional.empty();
+    }
+    Attribute input = column;
+    for (Expression expression : list(plan.expressions())) {
+      if (expression instanceof Alias alias
+          && alias.exprId().equals(column.exprId())
+          && alias.child() instanceof Attribute renamed) {
+        input = renamed;
+      }
+    }
+    for (LogicalPlan child : list(plan.children())) {
+      if (child.outputSet().contains(input)) {
+        return source(child, input);
+      }
+    }
+    return Optional.empty();
+  }
+}

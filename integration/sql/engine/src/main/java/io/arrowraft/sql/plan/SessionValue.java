@@ -1,0 +1,58 @@
+package io.arrowraft.sql.plan;
+
+import io.arrowraft.sql.session.SessionState;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.text.Dialect;
+import java.util.Locale;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.unsafe.types.UTF8String;
+
+/**
+ * The values that differ between executions without being in the text. Each is a parameter, because
+ * Catalyst would otherwise store the value of the first execution in the shared plan.
+ */
+enum SessionValue {
+  TIME(DataTypes.TimestampType),
+  DATABASE(DataTypes.StringType),
+  USER(DataTypes.StringType),
+  CONNECTION_ID(DataTypes.LongType),
+  LAST_INSERT_ID(DataTypes.LongType),
+  VERSION(DataTypes.StringType);
+
+  private final DataType type;
+
+  SessionValue(DataType type) {
+    this.type = type;
+  }
+
+  DataType type() {
+    return type;
+  }
+
+  /** Returns the value of a function without arguments, or null if it is another function. */
+  static SessionValue ofFunction(String name, Dialect dialect) {
+    return switch (name.toLowerCase(Locale.ROOT)) {
+      case "database", "schema", "current_database", "current_schema" -> DATABASE;
+      case "user", "current_user", "session_user", "system_user" -> USER;
+      case "connection_id" -> CONNECTION_ID;
+      case "last_insert_id" -> LAST_INSERT_ID;
+      case "version" -> dialect == Dialect.MYSQL ? VERSION : null;
+      default -> null;
+    };
+  }
+
+  Object in(StatementContext context) {
+    SessionState session = context.session();
+    return switch (this) {
+      case TIME -> context.startMicros();
+      case DATABASE -> UTF8String.fromString(session.database().orElse(null));
+      case USER ->
+          UTF8String.fromString(
+              session.user().name() + (session.dialect() == Dialect.MYSQL ? "@%" : ""));
+      case CONNECTION_ID -> session.id();
+      case LAST_INSERT_ID -> session.lastInsertId();
+      case VERSION -> session.variable("@@version").value();
+    };
+  }
+}

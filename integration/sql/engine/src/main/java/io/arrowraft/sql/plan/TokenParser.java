@@ -1,0 +1,234 @@
+package io.arrowraft.sql.plan;
+
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.Token;
+import io.arrowraft.sql.text.Token.Kind;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.antlr.v4.runtime.ParserRuleContext;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.parser.AbstractSqlParser;
+import org.apache.spark.sql.catalyst.parser.AstBuilder;
+import org.apache.spark.sql.catalyst.parser.ParseException;
+import org.apache.spark.sql.catalyst.parser.SqlBaseParser.FunctionCallContext;
+import org.apache.spark.sql.catalyst.parser.SqlBaseParser.NamedExpressionContext;
+import org.apache.spark.sql.catalyst.parser.SqlBaseParser.NamedParameterLiteralContext;
+import org.apache.spark.sql.catalyst.parser.SqlBaseParser.PosParameterLiteralContext;
+import org.apache.spark.sql.catalyst.parser.SqlBaseParser.SelectClauseContext;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+
+/**
+ * Parses tokens with Spark's parser. A parameter is written as {@code ?} and identified by its
+ * offset, so the text of a client cannot refer to one.
+ */
+final class TokenParser {
+  /** The parser needs about 1 KB of heap for a token, and it cannot be cancelled. */
+  private static final int TOKENS_MAX = 150_000;
+
+  /** Functions that may return several columns, and therefore cannot have one label. */
+  private static final Set<String> GENERATORS =
+      Set.of(
+          "explode",
+          "explode_outer",
+          "posexplode",
+          "posexplode_outer",
+          "inline",
+          "inline_outer",
+          "stack",
+          "json_tuple");
+
+  private final SqlText text;
+  private final List<Token> tokens;
+  private final Parameters parameters;
+  private final StringBuilder sql = new StringBuilder();
+
+  /** The start of each token in {@link #sql}, in code points as the parser counts them. */
+  private final int[] offsets;
+
+  TokenParser(SqlText text, List<Token> tokens, Parameters parameters) {
+    if (tokens.size() > TOKENS_MAX) {
+      throw SqlError.UNSUPPORTED.exception(
+          "The statement has %d tokens, and the limit is %d. Split it, or join with a table"
+              + " instead of listing values.",
+          tokens.size(), TOKENS_MAX);
+    }
+    this.text = text;
+    this.tokens = tokens;
+    this.parameters = parameters;
+    this.offsets = new int[tokens.size()];
+    int offset = 0;
+    for (int i = 0; i < tokens.size(); i++) {
+      String written = tokens.get(i).sql();
+      offsets[i] = offset;
+      offset += written.codePointCount(0, written.length()) + 1;
+      sql.append(written).append(' ');
+    }
+  }
+
+  LogicalPlan query() {
+    return parse(parser -> parser.parseQuery(sql.toString()));
+  }
+
+  Expression expression() {
+    return parse(parser -> parser.parseExpression(sql.toString()));
+  }
+
+  private <T> T parse(Function<AbstractSqlParser, T> rule) {
+    AstBuilder builder = new Builder();
+    try {
+      return rule.apply(
+          new AbstractSqlParser() {
+            @Override
+            public AstBuilder astBuilder() {
+              return builder;
+            }
+          });
+    } catch (Exception failure) {
+      // Scala throws this checked exception without declaring it.
+      if (failure instanceof ParseException invalid) {
+        throw syntaxError(invalid);
+      }
+      throw failure;
+    }
+  }
+
+  /** Reports an error at the position in the client's text, which the parser has not seen. */
+  private SqlException syntaxError(ParseException failure) {
+    int offset = sql.length();
+    if (failure.start().line().isDefined() && failure.start().startPosition().isDefined()) {
+      int lineStart = 0;
+      for (int line = 1; line < (int) failure.start().line().get(); line++) {
+        lineStart = sql.indexOf("\n", lineStart) + 1;
+      }
+      offset = sql.codePointCount(0, lineStart) + (int) failure.start().startPosition().get();
+    }
+    int position = offset >= sql.codePointCount(0, sql.length()) ? tokens.size() : tokenAt(offset);
+    while (position < tokens.size() && tokens.get(position).start() < 0) {
+      position++;
+    }
+    String problem = "this is not valid here";
+    if (!"PARSE_SYNTAX_ERROR".equals(failure.getCondition())) {
+      String message = failure.message();
+      problem = message.substring(message.indexOf(']') + 1).split("\\.? SQLSTATE", -1)[0].strip();
+    } else if (position == tokens.size()) {
+      problem = "the statement is incomplete";
+    }
+    return text.syntaxError(SqlText.at(tokens, position), problem);
+  }
+
+  private int tokenAt(int offset) {
+    int found = Arrays.binarySearch(offsets, offset);
+    return found >= 0 ? found : -found - 2;
+  }
+
+  /** Returns MySQL's label for a select item: its text, or the value of a string. */
+  private Optional<String> label(ParserRuleContext item) {
+    int first = tokenAt(item.getStart().getStartIndex());
+    int last = tokenAt(item.getStop().getStartIndex());
+    if (first == last && tokens.get(first).kind() == Kind.STRING) {
+      return Optional.of(tokens.get(first).text());
+    }
+    int start = Integer.MAX_VALUE;
+    int end = -1;
+    for (Token token : tokens.subList(first, last + 1)) {
+      start = token.start() < 0 ? start : Math.min(start, token.start());
+      end = Math.max(end, token.end());
+    }
+    if (end < 0) {
+      return Optional.empty();
+    }
+    // Rewrites can drop or replace the tokens at either end, so extend to the item's boundaries.
+    List<Token> written = text.tokens();
+    int from = indexOf(start);
+    while (!isBeforeItem(SqlText.at(written, from - 1))) {
+      from--;
+    }
+    int limit = SqlText.at(tokens, last + 1).start();
+    int to = limit >= end || last + 1 == tokens.size() ? from : -1;
+    while (to >= 0
+        && to + 1 < written.size()
+        && (written.get(to).end() < end || !isAfterItem(written.get(to + 1), limit))) {
+      to++;
+    }
+    return Optional.of(
+        text.source().substring(written.get(from).start(), to < 0 ? end : written.get(to).end()));
+  }
+
+  private static boolean isBeforeItem(Token token) {
+    return token.kind() == Kind.END
+        || token.is(",")
+        || token.is("SELECT")
+        || token.is("DISTINCT")
+        || token.is("ALL")
+        || SyntaxRewrites.isSelectModifier(token);
+  }
+
+  private static boolean isAfterItem(Token token, int limit) {
+    return token.start() == limit
+        || token.is("FROM")
+        || token.is("FOR")
+        || token.is("LOCK")
+        || token.is("LIMIT");
+  }
+
+  private int indexOf(int start) {
+    Token probe = new Token(Kind.END, "", "", start, start);
+    int found = Collections.binarySearch(text.tokens(), probe, Comparator.comparing(Token::start));
+    return found >= 0 ? found : Math.max(0, -found - 2);
+  }
+
+  private final class Builder extends AstBuilder {
+    @Override
+    public Expression visitPosParameterLiteral(PosParameterLiteralContext node) {
+      Token token = tokens.get(tokenAt(node.getStart().getStartIndex()));
+      if (token.kind() != Kind.PARAMETER) {
+        throw text.syntaxError(token, "a placeholder is not allowed here");
+      }
+      return parameters.slot(Integer.parseInt(token.text()));
+    }
+
+    @Override
+    public Expression visitNamedParameterLiteral(NamedParameterLiteralContext node) {
+      Token token = tokens.get(tokenAt(node.getStart().getStartIndex()));
+      throw text.syntaxError(token, "named parameters are not supported; use ?");
+    }
+
+    @Override
+    public Expression visitFunctionCall(FunctionCallContext node) {
+      Expression parsed = super.visitFunctionCall(node);
+      if (parsed instanceof UnresolvedFunction call
+          && call.arguments().isEmpty()
+          && call.nameParts().size() == 1
+          && text.dialect() == Dialect.MYSQL) {
+        SessionValue value = SessionValue.ofFunction(call.nameParts().head(), text.dialect());
+        return value == null ? parsed : parameters.of(value);
+      }
+      return parsed;
+    }
+
+    @Override
+    public Expression visitNamedExpression(NamedExpressionContext node) {
+      Expression parsed = super.visitNamedExpression(node);
+      if (text.dialect() != Dialect.MYSQL
+          || parsed instanceof NamedExpression
+          || node.getParent() == null
+          || !(node.getParent().getParent() instanceof SelectClauseContext)
+          || (parsed instanceof UnresolvedFunction call
+              && GENERATORS.contains(call.nameParts().last().toLowerCase(Locale.ROOT)))) {
+        return parsed;
+      }
+      return label(node).<Expression>map(label -> PlanTrees.alias(parsed, label)).orElse(parsed);
+    }
+  }
+}
