@@ -6,7 +6,6 @@ import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction$;
 import org.apache.spark.sql.catalyst.expressions.Alias;
@@ -72,16 +71,6 @@ final class PlanTrees {
 
   static Expression literal(Object value) {
     return Literal$.MODULE$.apply(value);
-  }
-
-  /** Combines expressions in a balanced tree, so that a long list does not overflow the stack. */
-  static Expression combine(List<Expression> parts, BinaryOperator<Expression> operator) {
-    int half = parts.size() / 2;
-    return half == 0
-        ? parts.get(0)
-        : operator.apply(
-            combine(parts.subList(0, half), operator),
-            combine(parts.subList(half, parts.size()), operator));
   }
 
   static Rule<LogicalPlan> rule(UnaryOperator<LogicalPlan> body) {

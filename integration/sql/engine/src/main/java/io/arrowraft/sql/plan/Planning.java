@@ -94,8 +94,7 @@ public final class Planning {
     if (expressions.stream().anyMatch(CurrentTime.class::isInstance)) {
       relations.preventCaching();
     }
-    LogicalPlan optimized =
-        KeyComparisons.apply(CatalystSetup.of(text.dialect()).optimize(analyzed));
+    LogicalPlan optimized = CatalystSetup.of(text.dialect()).optimize(analyzed);
     return new QueryPlan(analyzed, optimized, ResultColumns.of(analyzed), relations.tables());
   }
 

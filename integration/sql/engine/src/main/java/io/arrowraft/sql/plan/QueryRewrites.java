@@ -4,7 +4,6 @@ import static io.arrowraft.spark.extensions.catalyst.Trees.everywhere;
 import static io.arrowraft.spark.extensions.catalyst.Trees.list;
 import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
 
-import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.text.Dialect;
 import java.util.List;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedAttribute;
@@ -14,14 +13,9 @@ import org.apache.spark.sql.catalyst.analysis.UnresolvedSubqueryColumnAliases;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.BinaryComparison;
-import org.apache.spark.sql.catalyst.expressions.CreateNamedStruct;
-import org.apache.spark.sql.catalyst.expressions.EqualNullSafe;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.Exists;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.GreaterThan;
-import org.apache.spark.sql.catalyst.expressions.GreaterThanOrEqual;
-import org.apache.spark.sql.catalyst.expressions.In;
 import org.apache.spark.sql.catalyst.expressions.LessThan;
 import org.apache.spark.sql.catalyst.expressions.LessThanOrEqual;
 import org.apache.spark.sql.catalyst.expressions.Literal;
@@ -58,10 +52,10 @@ final class QueryRewrites {
         parsed,
         node ->
             (mysql ? orderAfterDistinct(node) : node)
-                .transformExpressionsDown(everywhere(part -> expression(part, mysql))));
+                .transformExpressionsDown(everywhere(QueryRewrites::expression)));
   }
 
-  private static Expression expression(Expression expression, boolean mysql) {
+  private static Expression expression(Expression expression) {
     if (expression instanceof Exists exists) {
       return exists.withNewPlan(withoutLimit(exists.plan()));
     }
@@ -76,17 +70,7 @@ final class QueryRewrites {
         return forAll(comparison, false);
       } else if (isQuantified(comparison, ANY)) {
         return new Not(forAll(comparison, true));
-      } else if (mysql && isRow(comparison.left()) && isRow(comparison.right())) {
-        return compareRows(comparison);
       }
-    }
-    if (mysql
-        && expression instanceof In in
-        && isRow(in.value())
-        && in.list().forall(QueryRewrites::isRow)) {
-      return PlanTrees.combine(
-          list(in.list()).stream().map(row -> compareRows(new EqualTo(in.value(), row))).toList(),
-          Or::new);
     }
     return expression;
   }
@@ -146,40 +130,6 @@ final class QueryRewrites {
         Option.empty(),
         Option.empty(),
         Option.empty());
-  }
-
-  private static boolean isRow(Expression expression) {
-    return expression instanceof CreateNamedStruct;
-  }
-
-  /**
-   * Compares rows column by column. Unlike a comparison of structs, that treats NULL as unknown and
-   * can use a key: {@code (a, b) > (1, 2)} becomes {@code a >= 1 AND (a > 1 OR b > 2)}.
-   */
-  private static Expression compareRows(BinaryComparison comparison) {
-    List<Expression> left = list(((CreateNamedStruct) comparison.left()).valExprs());
-    List<Expression> right = list(((CreateNamedStruct) comparison.right()).valExprs());
-    if (left.size() != right.size() || left.isEmpty()) {
-      throw SqlError.COLUMN_COUNT_MISMATCH.exception(
-          "A row of %d values cannot be compared with a row of %d.", left.size(), right.size());
-    }
-    boolean below = comparison instanceof LessThan || comparison instanceof LessThanOrEqual;
-    Expression result = null;
-    for (int i = left.size() - 1; i >= 0; i--) {
-      Expression a = left.get(i);
-      Expression b = right.get(i);
-      Expression same = comparison.withNewChildren(seq(List.of(a, b)));
-      if (result == null) {
-        result = same;
-      } else if (comparison instanceof EqualTo || comparison instanceof EqualNullSafe) {
-        result = new And(same, result);
-      } else if (below) {
-        result = new And(new LessThanOrEqual(a, b), new Or(new LessThan(a, b), result));
-      } else {
-        result = new And(new GreaterThanOrEqual(a, b), new Or(new GreaterThan(a, b), result));
-      }
-    }
-    return result;
   }
 
   /** Lets the {@code ORDER BY} of {@code SELECT DISTINCT} repeat a selected expression. */

@@ -27,7 +27,7 @@ import org.apache.spark.unsafe.types.UTF8String;
  * <p>A literal becomes a parameter only in a condition, an assignment or a row of {@code INSERT},
  * and only next to an operator or in a list. Elsewhere its value can determine a type, a label or a
  * column ordinal. Placeholders and variables become parameters everywhere, except where the grammar
- * requires a literal or where the access path depends on the value, as after {@code LIKE}.
+ * requires a literal, as after {@code LIMIT}.
  */
 final class LiteralLifter {
   /** Longer {@code IN} lists are padded to a power of two, so that few lengths need a plan. */
@@ -36,9 +36,14 @@ final class LiteralLifter {
   private static final Set<String> OPERATORS =
       Set.of(
           "=", "==", "<", ">", "<=", ">=", "<>", "!=", "<=>", "+", "-", "*", "/", "%", "BETWEEN",
-          "AND", "THEN", "ELSE");
+          "AND", "THEN", "ELSE", "LIKE");
+
+  /** Functions whose result type depends on the value of an argument after the first. */
+  private static final Set<String> TYPED_BY_ARGUMENT =
+      Set.of("ROUND", "TRUNCATE", "STR_TO_DATE", "FORMAT");
+
   private static final Set<String> BEFORE_CONSTANT =
-      Set.of("LIMIT", "OFFSET", "INTERVAL", "LIKE", "ESCAPE", "SEPARATOR", "OF");
+      Set.of("LIMIT", "OFFSET", "INTERVAL", "ESCAPE", "SEPARATOR", "OF");
   private static final Set<String> CLOCK_WORDS =
       Set.of("now", "today", "tomorrow", "yesterday", "epoch");
 
@@ -110,6 +115,7 @@ final class LiteralLifter {
         key.append(text.source(), token.start(), token.end());
       }
       if (requiresLiteral(i) && inline(token, value)) {
+        i = last;
         continue;
       }
       if (position == Position.ROW_VALUE) {
@@ -189,7 +195,7 @@ final class LiteralLifter {
       return arguments.get(Integer.parseInt(in.get(position).text()));
     }
     Token before = at(position - 1);
-    if (before.is("LIKE") || before.is("ESCAPE") || before.is("SEPARATOR")) {
+    if (before.is("ESCAPE") || before.is("SEPARATOR")) {
       return SqlValue.of("!");
     }
     return requiresLiteral(position) ? SqlValue.of(1) : SqlValue.NULL;
@@ -212,7 +218,7 @@ final class LiteralLifter {
   private boolean requiresLiteral(int position) {
     return level.clause == Clause.LIMIT
         || BEFORE_CONSTANT.contains(at(position - 1).keyword())
-        || (at(position - 1).is("BINARY") && at(position - 2).is("LIKE"))
+        || (level.element > 0 && TYPED_BY_ARGUMENT.contains(at(level.open - 1).keyword()))
         || at(position + 1).is("PRECEDING")
         || at(position + 1).is("FOLLOWING");
   }
