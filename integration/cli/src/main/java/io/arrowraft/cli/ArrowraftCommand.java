@@ -5,6 +5,7 @@ import io.arrowraft.cli.backup.RestoreCommand;
 import io.arrowraft.cli.config.ConfigCommand;
 import io.arrowraft.cli.ctl.CtlCommand;
 import io.arrowraft.cli.process.FatalExit;
+import io.arrowraft.cli.sql.SqlShellCommand;
 import io.arrowraft.cli.store.StoreCommand;
 import io.arrowraft.runtime.files.LocalFiles;
 import java.nio.file.AccessDeniedException;
@@ -30,6 +31,7 @@ public final class ArrowraftCommand {
       List.of(
           QuickstartCommand.class,
           UpCommand.class,
+          SqlShellCommand.class,
           PlacementDriverCommand.class,
           StoreCommand.class,
           CtlCommand.class,
