@@ -59,6 +59,7 @@
     <scala.binary.version>2.13</scala.binary.version>
     <arrow.version>19.0.0</arrow.version>
     <protobuf.version>4.33.5</protobuf.version>
+    <netty.version>4.2.13.Final</netty.version>
     <rocksdb.version>9.8.4</rocksdb.version>
     <zstd.version>1.5.7-7</zstd.version>
     <jackson.version>2.21.2</jackson.version>

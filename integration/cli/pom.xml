@@ -13,6 +13,13 @@
   <name>Arrowraft :: cli</name>
   <description>The arrowraft command</description>
 
+  <!-- Flight, gRPC and Spark each request a different version of Netty. Use Spark's. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <!-- Listed in class path order. Spark comes last because most commands never open its jars. -->
   <dependencies>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
@@ -34,6 +41,7 @@
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-mysql</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-flight</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-engine</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
 

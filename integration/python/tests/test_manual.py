@@ -17,7 +17,8 @@ With `MANUAL_UPDATE=1`, output blocks that do not match are rewritten. Start a n
 `Exception: ?` for an example that must fail. Select a page with `-k`, as in `-k spark/ddl`.
 
 A block is skipped if the line `<!-- Run by SomeTest. -->` precedes it. Python on the pages in
-`clients` uses TiKV's client rather than Spark, and is checked with the other client examples.
+`clients` uses TiKV's client rather than Spark, and is checked with the other client examples. The
+pages in `sql` need an SQL server, and are checked by the tests of its modules.
 """
 
 import contextlib
@@ -68,6 +69,8 @@ class Example:
 
 def examples(page: Path) -> list[Example]:
     text = page.read_text()
+    if page.parent == DOCS / "sql":
+        return []
     languages = {"sql"} if page.parent == DOCS / "clients" else {"sql", "python"}
     fences = list(FENCE.finditer(text))
     found = []

@@ -12,10 +12,17 @@
   <artifactId>arrowraft-sql-flight</artifactId>
   <name>Arrowraft :: sql-flight</name>
   <description>The Arrow Flight SQL protocol of the SQL server</description>
+  <!-- Flight, gRPC and Spark each request a different version of Netty. Use Spark's. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
+    </dependencies>
+  </dependencyManagement>
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-engine</artifactId></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>flight-core</artifactId></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>flight-sql</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-engine</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-embedded</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -3,6 +3,7 @@ package io.arrowraft.sql.flight;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
+import io.micrometer.core.instrument.Counter;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -25,7 +26,7 @@ record FlightResources(
     SqlEngine engine,
     BufferAllocator allocator,
     ExecutorService workers,
-    ScheduledExecutorService timer)
+    ScheduledExecutorService timer, Counter columnarRows, Counter convertedRows)
     implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FlightResources.class);
   private static final int SHUTDOWN_SECONDS = 10;
@@ -38,7 +39,14 @@ record FlightResources(
         engine,
         new RootAllocator(engine.context().settings().get(SqlSettings.FLIGHT_MEMORY_MAX)),
         Executors.newCachedThreadPool(new DefaultThreadFactory("flight-call", true)),
-        timer);
+        timer, resultRows(engine, "batches"), resultRows(engine, "rows"));
+  }
+
+  private static Counter resultRows(SqlEngine engine, String source) {
+    return Counter.builder("arrowraft_sql_flight_result_rows_total")
+        .description("Rows of Flight SQL results, by whether the query produced Arrow batches or rows.")
+        .tag("source", source)
+        .register(engine.context().meters());
   }
 
   Configuration settings() {

@@ -5,13 +5,22 @@ import static org.apache.arrow.flight.sql.FlightSqlUtils.unpackOrThrow;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
+import io.arrowraft.sql.result.UpdateResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.arrow.flight.FlightProducer.ServerStreamListener;
 import org.apache.arrow.flight.sql.impl.FlightSql.CommandGetCatalogs;
+import org.apache.arrow.flight.sql.impl.FlightSql.CommandGetCrossReference;
+import org.apache.arrow.flight.sql.impl.FlightSql.CommandGetDbSchemas;
+import org.apache.arrow.flight.sql.impl.FlightSql.CommandGetExportedKeys;
+import org.apache.arrow.flight.sql.impl.FlightSql.CommandGetImportedKeys;
+import org.apache.arrow.flight.sql.impl.FlightSql.CommandGetPrimaryKeys;
 import org.apache.arrow.flight.sql.impl.FlightSql.CommandGetSqlInfo;
+import org.apache.arrow.flight.sql.impl.FlightSql.CommandGetTableTypes;
+import org.apache.arrow.flight.sql.impl.FlightSql.CommandGetTables;
 import org.apache.arrow.flight.sql.impl.FlightSql.CommandGetXdbcTypeInfo;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.BaseIntVector;
@@ -38,16 +47,41 @@ final class MetadataCalls {
 
   private static final Map<Class<? extends Message>, Handler> HANDLERS =
       Map.ofEntries(
-          constant(
-              CommandGetSqlInfo.class, request -> ServerInfo.capabilities(request.getInfoList())),
+          constant(CommandGetSqlInfo.class, request -> ServerInfo.capabilities(request.getInfoList())),
           constant(CommandGetXdbcTypeInfo.class, ServerInfo::types),
-          constant(CommandGetCatalogs.class, request -> List.of()));
+          constant(CommandGetCatalogs.class, request -> List.of()),
+          constant(CommandGetTableTypes.class, request -> CatalogRows.tableTypes()),
+          catalog(CommandGetDbSchemas.class, CatalogRows::schemas),
+          catalog(CommandGetTables.class, CatalogRows::tables),
+          catalog(CommandGetPrimaryKeys.class, CatalogRows::primaryKey),
+          catalog(CommandGetImportedKeys.class, CatalogRows::importedKeys),
+          catalog(CommandGetExportedKeys.class, CatalogRows::exportedKeys),
+          catalog(CommandGetCrossReference.class, CatalogRows::crossReference));
 
   private MetadataCalls() {}
 
   private static <T extends Message> Map.Entry<Class<T>, Handler> constant(
       Class<T> type, Function<T, List<List<Object>>> rows) {
     return Map.entry(type, (session, command) -> rows.apply(unpackOrThrow(command, type)));
+  }
+
+  private static <T extends Message> Map.Entry<Class<T>, Handler> catalog(
+      Class<T> type, BiFunction<CatalogRows, T, List<List<Object>>> query) {
+    return Map.entry(
+        type,
+        (session, command) -> {
+          T request = unpackOrThrow(command, type);
+          List<List<Object>> rows = new ArrayList<>();
+          session.execute(
+              sql ->
+                  sql.execute(
+                      type.getSimpleName(),
+                      context -> {
+                        rows.addAll(query.apply(new CatalogRows(context), request));
+                        return UpdateResult.NONE;
+                      }));
+          return rows;
+        });
   }
 
   static boolean handles(Any command) {
@@ -85,9 +119,7 @@ final class MetadataCalls {
     }
     if (vector instanceof DenseUnionVector union) {
       byte child =
-          value instanceof String
-              ? STRING_VALUE
-              : value instanceof Boolean ? BOOL_VALUE : INT32_VALUE;
+          value instanceof String ? STRING_VALUE : value instanceof Boolean ? BOOL_VALUE : INT32_VALUE;
       ValueVector values = union.getVectorByType(child);
       int offset = values.getValueCount();
       write(values, offset, value);

@@ -39,7 +39,7 @@ final class OpenResults {
     ResultCursor cursor;
     try {
       Schema schema = ArrowSchemas.of(result.columns(), zone);
-      cursor = new ResultCursor(new ResultBatches(result, schema, zone, resources.allocator()));
+      cursor = new ResultCursor(new ResultBatches(result, schema, zone, resources));
     } catch (RuntimeException failure) {
       result.rows().close();
       throw failure;

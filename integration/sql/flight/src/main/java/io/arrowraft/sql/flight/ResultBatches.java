@@ -3,6 +3,7 @@ package io.arrowraft.sql.flight;
 import io.arrowraft.sql.result.ArrowBatches;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
+import io.micrometer.core.instrument.Counter;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,19 +38,21 @@ final class ResultBatches implements AutoCloseable {
   private final BufferAllocator allocator;
   private final boolean hasVariants;
   private final ArrowBatches batches;
+  private final Counter sentRows;
 
   /** The vectors to which rows are written; null if the query produces batches. */
   private VectorSchemaRoot vectors;
 
   private ArrowWriter writer;
 
-  ResultBatches(QueryResult result, Schema schema, ZoneId zone, BufferAllocator allocator) {
+  ResultBatches(QueryResult result, Schema schema, ZoneId zone, FlightResources resources) {
     this.result = result;
     this.schema = schema;
     this.zone = zone;
-    this.allocator = allocator;
+    this.allocator = resources.allocator();
     hasVariants = result.columns().stream().anyMatch(each -> each.type() instanceof VariantType);
     batches = hasVariants ? null : result.rows().batches().orElse(null);
+    sentRows = batches == null ? resources.convertedRows() : resources.columnarRows();
   }
 
   Schema schema() {
@@ -115,6 +118,7 @@ final class ResultBatches implements AutoCloseable {
     try (ArrowRecordBatch shared = new VectorUnloader(batch).getRecordBatch()) {
       if (rows == 1 || shared.computeBodyLength() <= BATCH_BYTES_MAX) {
         consumer.accept(copy(shared));
+        sentRows.increment(rows);
         return;
       }
     }

@@ -22,6 +22,7 @@ import org.apache.arrow.flight.sql.impl.FlightSql.TicketStatementQuery;
 import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
+import org.apache.spark.sql.types.DataTypes;
 
 /** Runs, describes and prepares the statements of one session. */
 record StatementCalls(FlightSession session) {
@@ -59,7 +60,9 @@ record StatementCalls(FlightSession session) {
     List<ResultColumn> columns = statement.columns();
     SqlText text = statement.text();
     // The JDBC driver runs a statement without columns as an update, and discards its rows.
-    if (columns.isEmpty()
+    if (text.keyword(0).equals("EXPLAIN") || text.keyword(1).equals("ANALYZE")) {
+      columns = List.of(ResultColumn.of("plan", DataTypes.StringType));
+    } else if (columns.isEmpty()
         && text.placeholders() == 0
         && DESCRIBED_BY_RUNNING.contains(text.keyword(0))
         && sql.execute(text, List.of()) instanceof QueryResult result) {
