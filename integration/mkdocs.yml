@@ -58,6 +58,9 @@ nav:
       - Timestamps, time travel and GC: concepts/timestamps.md
       - Column chunks: concepts/column-chunks.md
       - Glossary: concepts/glossary.md
+  - SQL:
+      - SQL shell: sql/shell.md
+      - SQL from Python: sql/python.md
   - Spark:
       - Configuration: spark/configuration.md
       - DDL: spark/ddl.md

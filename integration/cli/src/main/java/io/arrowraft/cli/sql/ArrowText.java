@@ -81,7 +81,8 @@ final class ArrowText {
         switch (field.getType().getTypeID()) {
           case Bool, Int, Decimal -> true;
           case FloatingPoint -> Double.isFinite(Double.parseDouble(text));
-          default -> "VARIANT".equals(new FlightSqlColumnMetadata(field.getMetadata()).getTypeName());
+          default ->
+              "VARIANT".equals(new FlightSqlColumnMetadata(field.getMetadata()).getTypeName());
         };
     return isJson ? text : quote(text);
   }

@@ -76,7 +76,8 @@ final class InteractiveShell {
       if (!Files.exists(file)
           && FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
         Files.createFile(
-            file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            file,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       }
       reader.setVariable(LineReader.HISTORY_FILE, file);
     } catch (IOException failure) {

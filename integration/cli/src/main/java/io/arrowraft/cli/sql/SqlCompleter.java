@@ -101,7 +101,8 @@ final class SqlCompleter implements Completer {
   }
 
   private static Candidate name(String name, boolean appendSpace) {
-    boolean plain = name.chars().allMatch(c -> c == '_' || (c < 0x80 && Character.isLetterOrDigit(c)));
+    boolean plain =
+        name.chars().allMatch(c -> c == '_' || (c < 0x80 && Character.isLetterOrDigit(c)));
     String shown = TerminalText.escape(name);
     return new Candidate(
         plain ? name : SqlConnection.quote(shown), shown, null, null, null, null, appendSpace);
@@ -147,10 +148,13 @@ final class SqlCompleter implements Completer {
   private static void addTables(VectorSchemaRoot batch, Map<String, List<String>> found) {
     for (int row = 0; row < batch.getRowCount(); row++) {
       byte[] schema = (byte[]) batch.getVector("table_schema").getObject(row);
-      try (ReadChannel in = new ReadChannel(Channels.newChannel(new ByteArrayInputStream(schema)))) {
+      try (ReadChannel in =
+          new ReadChannel(Channels.newChannel(new ByteArrayInputStream(schema)))) {
         found.put(
             ArrowText.text(batch.getVector("table_name"), row),
-            MessageSerializer.deserializeSchema(in).getFields().stream().map(Field::getName).toList());
+            MessageSerializer.deserializeSchema(in).getFields().stream()
+                .map(Field::getName)
+                .toList());
       } catch (IOException corrupt) {
         throw new UncheckedIOException(corrupt);
       }

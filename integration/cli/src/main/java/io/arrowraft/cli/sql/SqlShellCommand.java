@@ -156,7 +156,11 @@ public final class SqlShellCommand implements Callable<Integer> {
         try {
           runner.run(statement);
         } catch (SqlFailure failure) {
-          report((file == null ? "line " : file + ":") + statement.line() + ": " + failure.getMessage());
+          report(
+              (file == null ? "line " : file + ":")
+                  + statement.line()
+                  + ": "
+                  + failure.getMessage());
           code = failure.isDisconnected() ? DISCONNECTED : FAILED;
           if (!force || failure.isDisconnected()) {
             return code;

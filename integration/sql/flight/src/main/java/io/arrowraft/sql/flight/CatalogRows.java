@@ -75,7 +75,8 @@ final class CatalogRows {
     types.forEach(
         (name, type) -> {
           if (nameFilter.test(name.name())
-              && (request.getTableTypesCount() == 0 || request.getTableTypesList().contains(type))) {
+              && (request.getTableTypesCount() == 0
+                  || request.getTableTypesList().contains(type))) {
             byte[] schema = request.getIncludeSchema() ? schema(name, type) : null;
             rows.add(row(null, name.namespace(), name.name(), type, schema));
           }
@@ -113,10 +114,18 @@ final class CatalogRows {
 
   List<List<Object>> primaryKey(CommandGetPrimaryKeys request) {
     List<List<Object>> rows = new ArrayList<>();
-    for (TableSchema table : find(request.getCatalog(), request.getDbSchema(), request.getTable())) {
+    for (TableSchema table :
+        find(request.getCatalog(), request.getDbSchema(), request.getTable())) {
       int sequence = 1;
       for (Column column : table.primaryKeyColumns()) {
-        rows.add(row(null, table.namespace(), table.name(), column.name(), sequence++, TableKey.PRIMARY));
+        rows.add(
+            row(
+                null,
+                table.namespace(),
+                table.name(),
+                column.name(),
+                sequence++,
+                TableKey.PRIMARY));
       }
     }
     return rows;
@@ -133,7 +142,8 @@ final class CatalogRows {
             .flatMap(namespace -> catalog.tables(namespace).stream())
             .map(catalog::existingTable)
             .toList();
-    return foreignKeys(all, isOneOf(request.getCatalog(), request.getDbSchema(), request.getTable()));
+    return foreignKeys(
+        all, isOneOf(request.getCatalog(), request.getDbSchema(), request.getTable()));
   }
 
   List<List<Object>> crossReference(CommandGetCrossReference request) {

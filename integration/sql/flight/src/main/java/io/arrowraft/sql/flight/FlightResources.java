@@ -26,7 +26,9 @@ record FlightResources(
     SqlEngine engine,
     BufferAllocator allocator,
     ExecutorService workers,
-    ScheduledExecutorService timer, Counter columnarRows, Counter convertedRows)
+    ScheduledExecutorService timer,
+    Counter columnarRows,
+    Counter convertedRows)
     implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FlightResources.class);
   private static final int SHUTDOWN_SECONDS = 10;
@@ -39,12 +41,15 @@ record FlightResources(
         engine,
         new RootAllocator(engine.context().settings().get(SqlSettings.FLIGHT_MEMORY_MAX)),
         Executors.newCachedThreadPool(new DefaultThreadFactory("flight-call", true)),
-        timer, resultRows(engine, "batches"), resultRows(engine, "rows"));
+        timer,
+        resultRows(engine, "batches"),
+        resultRows(engine, "rows"));
   }
 
   private static Counter resultRows(SqlEngine engine, String source) {
     return Counter.builder("arrowraft_sql_flight_result_rows_total")
-        .description("Rows of Flight SQL results, by whether the query produced Arrow batches or rows.")
+        .description(
+            "Rows of Flight SQL results, by whether the query produced Arrow batches or rows.")
         .tag("source", source)
         .register(engine.context().meters());
   }

@@ -47,7 +47,8 @@ final class MetadataCalls {
 
   private static final Map<Class<? extends Message>, Handler> HANDLERS =
       Map.ofEntries(
-          constant(CommandGetSqlInfo.class, request -> ServerInfo.capabilities(request.getInfoList())),
+          constant(
+              CommandGetSqlInfo.class, request -> ServerInfo.capabilities(request.getInfoList())),
           constant(CommandGetXdbcTypeInfo.class, ServerInfo::types),
           constant(CommandGetCatalogs.class, request -> List.of()),
           constant(CommandGetTableTypes.class, request -> CatalogRows.tableTypes()),
@@ -119,7 +120,9 @@ final class MetadataCalls {
     }
     if (vector instanceof DenseUnionVector union) {
       byte child =
-          value instanceof String ? STRING_VALUE : value instanceof Boolean ? BOOL_VALUE : INT32_VALUE;
+          value instanceof String
+              ? STRING_VALUE
+              : value instanceof Boolean ? BOOL_VALUE : INT32_VALUE;
       ValueVector values = union.getVectorByType(child);
       int offset = values.getValueCount();
       write(values, offset, value);

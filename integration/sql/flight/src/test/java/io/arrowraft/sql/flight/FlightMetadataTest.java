@@ -56,7 +56,8 @@ class FlightMetadataTest {
     assertThat(rows(SQL.getSchemas(null, DB))).containsExactly("null|db");
     assertThat(rows(SQL.getSchemas("elsewhere", null))).isEmpty();
     assertThat(rows(SQL.getTables("", DB, null, null, false)))
-        .containsExactly("null|db|order_lines|TABLE", "null|db|orders|TABLE", "null|db|totals|VIEW");
+        .containsExactly(
+            "null|db|order_lines|TABLE", "null|db|orders|TABLE", "null|db|totals|VIEW");
     assertThat(rows(SQL.getTables(null, DB, "%S", List.of("VIEW"), false)))
         .containsExactly("null|db|totals|VIEW");
   }
@@ -79,7 +80,8 @@ class FlightMetadataTest {
   @Test
   void listsKeys() {
     assertThat(rows(SQL.getPrimaryKeys(LINES)))
-        .containsExactly("null|db|order_lines|order_id|1|PRIMARY", "null|db|order_lines|line|2|PRIMARY");
+        .containsExactly(
+            "null|db|order_lines|order_id|1|PRIMARY", "null|db|order_lines|line|2|PRIMARY");
     String key = "null|db|orders|id|null|db|order_lines|order_id|1|of_order|null|3|0";
     assertThat(rows(SQL.getImportedKeys(LINES))).containsExactly(key);
     assertThat(rows(SQL.getExportedKeys(ORDERS))).containsExactly(key);
@@ -102,16 +104,20 @@ class FlightMetadataTest {
   void showsOnlyTheTablesThatTheUserHasPrivilegesOn() {
     String user = "reader_" + DB;
     CLIENT.run(
-        "CREATE USER " + user + " IDENTIFIED BY 'a:b'", "GRANT SELECT ON " + DB + ".orders TO " + user);
+        "CREATE USER " + user + " IDENTIFIED BY 'a:b'",
+        "GRANT SELECT ON " + DB + ".orders TO " + user);
     CallOption token = CLIENT.flight().authenticateBasicToken(user, "a:b").orElseThrow();
     fails(
-        UNAUTHORIZED, SqlError.TABLE_ACCESS_DENIED, () -> SQL.execute("TABLE " + DB + ".totals", token));
+        UNAUTHORIZED,
+        SqlError.TABLE_ACCESS_DENIED,
+        () -> SQL.execute("TABLE " + DB + ".totals", token));
     // The tickets come from root's session, but the grants are those of the user who fetches them.
     for (var each :
         List.of(
             new Expectation(SQL.getSchemas(null, null), List.of("null|" + DB)),
             new Expectation(
-                SQL.getTables(null, null, null, null, false), List.of("null|" + DB + "|orders|TABLE")),
+                SQL.getTables(null, null, null, null, false),
+                List.of("null|" + DB + "|orders|TABLE")),
             new Expectation(SQL.getPrimaryKeys(LINES), List.of()),
             new Expectation(SQL.getExportedKeys(ORDERS), List.of()))) {
       FlightStream stream = SQL.getStream(each.info().getEndpoints().get(0).getTicket(), token);

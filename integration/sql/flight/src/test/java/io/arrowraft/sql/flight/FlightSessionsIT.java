@@ -69,10 +69,13 @@ class FlightSessionsIT {
     client.sql().executeUpdate("SET @x = 1", first);
     client.sql().executeUpdate("SET @x = 2", second);
     FlightInfo info = client.sql().execute("SELECT @x", first);
-    assertThat(FlightTestClient.rest(client.sql().getStream(info.getEndpoints().get(0).getTicket(), first)))
+    assertThat(
+            FlightTestClient.rest(
+                client.sql().getStream(info.getEndpoints().get(0).getTicket(), first)))
         .containsExactly("1");
     CallOption forged = new CredentialCallOption(new BearerCredentialWriter("AAAA"));
-    fails(UNAUTHENTICATED, SqlError.UNKNOWN_SESSION, () -> client.sql().execute("SELECT 1", forged));
+    fails(
+        UNAUTHENTICATED, SqlError.UNKNOWN_SESSION, () -> client.sql().execute("SELECT 1", forged));
     client.sql().closeSession(new CloseSessionRequest(), first);
     fails(UNAUTHENTICATED, SqlError.UNKNOWN_SESSION, () -> client.sql().execute("SELECT 1", first));
     client.drop();
@@ -143,7 +146,8 @@ class FlightSessionsIT {
   }
 
   /** Sends one batch, and leaves the stream open. */
-  private static ClientStreamListener startIngestion(FlightTestClient client, VectorSchemaRoot batch) {
+  private static ClientStreamListener startIngestion(
+      FlightTestClient client, VectorSchemaRoot batch) {
     CommandStatementIngest command =
         CommandStatementIngest.newBuilder()
             .setTable("t")
@@ -152,7 +156,8 @@ class FlightSessionsIT {
                     .setIfExists(TableExistsOption.TABLE_EXISTS_OPTION_APPEND))
             .build();
     FlightDescriptor descriptor = FlightDescriptor.command(Any.pack(command).toByteArray());
-    ClientStreamListener upload = client.flight().startPut(descriptor, batch, new AsyncPutListener());
+    ClientStreamListener upload =
+        client.flight().startPut(descriptor, batch, new AsyncPutListener());
     upload.putNext();
     return upload;
   }

@@ -116,7 +116,8 @@ class FlightStatementsTest {
       query.setParameters(integers(1, IntStream.of(2)));
       FlightInfo info = query.execute();
       assertThat(client.rows(info)).isEmpty();
-      fails(NOT_FOUND, SqlError.INVALID_ARGUMENT, () -> other.flight().getInfo(info.getDescriptor()));
+      fails(
+          NOT_FOUND, SqlError.INVALID_ARGUMENT, () -> other.flight().getInfo(info.getDescriptor()));
       query.setParameters(integers(1, IntStream.of(1, 2)));
       assertThatThrownBy(query::execute).hasMessageContaining("exactly one row");
     }
@@ -180,7 +181,8 @@ class FlightStatementsTest {
   void cancelledCallStopsItsStatement() {
     other.run("BEGIN", "UPDATE t SET n = 1");
     try (Context.CancellableContext call = Context.current().withCancellation()) {
-      CompletableFuture.runAsync(call.wrap(() -> client.run("UPDATE t SET n = 4711")));
+      Runnable update = () -> client.run("UPDATE t SET n = 4711");
+      CompletableFuture.runAsync(call.wrap(update));
       await("the update waits for the lock", () -> other.isRunning("4711"));
     }
     await("the update has stopped", () -> !other.isRunning("4711"));
@@ -193,7 +195,8 @@ class FlightStatementsTest {
     other.run("BEGIN", "UPDATE t SET n = 1");
     CompletableFuture<String> update =
         CompletableFuture.supplyAsync(
-            () -> fails(CANCELLED, SqlError.INTERRUPTED, () -> client.run("UPDATE t SET n = 4712")));
+            () ->
+                fails(CANCELLED, SqlError.INTERRUPTED, () -> client.run("UPDATE t SET n = 4712")));
     await("the update waits for the lock", () -> other.isRunning("4712"));
     client.flight().doAction(new Action("CancelStatement")).forEachRemaining(none -> {});
     update.join();
@@ -225,9 +228,11 @@ class FlightStatementsTest {
                         "autocommit=0, x", makeSessionOptionValue(1L))));
     assertThat(result.getErrors())
         .containsOnly(
-            Map.entry("max_execution_time", new SetSessionOptionsResult.Error(ErrorValue.INVALID_VALUE)),
+            Map.entry(
+                "max_execution_time", new SetSessionOptionsResult.Error(ErrorValue.INVALID_VALUE)),
             Map.entry("unknown", new SetSessionOptionsResult.Error(ErrorValue.INVALID_NAME)),
-            Map.entry("autocommit=0, x", new SetSessionOptionsResult.Error(ErrorValue.INVALID_NAME)));
+            Map.entry(
+                "autocommit=0, x", new SetSessionOptionsResult.Error(ErrorValue.INVALID_NAME)));
     assertThat(client.sql().getSessionOptions(new GetSessionOptionsRequest()).getSessionOptions())
         .containsEntry("schema", makeSessionOptionValue(second))
         .containsEntry("time_zone", makeSessionOptionValue("Asia/Tokyo"))

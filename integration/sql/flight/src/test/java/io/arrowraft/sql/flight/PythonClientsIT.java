@@ -38,18 +38,25 @@ class PythonClientsIT {
     try (SqlEngine engine =
             SqlEngine.start(
                 SqlFixture.settings()
-                    .with(SqlSettings.TLS_CERT_PATH, certificates.certificate(Role.MEMBER).toString())
+                    .with(
+                        SqlSettings.TLS_CERT_PATH, certificates.certificate(Role.MEMBER).toString())
                     .with(SqlSettings.TLS_KEY_PATH, certificates.key(Role.MEMBER).toString()),
                 new SimpleMeterRegistry());
         FlightSqlServer secure = FlightSqlServer.start(engine)) {
       Map<String, String> environment =
           Map.of(
-              "ARROWRAFT_SQL", "127.0.0.1:" + FlightTestClient.SERVER.port(),
-              "ARROWRAFT_SQL_TLS", "127.0.0.1:" + secure.port(),
-              "ARROWRAFT_SQL_CA", certificates.authority().toString(),
-              "MANUAL_UPDATE", Boolean.getBoolean("manual.update") ? "1" : "0",
-              "PYTHONPATH", HOME.resolve("integration/python/src").toString(),
-              "PYTHONDONTWRITEBYTECODE", "1");
+              "ARROWRAFT_SQL",
+              "127.0.0.1:" + FlightTestClient.SERVER.port(),
+              "ARROWRAFT_SQL_TLS",
+              "127.0.0.1:" + secure.port(),
+              "ARROWRAFT_SQL_CA",
+              certificates.authority().toString(),
+              "MANUAL_UPDATE",
+              Boolean.getBoolean("manual.update") ? "1" : "0",
+              "PYTHONPATH",
+              HOME.resolve("integration/python/src").toString(),
+              "PYTHONDONTWRITEBYTECODE",
+              "1");
       String filter = System.getProperty("pytest.filter", "");
       Outcome tests =
           run(
@@ -66,7 +73,9 @@ class PythonClientsIT {
     }
   }
 
-  /** Returns the interpreter of an environment that is cached like those of the end-to-end tests. */
+  /**
+   * Returns the interpreter of an environment that is cached like those of the end-to-end tests.
+   */
   private String installEnvironment() throws InterruptedException {
     String cache = Objects.requireNonNullElse(System.getenv("XDG_CACHE_HOME"), "");
     Path environment =
