@@ -5,7 +5,6 @@ import io.arrowraft.sql.plan.Relations.Requirement;
 import io.arrowraft.sql.session.SqlUser;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.StatementTemplate;
-import io.arrowraft.sql.text.StatementTemplate.Parameter;
 import java.util.BitSet;
 import java.util.List;
 
@@ -40,14 +39,7 @@ record CachedPlan(
   }
 
   BoundStatement bind(StatementTemplate template, StatementContext context) {
-    Object[] values = new Object[template.parameters().size() + sessionValues.size()];
-    int slot = 0;
-    for (Parameter parameter : template.parameters()) {
-      values[slot++] = parameter.value().value();
-    }
-    for (SessionValue value : sessionValues) {
-      values[slot++] = value.in(context);
-    }
-    return new BoundStatement(plan, values);
+    return new BoundStatement(
+        plan, Parameters.values(template.parameters(), sessionValues, context));
   }
 }

@@ -36,6 +36,8 @@ import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
 import org.apache.spark.sql.catalyst.trees.TreePattern;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+import org.apache.spark.sql.internal.SQLConf;
+import scala.Option;
 
 /** Analyzer rules for the forms of {@code GROUP BY} and {@code HAVING} that only MySQL accepts. */
 final class GroupingRules {
@@ -86,7 +88,13 @@ final class GroupingRules {
         }
       }
     }
-    LogicalPlan widened = used.isEmpty() ? node : alsoGroupBelow(node, used);
+    List<UnresolvedAttribute> missing = new ArrayList<>();
+    if (node instanceof Sort && node.childrenResolved()) {
+      list(node.expressions())
+          .forEach(e -> missing.addAll(Trees.nodes(e, UnresolvedAttribute.class)));
+    }
+    LogicalPlan widened =
+        used.isEmpty() && missing.isEmpty() ? node : alsoGroupBelow(node, used, missing);
     return widened.fastEquals(node)
         ? node
         : widened.transformExpressionsUp(
@@ -97,12 +105,20 @@ final class GroupingRules {
                         : part));
   }
 
-  private static LogicalPlan alsoGroupBelow(LogicalPlan node, List<Attribute> used) {
+  private static LogicalPlan alsoGroupBelow(
+      LogicalPlan node, List<Attribute> used, List<UnresolvedAttribute> missing) {
     if (node instanceof Aggregate grouped) {
+      for (UnresolvedAttribute name : missing) {
+        Option<NamedExpression> found =
+            grouped.child().resolve(name.nameParts(), SQLConf.get().resolver());
+        if (found.isDefined() && found.get() instanceof Attribute column) {
+          used.add(column);
+        }
+      }
       return alsoGroupBy(grouped, used);
     }
-    return node.children().size() == 1
-        ? node.mapChildren(child -> alsoGroupBelow(child, used))
+    return node.children().size() == 1 && !(node instanceof SubqueryAlias)
+        ? node.mapChildren(child -> alsoGroupBelow(child, used, missing))
         : node;
   }
 
@@ -145,7 +161,7 @@ final class GroupingRules {
   /** Adds the columns that have one value among the rows that agree on the known columns. */
   private static void addDetermined(LogicalPlan plan, Set<ExprId> known) {
     if (plan instanceof DataSourceV2Relation relation) {
-      if (hasKnownKey(relation, known)) {
+      if (!SystemTableRows.isLeaf(plan) && hasKnownKey(relation, known)) {
         relation.output().foreach(column -> known.add(column.exprId()));
       }
       return;

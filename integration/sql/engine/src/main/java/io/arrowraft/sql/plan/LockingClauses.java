@@ -138,7 +138,7 @@ final class LockingClauses {
           "A locking clause cannot lock the rows of a WITH query. Put the clause into that query,"
               + " or name the other tables with FOR UPDATE OF.");
     }
-    if (plan instanceof DataSourceV2Relation relation) {
+    if (plan instanceof DataSourceV2Relation relation && !SystemTableRows.isLeaf(plan)) {
       SqlTable table = SqlTable.of(relation);
       return table.lock().isPresent()
           ? plan

@@ -77,6 +77,25 @@ final class Parameters {
             value == SessionValue.DATABASE);
   }
 
+  /** Returns the values of all slots for one execution. */
+  static Object[] values(
+      List<Parameter> lifted, List<SessionValue> sessionValues, StatementContext context) {
+    Object[] values = new Object[lifted.size() + sessionValues.size()];
+    int slot = 0;
+    for (Parameter parameter : lifted) {
+      values[slot++] = parameter.value().value();
+    }
+    for (SessionValue value : sessionValues) {
+      values[slot++] = value.in(context);
+    }
+    return values;
+  }
+
+  /** Replaces the slots with their current values, in a plan that is not cached. */
+  LogicalPlan bind(LogicalPlan plan) {
+    return ParameterSlot.bind(plan, values(lifted, sessionValues, context));
+  }
+
   List<SessionValue> sessionValues() {
     return List.copyOf(sessionValues);
   }

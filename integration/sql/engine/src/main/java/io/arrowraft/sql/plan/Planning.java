@@ -23,6 +23,7 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
  */
 public final class Planning {
   private final SqlText text;
+  private final StatementContext context;
   private final Relations relations;
   private final Parameters parameters;
   private final Optional<String> database;
@@ -31,6 +32,7 @@ public final class Planning {
 
   Planning(SqlText text, Relations relations, Parameters parameters, StatementContext context) {
     this.text = text;
+    this.context = context;
     this.relations = relations;
     this.parameters = parameters;
     this.database = context.session().database();
@@ -87,14 +89,19 @@ public final class Planning {
 
   /** Optimizes a resolved query. */
   public QueryPlan optimize(LogicalPlan resolved) {
+    CatalystSetup catalyst = CatalystSetup.of(text.dialect());
     LogicalPlan analyzed = parameters.replaceSessionValues(resolved);
+    if (relations.readsSystemTables()) {
+      analyzed = parameters.bind(analyzed);
+      analyzed = SystemTableRows.substitute(analyzed, catalyst.optimize(analyzed), context);
+    }
     List<Expression> expressions = PlanTrees.expressions(analyzed);
     expressionCount += expressions.size();
     parameters.findValueDependent(expressions);
     if (expressions.stream().anyMatch(CurrentTime.class::isInstance)) {
       relations.preventCaching();
     }
-    LogicalPlan optimized = CatalystSetup.of(text.dialect()).optimize(analyzed);
+    LogicalPlan optimized = catalyst.optimize(analyzed);
     return new QueryPlan(analyzed, optimized, ResultColumns.of(analyzed), relations.tables());
   }
 

@@ -12,6 +12,7 @@ import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
 import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.metadata.InformationSchema;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.Dialect;
@@ -163,8 +164,8 @@ final class QueryAnalysis {
       throw SqlError.UNSUPPORTED.exception(
           "Table %s cannot be read as a stream or with options in the SQL server.", name);
     }
-    LogicalPlan rows = relations.system(name).orElseGet(() -> stored(name, timestamp));
-    return qualified(name, rows);
+    boolean system = InformationSchema.isNamed(name.namespace()) && timestamp.isEmpty();
+    return qualified(name, system ? relations.system(name) : stored(name, timestamp));
   }
 
   static LogicalPlan qualified(TableName name, LogicalPlan rows) {
@@ -189,8 +190,7 @@ final class QueryAnalysis {
       throw SqlError.UNSUPPORTED.exception(
           "View %s refers to itself, or more than %d views are nested.", name, VIEW_DEPTH_MAX);
     }
-    boolean mysql = "mysql".equalsIgnoreCase(view.properties().get(SqlPlanner.VIEW_DIALECT));
-    SqlText query = SqlText.parse(view.query(), mysql ? Dialect.MYSQL : Dialect.SPARK);
+    SqlText query = SqlText.parse(view.query(), Dialect.SPARK);
     Optional<String> own =
         view.namespace().stream().findFirst().filter(n -> view.catalog().isEmpty());
     QueryAnalysis inner =

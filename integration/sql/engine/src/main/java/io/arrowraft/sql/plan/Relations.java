@@ -1,15 +1,10 @@
 package io.arrowraft.sql.plan;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.sql.catalog.StoredRelation;
-import io.arrowraft.sql.catalog.SystemTables;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.result.QueryResult;
-import io.arrowraft.sql.result.ResultColumn;
-import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.metadata.InformationSchema;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SqlUser;
 import io.arrowraft.sql.session.StatementContext;
@@ -24,9 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.catalyst.expressions.Attribute;
-import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 
 /**
@@ -45,15 +37,14 @@ final class Relations {
   }
 
   private final StatementContext context;
-  private final SystemTables systemTables;
   private final Map<TableName, StoredRelation> found = new LinkedHashMap<>();
   private final Set<Requirement> requirements = new LinkedHashSet<>();
   private final List<TableSchema> tables = new ArrayList<>();
   private boolean cacheable = true;
+  private boolean readsSystemTables;
 
-  Relations(StatementContext context, SystemTables systemTables) {
+  Relations(StatementContext context) {
     this.context = context;
-    this.systemTables = systemTables;
   }
 
   List<StoredRelation> dependencies() {
@@ -105,25 +96,21 @@ final class Relations {
     return new SqlException(SqlError.UNKNOWN_TABLE, "Table '" + name + "' doesn't exist", cause);
   }
 
-  /** Returns the rows of a system table as a constant relation, or empty for any other name. */
-  Optional<LogicalPlan> system(TableName name) {
-    return systemTables.read(name.namespace(), name.name(), context).map(this::constant);
+  /** Makes a table visible without looking it up. */
+  void assume(TableSchema table) {
+    found.put(table.tableName(), new StoredRelation.OfTable(table));
   }
 
-  private LogicalPlan constant(QueryResult result) {
+  /** Returns a table of {@code information_schema}, which shows each user only its own objects. */
+  LogicalPlan system(TableName name) {
     cacheable = false;
-    List<Attribute> columns = new ArrayList<>();
-    for (ResultColumn column : result.columns()) {
-      columns.add(Trees.attribute(column.name(), column.type(), column.nullable()));
-    }
-    List<InternalRow> rows = new ArrayList<>();
-    try (RowStream stream = result.rows()) {
-      for (InternalRow row = stream.next(); row != null; row = stream.next()) {
-        context.reserve(64L * columns.size());
-        rows.add(row.copy());
-      }
-    }
-    return Trees.create(LocalRelation.class, seq(columns), seq(rows));
+    readsSystemTables = true;
+    return SystemTableRows.leaf(
+        InformationSchema.relation(name.name()).orElseThrow(() -> unknown(name.toString(), null)));
+  }
+
+  boolean readsSystemTables() {
+    return readsSystemTables;
   }
 
   /** Returns a table or view on which the user has a privilege. */

@@ -1,7 +1,6 @@
 package io.arrowraft.sql.plan;
 
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.sql.catalog.SystemTables;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.result.ResultColumn;
@@ -18,36 +17,29 @@ import io.micrometer.core.instrument.Counter;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
 import org.apache.spark.sql.internal.SQLConf;
 
 /** Plans queries and DML with Catalyst, and caches the plans. Thread-safe. */
 public final class SqlPlanner {
-  /** The property of a view that is {@code mysql} if its query is in MySQL's dialect. */
-  public static final String VIEW_DIALECT = "arrowraft.sql.dialect";
-
   private static final int PLAN_BYTES = 12_000;
   private static final int EXPRESSION_BYTES = 800;
 
   private final WritePlanner writes;
-  private final SystemTables systemTables;
   private final PlanCache cache;
   private final Counter hits;
   private final Counter misses;
 
-  /** Creates a planner without DML and system tables. */
+  /** Creates a planner without DML. */
   public SqlPlanner(EngineContext engine) {
     this(
         engine,
         (tokens, planning) -> {
           throw SqlError.UNSUPPORTED.exception("This planner supports only queries.");
-        },
-        (namespace, table, context) -> Optional.empty());
+        });
   }
 
-  public SqlPlanner(EngineContext engine, WritePlanner writes, SystemTables systemTables) {
+  public SqlPlanner(EngineContext engine, WritePlanner writes) {
     this.writes = writes;
-    this.systemTables = systemTables;
     this.cache = new PlanCache(engine);
     this.hits =
         Counter.builder("arrowraft_sql_plan_cache_hits_total")
@@ -94,6 +86,30 @@ public final class SqlPlanner {
         : List.of();
   }
 
+  /**
+   * Plans typical statements in the session's dialect, so that the first statement of a client
+   * takes milliseconds instead of seconds. It does not contact the cluster or fill the cache.
+   */
+  public void warmUp(StatementContext context) {
+    for (SqlText text : SqlText.split(WarmUpStatements.SCRIPT, context.session().dialect())) {
+      StatementTemplate template =
+          StatementTemplate.of(text, List.of(), context.session()::variable).get(0);
+      Relations relations = new Relations(context);
+      WarmUpStatements.TABLES.forEach(relations::assume);
+      Parameters parameters = new Parameters(template.parameters(), new BitSet(), context);
+      Planning planning = new Planning(text, relations, parameters, context);
+      SQLConf.withExistingConf(
+          CatalystSetup.settings(context.session().timeZone()),
+          () -> plan(template.tokens(), planning));
+    }
+  }
+
+  private PlannedStatement plan(List<Token> tokens, Planning planning) {
+    return planning.text().isWrite()
+        ? writes.plan(new TokenCursor(planning.text(), tokens), planning)
+        : planning.query(planning.parseQuery(tokens));
+  }
+
   private CachedPlan find(SqlText text, StatementTemplate template, StatementContext context) {
     SessionState session = context.session();
     BitSet pinned = new BitSet();
@@ -134,16 +150,12 @@ public final class SqlPlanner {
   private CachedPlan planWithFewestConstants(
       SqlText text, StatementTemplate template, BitSet pinned, StatementContext context) {
     while (true) {
-      Relations relations = new Relations(context, systemTables);
+      Relations relations = new Relations(context);
       Parameters parameters = new Parameters(template.parameters(), pinned, context);
       Planning planning = new Planning(text, relations, parameters, context);
-      List<Token> tokens = template.restore(pinned);
       PlannedStatement plan;
       try {
-        plan =
-            text.isWrite()
-                ? writes.plan(new TokenCursor(text, tokens), planning)
-                : planning.query(planning.parseQuery(tokens));
+        plan = plan(template.restore(pinned), planning);
       } catch (Exception failure) {
         // Catalyst throws checked exceptions without declaring them.
         if (!mayNeedConstants(failure) || !pinMore(template, parameters, pinned)) {

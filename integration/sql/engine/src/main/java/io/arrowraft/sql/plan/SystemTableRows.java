@@ -1,0 +1,121 @@
+package io.arrowraft.sql.plan;
+
+import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+
+import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.metadata.SystemRelation;
+import io.arrowraft.sql.session.StatementContext;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.EqualTo;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.ReturnAnswer;
+import org.apache.spark.sql.connector.catalog.Column;
+import org.apache.spark.sql.connector.catalog.Table;
+import org.apache.spark.sql.connector.catalog.TableCapability;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+import org.apache.spark.sql.types.DataTypes;
+import scala.Option;
+
+/**
+ * Replaces the tables of {@code information_schema} in a plan with their current rows. The plan is
+ * first optimized to find the namespace and table that the query selects, so that only their part
+ * of the catalog is read.
+ */
+final class SystemTableRows {
+  private SystemTableRows() {}
+
+  /** One occurrence of a system table in a statement. It is compared by identity. */
+  private static final class Occurrence implements Table {
+    private final SystemRelation relation;
+
+    Occurrence(SystemRelation relation) {
+      this.relation = relation;
+    }
+
+    @Override
+    public String name() {
+      return relation.name();
+    }
+
+    @Override
+    public Column[] columns() {
+      return relation.columns();
+    }
+
+    @Override
+    public Set<TableCapability> capabilities() {
+      return relation.capabilities();
+    }
+  }
+
+  /** Returns the leaf that stands for a system table until {@link #substitute} replaces it. */
+  static LogicalPlan leaf(SystemRelation relation) {
+    return DataSourceV2Relation.create(new Occurrence(relation), Option.empty(), Option.empty());
+  }
+
+  static boolean isLeaf(LogicalPlan plan) {
+    return plan instanceof DataSourceV2Relation leaf && leaf.table() instanceof Occurrence;
+  }
+
+  /**
+   * Reads the rows.
+   *
+   * @param optimized the optimized form of {@code analyzed}, without parameters
+   */
+  static LogicalPlan substitute(
+      LogicalPlan analyzed, LogicalPlan optimized, StatementContext context) {
+    Map<Table, Map<String, String>> selected = new HashMap<>();
+    PlanTrees.transform(
+        new ReturnAnswer(optimized),
+        parent -> {
+          for (LogicalPlan child : list(parent.children())) {
+            if (isLeaf(child)) {
+              // The optimizer copies an occurrence in a WITH query that is used twice.
+              selected.merge(
+                  ((DataSourceV2Relation) child).table(),
+                  equalities(parent),
+                  (first, second) -> first.equals(second) ? first : Map.of());
+            }
+          }
+          return parent;
+        });
+    return PlanTrees.transform(
+        analyzed,
+        node -> {
+          if (!(node instanceof DataSourceV2Relation leaf
+              && leaf.table() instanceof Occurrence table)) {
+            return node;
+          }
+          List<InternalRow> rows =
+              table.relation.rows(context, selected.getOrDefault(table, Map.of()));
+          return Trees.create(LocalRelation.class, leaf.output(), seq(rows));
+        });
+  }
+
+  private static Map<String, String> equalities(LogicalPlan node) {
+    Map<String, String> values = new HashMap<>();
+    if (node instanceof Filter filter) {
+      for (Expression condition : Trees.conjuncts(filter.condition())) {
+        if (condition instanceof EqualTo equal
+            && equal.left() instanceof Attribute column
+            && column.dataType().equals(DataTypes.StringType)
+            && equal.right() instanceof Literal literal
+            && literal.value() != null) {
+          values.put(column.name().toUpperCase(Locale.ROOT), literal.value().toString());
+        }
+      }
+    }
+    return values;
+  }
+}
