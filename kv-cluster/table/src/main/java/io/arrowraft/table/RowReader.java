@@ -2,16 +2,17 @@ package io.arrowraft.table;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.List;
 
 /**
  * Decodes whole rows into canonical Java values, for clients. A column that is missing from a
  * stored row is read as the default that the column had when it was added, or as NULL if it had
- * none.
+ * none. Not thread-safe.
  */
 public final class RowReader {
   private final TableSchema schema;
   private final RowLayout layout = new RowLayout();
+  private ByteBuffer keyBuffer;
+  private ByteBuffer valueBuffer;
 
   public RowReader(TableSchema schema) {
     this.schema = schema;
@@ -19,26 +20,44 @@ public final class RowReader {
 
   /** Returns the row's values in the order of the schema's columns. */
   public Object[] read(byte[] key, byte[] value) {
-    ByteBuffer keyBuffer = ByteBuffer.wrap(key);
-    ByteBuffer valueBuffer = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
+    load(key, value);
+    Object[] row = new Object[schema.columns().size()];
+    for (int i = 0; i < row.length; i++) {
+      row[i] = value(i);
+    }
+    return row;
+  }
+
+  /** Selects the row from which {@link #value} and {@link #utf8} decode single columns. */
+  public void load(byte[] key, byte[] value) {
     if (!TableKeys.isRowKey(schema.tableId(), key)) {
       throw new CorruptRowException("The key is not a row key of table " + schema.tableName());
     }
+    keyBuffer = ByteBuffer.wrap(key);
+    valueBuffer = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
     layout.parse(valueBuffer, 0, value.length);
-    List<Column> columns = schema.columns();
-    Object[] row = new Object[columns.size()];
-    for (int i = 0; i < row.length; i++) {
-      Column column = columns.get(i);
-      ColumnSource source = schema.sourceOf(column);
-      if (source instanceof ColumnSource.Handle) {
-        row[i] = RowValues.ofLong(column.type(), TableKeys.handleOf(key));
-      } else if (source instanceof ColumnSource.HandlePart part) {
-        row[i] = readPart(column, keyBuffer, key.length, part.position());
-      } else {
-        row[i] = readValue(column, valueBuffer);
-      }
+  }
+
+  /** Returns the value of the column at a position of the schema, or null for NULL. */
+  public Object value(int position) {
+    Column column = schema.columns().get(position);
+    ColumnSource source = schema.sourceOf(column);
+    if (source instanceof ColumnSource.Handle) {
+      return RowValues.ofLong(column.type(), TableKeys.handleOf(keyBuffer.array()));
     }
-    return row;
+    return source instanceof ColumnSource.HandlePart part
+        ? readPart(column, keyBuffer, keyBuffer.capacity(), part.position())
+        : readValue(column, valueBuffer);
+  }
+
+  /** Like {@link #value} for a STRING or JSON column, but returns the bytes without decoding. */
+  public byte[] utf8(int position) {
+    int slot = layout.find(schema.columns().get(position).id());
+    if (slot >= 0) {
+      return RowValues.copy(valueBuffer, layout.valueStart(slot), layout.valueEnd(slot));
+    }
+    Object value = value(position);
+    return value == null ? null : RowValues.bytesOf(value);
   }
 
   private static Object readPart(Column column, ByteBuffer key, int end, int position) {

@@ -85,6 +85,16 @@ public final class SqlSettings {
 
   // Execution.
 
+  public static final Setting<Integer> COMPILED_PLANS_MAX =
+      Setting.integer("sql.max-compiled-plans", 512)
+          .range(1, 1_000_000)
+          .description("Maximum number of cached plans whose operators are kept for reuse.");
+
+  public static final Setting<Integer> RECURSION_DEPTH_MAX =
+      Setting.integer("sql.max-recursion-depth", 1_000)
+          .range(1, Integer.MAX_VALUE)
+          .description("Maximum number of levels of a recursive query that runs in the server.");
+
   // Writes.
 
   // Routing and Spark.

@@ -74,6 +74,7 @@ public enum SqlError {
   INSECURE_TRANSPORT(3159, "HY000"),
   MEMORY_LIMIT(3170, "HY000"),
   LOCK_NOT_AVAILABLE(3572, "HY000"),
+  RECURSION_LIMIT(3636, "HY000"),
   CHECK_VIOLATED(3819, "HY000");
 
   private final int number;

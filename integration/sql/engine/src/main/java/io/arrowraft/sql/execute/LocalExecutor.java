@@ -1,17 +1,253 @@
 package io.arrowraft.sql.execute;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.execute.access.StoredSizes;
+import io.arrowraft.sql.execute.runtime.LocalCursor;
+import io.arrowraft.sql.execute.runtime.LocalRow;
+import io.arrowraft.sql.plan.CatalystSetup;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.StatementContext;
+import io.micrometer.core.instrument.Counter;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.function.Function;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.internal.SQLConf;
 
 /** Runs plans in the server, on the table API. Thread-safe. */
 public final class LocalExecutor {
-  public LocalExecutor(EngineContext engine) {}
+  private static final int IDLE_TREES_PER_PLAN_MAX = 64;
 
-  /** Starts a query. */
+  /** A plan that has just read at most this many rows is expected to do so again. */
+  private static final long TRUSTED_ROWS_MAX = 1_000;
+
+  private static final long TRUSTED_MICROS = 10_000_000;
+
+  /** The trees of one plan that no statement is using. It must not refer to the plan. */
+  private static final class Pool {
+    private final SQLConf conf;
+    private final Queue<OperatorTree> idle = new ArrayBlockingQueue<>(IDLE_TREES_PER_PLAN_MAX);
+
+    /** The rows that the last complete execution read, and when it began. */
+    private volatile long rowsRead = Long.MAX_VALUE;
+
+    private volatile long observedMicros;
+
+    Pool(SQLConf conf) {
+      this.conf = conf;
+    }
+  }
+
+  private final Cache<QueryPlan, Pool> pools;
+  private final StoredSizes sizes;
+  private final int recursionDepthMax;
+  private final Counter rowsRead;
+  private final Counter roundTrips;
+
+  public LocalExecutor(EngineContext engine) {
+    this.pools =
+        Caffeine.newBuilder()
+            .weakKeys()
+            .maximumSize(engine.settings().get(SqlSettings.COMPILED_PLANS_MAX))
+            .executor(Runnable::run)
+            .build();
+    this.sizes = new StoredSizes(() -> ConnectedCluster.at(engine.location()));
+    this.recursionDepthMax = engine.settings().get(SqlSettings.RECURSION_DEPTH_MAX);
+    this.rowsRead =
+        Counter.builder("arrowraft_sql_local_rows_read_total")
+            .description("Rows that queries in the SQL server have fetched from the stores.")
+            .register(engine.meters());
+    this.roundTrips =
+        Counter.builder("arrowraft_sql_local_round_trips_total")
+            .description("Times that a query in the SQL server has waited for reads or locks.")
+            .register(engine.meters());
+  }
+
+  /** Starts a query. A locking read holds all its locks when this returns. */
   public RowStream execute(QueryPlan plan, Object[] parameters, StatementContext context) {
-    throw SqlError.UNSUPPORTED.exception("Not supported yet.");
+    Pool pool = pool(plan, context);
+    return new Result(borrow(plan, pool), pool.conf, pool).start(parameters, context);
+  }
+
+  /**
+   * Starts a plan of which some parts are read elsewhere. It is compiled for this execution only.
+   */
+  public RowStream execute(
+      LogicalPlan plan, ExternalLeaves leaves, Object[] parameters, StatementContext context) {
+    SQLConf conf = settings(context);
+    return new Result(compile(plan, conf, leaves), conf, null).start(parameters, context);
+  }
+
+  /** Returns why this executor cannot run a plan, or empty if it can. */
+  public Optional<String> unsupported(QueryPlan plan, StatementContext context) {
+    Pool pool = pool(plan, context);
+    return pool.idle.isEmpty()
+        ? rejection(() -> pool.idle.offer(borrow(plan, pool)))
+        : Optional.empty();
+  }
+
+  /** Same as {@link #unsupported(QueryPlan, StatementContext)}, for a plan with external leaves. */
+  public Optional<String> unsupported(
+      LogicalPlan plan, ExternalLeaves leaves, StatementContext context) {
+    return rejection(() -> compile(plan, settings(context), leaves));
+  }
+
+  private static Optional<String> rejection(Runnable compilation) {
+    try {
+      compilation.run();
+      return Optional.empty();
+    } catch (SqlException failure) {
+      if (failure.error() != SqlError.UNSUPPORTED) {
+        throw failure;
+      }
+      return Optional.of(failure.getMessage());
+    }
+  }
+
+  /**
+   * Estimates how many rows {@link #execute} would read. This needs no request for complete keys,
+   * short ranges of an integer key, scans that stop at a limit, and plans that read few rows in the
+   * last ten seconds. For other scans, the stores count up to a few thousand keys.
+   */
+  public long estimateRowsRead(QueryPlan plan, Object[] parameters, StatementContext context) {
+    Pool pool = pool(plan, context);
+    long recent = pool.rowsRead;
+    boolean trusted =
+        recent <= TRUSTED_ROWS_MAX && context.startMicros() - pool.observedMicros < TRUSTED_MICROS;
+    return inspect(
+        plan,
+        parameters,
+        context,
+        tree -> {
+          tree.run().assumeRangeRows(trusted ? recent : -1);
+          return (long) tree.estimateRowsRead();
+        });
+  }
+
+  /** Returns the operator tree as indented lines. It locks nothing. */
+  public List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
+    return inspect(plan, parameters, context, OperatorTree::explain);
+  }
+
+  /** Same as {@link #explain(QueryPlan, Object[], StatementContext)}, with external leaves. */
+  public List<String> explain(
+      LogicalPlan plan, ExternalLeaves leaves, Object[] parameters, StatementContext context) {
+    SQLConf conf = settings(context);
+    return inspect(compile(plan, conf, leaves), conf, parameters, context, OperatorTree::explain);
+  }
+
+  private <T> T inspect(
+      QueryPlan plan,
+      Object[] parameters,
+      StatementContext context,
+      Function<OperatorTree, T> inspection) {
+    Pool pool = pool(plan, context);
+    OperatorTree tree = borrow(plan, pool);
+    T result = inspect(tree, pool.conf, parameters, context, inspection);
+    pool.idle.offer(tree);
+    return result;
+  }
+
+  private static <T> T inspect(
+      OperatorTree tree,
+      SQLConf conf,
+      Object[] parameters,
+      StatementContext context,
+      Function<OperatorTree, T> inspection) {
+    tree.run().begin(parameters, context, false);
+    try {
+      return SQLConf.withExistingConf(conf, () -> inspection.apply(tree));
+    } finally {
+      tree.run().end();
+    }
+  }
+
+  private Pool pool(QueryPlan plan, StatementContext context) {
+    return pools.get(plan, absent -> new Pool(settings(context)));
+  }
+
+  /** The time zone is part of the key of a cached plan, so all its executions have the same. */
+  private static SQLConf settings(StatementContext context) {
+    return CatalystSetup.settings(context.session().timeZone());
+  }
+
+  private OperatorTree borrow(QueryPlan plan, Pool pool) {
+    OperatorTree tree = pool.idle.poll();
+    return tree != null ? tree : compile(plan.optimized(), pool.conf, null);
+  }
+
+  private OperatorTree compile(LogicalPlan optimized, SQLConf conf, ExternalLeaves leaves) {
+    return SQLConf.withExistingConf(
+        conf, () -> new OperatorCompiler(optimized, leaves, sizes, recursionDepthMax).compile());
+  }
+
+  /** One execution. It gives up its tree as soon as it ends, in whichever way. */
+  private final class Result implements RowStream {
+    private final SQLConf conf;
+    private final Pool pool;
+    private OperatorTree tree;
+    private scala.Function0<LocalRow> step;
+
+    /**
+     * @param pool null if the tree is not reused
+     */
+    Result(OperatorTree tree, SQLConf conf, Pool pool) {
+      this.tree = tree;
+      this.conf = conf;
+      this.pool = pool;
+    }
+
+    RowStream start(Object[] parameters, StatementContext context) {
+      tree.begin(parameters, context);
+      try {
+        LocalCursor rows = SQLConf.withExistingConf(conf, tree::open);
+        step = rows::next;
+        return this;
+      } catch (RuntimeException | Error failure) {
+        close();
+        throw failure;
+      }
+    }
+
+    @Override
+    public InternalRow next() {
+      if (tree == null) {
+        return null;
+      }
+      LocalRow row = SQLConf.withExistingConf(conf, step);
+      if (row == null) {
+        if (pool != null) {
+          pool.rowsRead = tree.run().rowsRead();
+          pool.observedMicros = tree.run().context().startMicros();
+        }
+        close();
+      }
+      return row;
+    }
+
+    @Override
+    public void close() {
+      OperatorTree used = tree;
+      tree = null;
+      step = null;
+      if (used != null) {
+        rowsRead.increment((double) used.run().rowsRead());
+        roundTrips.increment(used.run().roundTrips());
+        used.run().end();
+        if (pool != null) {
+          pool.idle.offer(used);
+        }
+      }
+    }
   }
 }

@@ -25,7 +25,7 @@ import scala.Option;
 import scala.collection.immutable.Seq;
 
 /** Creates Catalyst's analyzer and optimizer for a dialect, without a session. Thread-safe. */
-final class CatalystSetup {
+public final class CatalystSetup {
   private static final CatalystSetup MYSQL = new CatalystSetup(Dialect.MYSQL);
   private static final CatalystSetup SPARK = new CatalystSetup(Dialect.SPARK);
 
@@ -47,7 +47,8 @@ final class CatalystSetup {
     return dialect == Dialect.MYSQL ? MYSQL : SPARK;
   }
 
-  static SQLConf settings(ZoneId timeZone) {
+  /** Returns the settings under which the plans of a time zone are created and evaluated. */
+  public static SQLConf settings(ZoneId timeZone) {
     SQLConf settings = new SQLConf();
     settings.setConfString("spark.sql.session.timeZone", timeZone.getId());
     settings.setConfString("spark.sql.ansi.enabled", "true");

@@ -34,7 +34,7 @@ public final class QueryRouter implements AutoCloseable {
 
   /** Returns the lines of {@code EXPLAIN}: the route, its reason and the operators. */
   public List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
-    return ("Route: local\n" + plan.optimized().treeString()).lines().toList();
+    return local.explain(plan, parameters, context);
   }
 
   /**

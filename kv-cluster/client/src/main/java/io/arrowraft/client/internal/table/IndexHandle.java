@@ -176,6 +176,20 @@ public final class IndexHandle {
                     .thenApply(rows -> new RangePage(rows, entries.continuation())));
   }
 
+  /**
+   * Returns the keys and undecoded values of the rows that entries of this index refer to, in the
+   * order of the entries.
+   *
+   * @param entries pairs that {@code reader} returned
+   */
+  public CompletableFuture<List<KeyValue>> storedRows(
+      TransactionalReader reader, List<KeyValue> entries) {
+    return table
+        .reading(reader, view -> rows(view, index(view.schema()), reader, entries))
+        .thenApply(
+            rows -> rows.stream().map(row -> new KeyValue(row.rowKey(), row.value())).toList());
+  }
+
   /** Reads the rows that index entries refer to, in the order of the entries. */
   private CompletableFuture<List<Found>> rows(
       TableView view, IndexSchema index, TransactionalReader reader, List<KeyValue> entries) {

@@ -391,6 +391,17 @@ public final class TableHandle {
         });
   }
 
+  /** Same as {@link #getAllForUpdate}, but takes row keys and returns the undecoded values. */
+  public CompletableFuture<Map<Bytes, Bytes>> lockRows(
+      WritableTransaction transaction, List<Bytes> rowKeys, LockWaitPolicy wait) {
+    return with(
+        transaction,
+        view -> {
+          rowKeys.forEach(view::requireOwnKey);
+          return forUpdate(transaction, view, rowKeys, wait);
+        });
+  }
+
   /** Locks and reads the row that an update or upsert of {@code row} would replace. */
   public CompletableFuture<Optional<Row>> replacedBy(WritableTransaction transaction, Row row) {
     return with(

@@ -1,0 +1,255 @@
+package io.arrowraft.sql.execute;
+
+import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.execute.access.ScanCost;
+import io.arrowraft.sql.execute.access.ScanHints;
+import io.arrowraft.sql.execute.join.JoinCondition;
+import io.arrowraft.sql.execute.join.JoinKind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.AttributeSet;
+import org.apache.spark.sql.catalyst.expressions.EqualNullSafe;
+import org.apache.spark.sql.catalyst.expressions.EqualTo;
+import org.apache.spark.sql.catalyst.expressions.ExprId;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.plans.ExistenceJoin;
+import org.apache.spark.sql.catalyst.plans.FullOuter$;
+import org.apache.spark.sql.catalyst.plans.InnerLike;
+import org.apache.spark.sql.catalyst.plans.JoinType;
+import org.apache.spark.sql.catalyst.plans.LeftAnti$;
+import org.apache.spark.sql.catalyst.plans.LeftSemi$;
+import org.apache.spark.sql.catalyst.plans.LeftSingle$;
+import org.apache.spark.sql.catalyst.plans.RightOuter$;
+import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.Join;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
+import scala.Option;
+
+/**
+ * The order and the strategies of a join, or of a group of adjacent inner joins: a first input, and
+ * the inputs that are joined to it one after another.
+ */
+record JoinOrder(LogicalPlan first, ScanHints firstHints, List<Step> steps, ScanCost cost) {
+  /** In a larger group, only this many of the cheapest inputs are tried as the first. */
+  private static final int FIRST_INPUTS_MAX = 8;
+
+  /** The cost of a lookup, relative to that of a scanned row. */
+  private static final double LOOKUP_WORK = 1.5;
+
+  /** The cost of buffering a row in a hash table. */
+  private static final double HASH_WORK = 2;
+
+  /**
+   * One join.
+   *
+   * @param exists the column that {@link JoinKind#EXISTENCE} adds; otherwise null
+   * @param indexed whether the input is read by the keys of the outer rows
+   */
+  record Step(
+      LogicalPlan input,
+      JoinKind kind,
+      JoinCondition condition,
+      Attribute exists,
+      boolean indexed) {}
+
+  static JoinOrder of(Join join, ScanHints hints, PlanCosts costs) {
+    JoinType type = join.joinType();
+    List<Expression> conjuncts = conjuncts(join);
+    if (type instanceof InnerLike) {
+      return ofInner(join, hints, costs);
+    } else if (type instanceof RightOuter$) {
+      return start(join.right(), hints, costs).then(join.left(), JoinKind.LEFT, conjuncts, costs);
+    } else if (type instanceof FullOuter$) {
+      return start(join.left(), hints.onlyColumns(), costs)
+          .then(join.right(), JoinKind.FULL, conjuncts, costs);
+    }
+    JoinOrder left = start(join.left(), hints, costs);
+    if (type instanceof ExistenceJoin existence) {
+      return left.then(join.right(), JoinKind.EXISTENCE, conjuncts, existence.exists(), costs);
+    } else if (type instanceof LeftSemi$) {
+      JoinOrder direct = left.then(join.right(), JoinKind.SEMI, conjuncts, costs);
+      return reversed(join, direct.steps.get(0).condition(), hints, costs)
+          .filter(other -> other.cost.work() < direct.cost.work())
+          .orElse(direct);
+    }
+    JoinKind kind =
+        type instanceof LeftAnti$
+            ? JoinKind.ANTI
+            : type instanceof LeftSingle$ ? JoinKind.SINGLE : JoinKind.LEFT;
+    return left.then(join.right(), kind, conjuncts, costs);
+  }
+
+  private static List<Expression> conjuncts(Join join) {
+    return join.condition().isEmpty() ? List.of() : Trees.conjuncts(join.condition().get());
+  }
+
+  /** Turns {@code key IN (subquery)} into lookups of the subquery's distinct values. */
+  private static Optional<JoinOrder> reversed(
+      Join join, JoinCondition condition, ScanHints hints, PlanCosts costs) {
+    if (condition.keys().isEmpty() || !condition.residual().isEmpty()) {
+      return Optional.empty();
+    }
+    List<NamedExpression> values = new ArrayList<>();
+    List<Expression> conjuncts = new ArrayList<>();
+    for (JoinCondition.Key key : condition.keys()) {
+      Alias value =
+          new Alias(
+              key.inner(),
+              key.inner() instanceof Attribute column ? column.name() : "key",
+              NamedExpression.newExprId(),
+              Trees.seq(List.of()),
+              Option.empty(),
+              Trees.seq(List.of()));
+      values.add(value);
+      conjuncts.add(
+          key.nullSafe()
+              ? new EqualNullSafe(key.outer(), value.toAttribute())
+              : new EqualTo(key.outer(), value.toAttribute()));
+    }
+    LogicalPlan distinct =
+        new Aggregate(
+            Trees.seq(condition.innerKeys()), Trees.seq(values), join.right(), Option.empty());
+    return Optional.of(
+            start(distinct, hints, costs).then(join.left(), JoinKind.INNER, conjuncts, costs))
+        .filter(order -> order.steps.get(0).indexed());
+  }
+
+  /** Tries each input as the first, and then always joins the input that is cheapest to add. */
+  private static JoinOrder ofInner(Join join, ScanHints hints, PlanCosts costs) {
+    List<LogicalPlan> inputs = new ArrayList<>();
+    List<Expression> conjuncts = new ArrayList<>();
+    flatten(join, inputs, conjuncts);
+    List<ExprId> columns =
+        inputs.stream()
+            .flatMap(input -> Trees.list(input.output()).stream().map(Attribute::exprId).distinct())
+            .toList();
+    if (new HashSet<>(columns).size() < columns.size()) {
+      // A projection between the joins hides a column that two inputs have in common.
+      inputs = List.of(join.left(), join.right());
+      conjuncts = conjuncts(join);
+    }
+    List<JoinOrder> starts =
+        inputs.stream()
+            .map(input -> start(input, hints, costs))
+            .sorted(Comparator.comparingDouble(order -> order.cost.work()))
+            .limit(FIRST_INPUTS_MAX)
+            .toList();
+    JoinOrder best = null;
+    for (JoinOrder start : starts) {
+      JoinOrder order = start.completed(inputs, conjuncts, costs);
+      best = best == null || order.cost.work() < best.cost.work() ? order : best;
+    }
+    return best;
+  }
+
+  private static void flatten(
+      LogicalPlan node, List<LogicalPlan> inputs, List<Expression> conjuncts) {
+    LogicalPlan below =
+        node instanceof Project project && project.projectList().forall(Attribute.class::isInstance)
+            ? project.child()
+            : node;
+    if (below instanceof Join join && join.joinType() instanceof InnerLike) {
+      flatten(join.left(), inputs, conjuncts);
+      flatten(join.right(), inputs, conjuncts);
+      conjuncts.addAll(conjuncts(join));
+    } else {
+      inputs.add(node);
+    }
+  }
+
+  private JoinOrder completed(
+      List<LogicalPlan> inputs, List<Expression> conjuncts, PlanCosts costs) {
+    List<LogicalPlan> remaining = new ArrayList<>(inputs);
+    remaining.remove(first);
+    List<Expression> unapplied = conjuncts;
+    JoinOrder order = this;
+    while (!remaining.isEmpty()) {
+      JoinOrder best = null;
+      List<Expression> bestRest = null;
+      for (LogicalPlan input : remaining) {
+        AttributeSet available = order.columns().$plus$plus(input.outputSet());
+        Map<Boolean, List<Expression>> parts =
+            unapplied.stream()
+                .collect(Collectors.partitioningBy(each -> each.references().subsetOf(available)));
+        JoinOrder next = order.then(input, JoinKind.INNER, parts.get(true), costs);
+        if (best == null || next.rank() < best.rank()) {
+          best = next;
+          bestRest = parts.get(false);
+        }
+      }
+      order = best;
+      unapplied = bestRest;
+      remaining.remove(order.steps.get(order.steps.size() - 1).input());
+    }
+    return order;
+  }
+
+  /** Ranks partial orders. The rows count because they are the input of the next join. */
+  private double rank() {
+    return cost.work() + cost.rows();
+  }
+
+  private static JoinOrder start(LogicalPlan input, ScanHints hints, PlanCosts costs) {
+    ScanHints own = HintPropagation.forOuter(input, hints);
+    return new JoinOrder(input, own, List.of(), costs.of(input, own));
+  }
+
+  private AttributeSet columns() {
+    AttributeSet columns = first.outputSet();
+    for (Step step : steps) {
+      columns = columns.$plus$plus(step.input().outputSet());
+    }
+    return columns;
+  }
+
+  private JoinOrder then(
+      LogicalPlan input, JoinKind kind, List<Expression> conjuncts, PlanCosts costs) {
+    return then(input, kind, conjuncts, null, costs);
+  }
+
+  private JoinOrder then(
+      LogicalPlan input,
+      JoinKind kind,
+      List<Expression> conjuncts,
+      Attribute exists,
+      PlanCosts costs) {
+    JoinCondition condition = JoinCondition.of(conjuncts, columns(), input.outputSet());
+    ScanCost perKey = null;
+    if (!condition.keys().isEmpty() && !condition.nullAware() && kind != JoinKind.FULL) {
+      ScanHints.Lookup lookup = new ScanHints.Lookup(condition.innerKeys(), List.of());
+      perKey = costs.of(input, ScanHints.NONE.withLookup(lookup));
+    }
+    boolean indexed = perKey != null && perKey.usesLookup();
+    double rows;
+    double work;
+    if (indexed) {
+      rows = cost.rows() * perKey.rows();
+      work = cost.rows() * (LOOKUP_WORK + perKey.work());
+    } else {
+      ScanCost whole = costs.of(input, ScanHints.NONE);
+      boolean loops = condition.keys().isEmpty();
+      rows = loops ? cost.rows() * whole.rows() : Math.max(cost.rows(), whole.rows() / 2);
+      work = whole.work() + (loops ? rows : HASH_WORK * Math.min(cost.rows(), whole.rows()));
+    }
+    List<Step> longer = new ArrayList<>(steps);
+    longer.add(new Step(input, kind, condition, exists, indexed));
+    return new JoinOrder(
+        first,
+        firstHints,
+        longer,
+        new ScanCost(
+            kind.returnsInner() ? rows : cost.rows(),
+            cost.work() + work,
+            cost.usesLookup(),
+            cost.ordered()));
+  }
+}

@@ -1,0 +1,57 @@
+package io.arrowraft.sql.execute;
+
+import io.arrowraft.sql.execute.runtime.LocalCursor;
+import io.arrowraft.sql.execute.runtime.LocalOperator;
+import io.arrowraft.sql.execute.runtime.QueryRun;
+import io.arrowraft.sql.session.StatementContext;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A compiled plan, which one statement at a time can execute.
+ *
+ * @param subqueries the roots of the scalar subqueries
+ * @param locks null if the query locks no rows
+ */
+record OperatorTree(
+    QueryRun run, LocalOperator root, List<LocalOperator> subqueries, RowLocks locks) {
+  void begin(Object[] parameters, StatementContext context) {
+    run.begin(parameters, context, locks != null);
+  }
+
+  LocalCursor open() {
+    return locks == null ? root.open() : locks.read(root);
+  }
+
+  double estimateRowsRead() {
+    double rows = root.estimateRowsRead();
+    for (LocalOperator subquery : subqueries) {
+      rows += subquery.estimateRowsRead();
+    }
+    return rows;
+  }
+
+  List<String> explain() {
+    List<String> lines = new ArrayList<>(lines(root));
+    for (LocalOperator subquery : subqueries) {
+      lines.addAll(below("Subquery", lines(subquery)));
+    }
+    return lines;
+  }
+
+  /** Describes the inputs first, because their access paths decide whether a sort is needed. */
+  private static List<String> lines(LocalOperator operator) {
+    List<String> inputs = new ArrayList<>();
+    operator.inputs().forEach(input -> inputs.addAll(lines(input)));
+    return below(operator.describe(), inputs);
+  }
+
+  private static List<String> below(String heading, List<String> lines) {
+    if (heading == null) {
+      return lines;
+    }
+    List<String> all = new ArrayList<>(List.of(heading));
+    lines.forEach(line -> all.add("  " + line));
+    return all;
+  }
+}

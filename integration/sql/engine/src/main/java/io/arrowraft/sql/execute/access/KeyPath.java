@@ -1,0 +1,244 @@
+package io.arrowraft.sql.execute.access;
+
+import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.spark.read.pushdown.KeySelection;
+import io.arrowraft.spark.read.pushdown.TikvKeyRanges;
+import io.arrowraft.sql.execute.access.KeyCondition.Comparison;
+import io.arrowraft.sql.execute.runtime.SortComparators;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.IndexSchema;
+import io.arrowraft.table.KeyBuilder;
+import io.arrowraft.table.PrimaryKey;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.spark.sql.catalyst.expressions.SortOrder;
+
+/** One way to read a table: by its primary key or by an index, restricted by some comparisons. */
+final class KeyPath {
+  /** Limits the product of several {@code IN} lists, without and with the keys of a join. */
+  private static final int ALTERNATIVES_MAX = 16_384;
+
+  private static final int JOINED_ALTERNATIVES_MAX = 64;
+
+  // Guesses that rank paths: the rows for a value of a whole index, and factors that adjust them.
+  private static final double ROWS_PER_VALUE = 20;
+  private static final double UNRESTRICTED_COLUMN = 10;
+  private static final double CLOSED_RANGE = 0.002;
+  private static final double OPEN_RANGE = 0.3;
+  private static final double FLAG = 0.2;
+
+  private final TableSchema table;
+  private final IndexSchema index;
+  private final byte[] prefix;
+  private final boolean integerHandle;
+
+  /** The declared columns, and then for an index the columns of the row key. */
+  private final List<Column> columns = new ArrayList<>();
+
+  private final int declared;
+  private final boolean unique;
+  private final List<Alternative> alternatives;
+  private final Set<Column> restricted = new HashSet<>();
+  private final boolean usesLookup;
+
+  /**
+   * A conjunction of comparisons.
+   *
+   * @param point the equality for each column, if they identify at most one row; otherwise null
+   */
+  private record Alternative(List<Comparison> comparisons, List<Comparison> point, double rows) {}
+
+  /**
+   * @param index null for the primary key
+   * @param lookups the comparisons with the keys of an index join
+   */
+  KeyPath(TableSchema table, IndexSchema index, KeyCondition filter, List<Comparison> lookups) {
+    this.table = table;
+    this.index = index;
+    this.integerHandle = index == null && table.primaryKey() instanceof PrimaryKey.IntegerHandle;
+    if (index == null) {
+      prefix = TableKeys.rowPrefix(table.tableId());
+      unique = !table.primaryKeyColumns().isEmpty();
+      declared = table.keyColumns().size();
+    } else {
+      prefix = TableKeys.indexPrefix(table.tableId(), index.id());
+      unique = index.unique();
+      declared = index.columnIds().size();
+      index.columnIds().forEach(id -> columns.add(table.columnById(id).orElseThrow()));
+    }
+    columns.addAll(table.keyColumns());
+    List<Column> searchable = unique ? columns.subList(0, declared) : columns;
+    List<KeyCondition> parts = new ArrayList<>(lookups);
+    parts.add(filter);
+    this.alternatives =
+        new KeyCondition.All(parts)
+                .alternatives(
+                    searchable, lookups.isEmpty() ? ALTERNATIVES_MAX : JOINED_ALTERNATIVES_MAX)
+                .stream()
+                .map(comparisons -> analyze(comparisons, searchable))
+                .toList();
+    this.usesLookup =
+        isRestricted() && lookups.stream().anyMatch(each -> restricted.contains(each.column()));
+  }
+
+  private Alternative analyze(List<Comparison> comparisons, List<Column> searchable) {
+    List<Comparison> equalities = new ArrayList<>();
+    boolean selective = false;
+    double range = 1;
+    for (Column column : searchable) {
+      List<Comparison> own =
+          comparisons.stream()
+              .filter(each -> each.column().equals(column))
+              .filter(each -> each.function() != ScalarFunction.IS_NOT_NULL)
+              .toList();
+      if (own.isEmpty()) {
+        break;
+      }
+      restricted.add(column);
+      Optional<Comparison> equality = own.stream().filter(Comparison::isEquality).findFirst();
+      if (equality.isEmpty()) {
+        boolean closed = own.size() > 1 || own.get(0).function() == ScalarFunction.STARTS_WITH;
+        range = closed ? CLOSED_RANGE : OPEN_RANGE;
+        break;
+      }
+      equalities.add(equality.get());
+      selective |=
+          equality.get().function() != ScalarFunction.IS_NULL
+              && column.type().kind() != io.arrowraft.table.DataType.Kind.BOOLEAN;
+    }
+    if (unique
+        && equalities.size() == declared
+        && equalities.stream().noneMatch(each -> each.function() == ScalarFunction.IS_NULL)) {
+      return new Alternative(comparisons, equalities, 1);
+    }
+    double rows;
+    if (selective) {
+      int open = Math.max(0, Math.min(2, declared - equalities.size()));
+      rows = ROWS_PER_VALUE * Math.pow(UNRESTRICTED_COLUMN, open) / equalities.size();
+    } else {
+      rows = ScanCost.TABLE_ROWS * Math.pow(FLAG, equalities.size());
+    }
+    return new Alternative(comparisons, null, Math.max(2, rows * range));
+  }
+
+  /** Returns the index, or null for the primary key. */
+  IndexSchema index() {
+    return index;
+  }
+
+  boolean usesLookup() {
+    return usesLookup;
+  }
+
+  /** Returns the columns whose comparisons narrow the keys. */
+  Set<Column> restrictedColumns() {
+    return isRestricted() ? restricted : Set.of();
+  }
+
+  boolean isRestricted() {
+    return alternatives.stream().allMatch(each -> each.rows() < ScanCost.TABLE_ROWS);
+  }
+
+  /** Returns whether the path reads ranges of an integer primary key. */
+  boolean isSliceOfIntegers() {
+    return integerHandle && isRestricted();
+  }
+
+  boolean isPoints() {
+    return alternatives.stream().allMatch(each -> each.point() != null);
+  }
+
+  /** Returns the guessed number of rows, which is an upper limit if {@link #isPoints}. */
+  double rows() {
+    double sum = alternatives.stream().mapToDouble(Alternative::rows).sum();
+    return Math.min(sum, ScanCost.TABLE_ROWS * (isRestricted() ? 0.9 : 1));
+  }
+
+  /**
+   * Returns whether a scan in one direction returns the rows in an order.
+   *
+   * @param keys the sort keys, without those that are constant
+   * @param sorted the column of each sort key, or null if it is another expression
+   * @param constant the columns that have the same value in all rows that pass the filters
+   */
+  boolean provides(List<SortOrder> keys, List<Column> sorted, Set<Column> constant) {
+    Set<Column> determined = new HashSet<>(constant);
+    Iterator<Column> remaining = columns.iterator();
+    for (int i = 0; i < keys.size(); i++) {
+      if (!table.primaryKeyColumns().isEmpty() && determined.containsAll(table.keyColumns())) {
+        return true;
+      }
+      Column next = null;
+      while (remaining.hasNext() && (next == null || determined.contains(next))) {
+        next = remaining.next();
+      }
+      SortOrder key = keys.get(i);
+      if (next == null
+          || !next.equals(sorted.get(i))
+          || next.type().isFloating()
+          || key.isAscending() != keys.get(0).isAscending()
+          || (next.nullable() && SortComparators.nullsFirst(key) != key.isAscending())) {
+        return false;
+      }
+      determined.add(next);
+    }
+    return true;
+  }
+
+  /**
+   * Evaluates the operands and returns the keys to read.
+   *
+   * @param tuples the keys of an index join, or one empty tuple
+   */
+  KeySet resolve(List<Object[]> tuples) {
+    List<Bytes> points = new ArrayList<>(tuples.size());
+    List<KeyRange> ranges = new ArrayList<>();
+    for (Object[] tuple : tuples) {
+      for (Alternative alternative : alternatives) {
+        Bytes key = alternative.point() == null ? null : encode(alternative.point(), tuple);
+        if (key != null) {
+          points.add(key);
+          continue;
+        }
+        KeySelection selection = select(alternative.comparisons(), tuple);
+        if (selection.points()) {
+          selection.ranges().forEach(range -> points.add(range.start()));
+        } else {
+          ranges.addAll(selection.ranges());
+        }
+      }
+    }
+    return KeySet.of(points, ranges);
+  }
+
+  /** Returns a complete key, or null if one of its values needs the general conversion. */
+  private Bytes encode(List<Comparison> equalities, Object[] tuple) {
+    KeyBuilder key = new KeyBuilder().raw(prefix);
+    for (Comparison each : equalities) {
+      if (!KeyLiterals.append(key, each.column(), each.value().apply(tuple), integerHandle)) {
+        return null;
+      }
+    }
+    return key.toBytes();
+  }
+
+  private KeySelection select(List<Comparison> comparisons, Object[] tuple) {
+    var conditions =
+        comparisons.stream()
+            .map(each -> KeyLiterals.condition(table, each, tuple))
+            .filter(Objects::nonNull)
+            .toList();
+    return index == null
+        ? TikvKeyRanges.rows(table, conditions)
+        : TikvKeyRanges.entries(table, index, conditions);
+  }
+}

@@ -1,0 +1,361 @@
+package io.arrowraft.sql.execute.access;
+
+import io.arrowraft.client.data.KeyValue;
+import io.arrowraft.client.internal.keyvalue.ScanRange;
+import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.client.options.LockWaitPolicy;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.sql.catalog.SqlTable;
+import io.arrowraft.sql.execute.runtime.BufferMemory;
+import io.arrowraft.sql.execute.runtime.CatalystBinder;
+import io.arrowraft.sql.execute.runtime.LocalCursor;
+import io.arrowraft.sql.execute.runtime.LocalOperator;
+import io.arrowraft.sql.execute.runtime.LocalRow;
+import io.arrowraft.sql.execute.runtime.RowOrigin;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableSchema;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
+
+/** Reads the rows of a stored table that its {@link ScanHints} ask for. */
+public final class TableScanOperator extends LocalOperator {
+  private static final List<Object[]> NO_LOOKUP = List.<Object[]>of(new Object[0]);
+  private static final int FIRST_PAGE_ROWS = 256;
+
+  /** The first page of a scan with a limit, if a predicate may reject most of its rows. */
+  private static final int FILTERED_PAGE_ROWS_MIN = 32;
+
+  /** The number of keys up to which rival paths are counted. */
+  private static final int PROBED_KEYS_MAX = 512;
+
+  private static final int PROBED_RANGES_MAX = 16;
+
+  /** Up to this many rows, the span of an integer key is accepted as the estimate. */
+  private static final int TRUSTED_SPAN_MAX = 4096;
+
+  /** The assumed number of rows for a join key that is not unique. */
+  private static final int ROWS_PER_LOOKUP = 10;
+
+  /** A path with the properties that each execution needs. */
+  private record Candidate(KeyPath path, boolean ordered, boolean residual) {}
+
+  private record Choice(Candidate candidate, KeySet keys) {}
+
+  private final TableSchema table;
+  private final ScanHints hints;
+  private final OptionalLong timestamp;
+  private final boolean onlyScan;
+
+  /** Null unless the rows are locked. */
+  private final LockWaitPolicy wait;
+
+  private final StoredSizes sizes;
+  private final List<Candidate> candidates;
+  private final boolean descending;
+  private final CatalystRowDecoder decoder;
+  private final BufferMemory memory;
+
+  /**
+   * @param onlyScan whether the query reads nothing else, so that the scan may lock complete
+   *     primary keys in the request that reads them
+   */
+  public TableScanOperator(
+      SqlTable source,
+      List<Attribute> output,
+      ScanHints hints,
+      boolean onlyScan,
+      StoredSizes sizes,
+      CatalystBinder binder) {
+    super(binder.run(), output, List.of());
+    this.table = source.tableSchema();
+    this.hints = hints;
+    this.timestamp = source.timestamp();
+    this.onlyScan = onlyScan;
+    this.wait = source.lock().orElse(null);
+    this.sizes = sizes;
+    PathRanking ranking =
+        new PathRanking(
+            table,
+            output,
+            hints,
+            operand -> {
+              Expression bound = binder.bind(operand, List.of());
+              return () -> bound.eval(LocalRow.EMPTY);
+            });
+    this.candidates =
+        Stream.concat(Stream.of(ranking.best()), ranking.rivals().stream())
+            .map(path -> new Candidate(path, ranking.isOrdered(path), ranking.hasResidual(path)))
+            .toList();
+    this.descending = ranking.isDescending();
+    this.decoder = new CatalystRowDecoder(table, output, hints.columns());
+    this.memory = new BufferMemory(run);
+  }
+
+  @Override
+  public LocalCursor open() {
+    Choice choice = choose();
+    KeyPath path = choice.candidate().path();
+    boolean ordered = choice.candidate().ordered();
+    if (hints.order() != null) {
+      hints.order().status().set(ordered);
+    }
+    if (locksWhileReading(choice)) {
+      List<Bytes> keys = choice.keys().points();
+      Map<Bytes, Bytes> rows =
+          run.fetch(handle().lockRows(run.context().transaction(), keys, wait));
+      return rows(PageFetcher.pairs(rows, ordered && descending), false, null);
+    }
+    PageFetcher pages =
+        new PageFetcher(
+            run,
+            reader(),
+            choice.keys(),
+            ordered && descending,
+            ordered || !path.usesLookup(),
+            firstPageRows(choice));
+    return LocalCursor.concat(
+        () -> {
+          List<KeyValue> page = pages.next();
+          if (page == null) {
+            memory.clear();
+            return null;
+          }
+          if (path.index() != null && !page.isEmpty()) {
+            var index = handle().index(path.index().name());
+            page = run.fetch(index.storedRows(reader(), page));
+          }
+          return rows(page, wait != null, pages);
+        });
+  }
+
+  private TransactionalReader reader() {
+    return timestamp.isEmpty()
+        ? run.reader()
+        : run.context().engine().client().snapshotAt(new Timestamp(timestamp.getAsLong()));
+  }
+
+  private TableHandle handle() {
+    return run.context().table(table.tableName());
+  }
+
+  /** Locking is possible in the same request unless a limit may exclude some of the rows. */
+  private boolean locksWhileReading(Choice choice) {
+    int points = choice.keys().points().size();
+    return wait != null
+        && onlyScan
+        && choice.candidate().path().index() == null
+        && points > 0
+        && points <= PageFetcher.PAGE_ROWS_MAX
+        && (hints.limit() == null || (points == 1 && hints.limit().rows().getAsLong() > 0));
+  }
+
+  private LocalCursor rows(List<KeyValue> page, boolean tracked, PageFetcher pages) {
+    long bytes = 0;
+    for (KeyValue pair : page) {
+      bytes += pair.key().length() + pair.value().length() + 2L * BufferMemory.ENTRY_BYTES;
+    }
+    memory.clear();
+    memory.add(bytes);
+    run.countRowsRead(page.size());
+    if (pages != null) {
+      pages.grow(page.size(), bytes);
+    }
+    Iterator<KeyValue> remaining = page.iterator();
+    return () -> {
+      while (remaining.hasNext()) {
+        run.context().checkCancelled();
+        KeyValue pair = remaining.next();
+        if (!tracked) {
+          return new LocalRow(decoder.decode(pair.key(), pair.value()), null);
+        }
+        if (!wait.skipLocked() || !run.skippedRows().contains(pair.key())) {
+          return new LocalRow(
+              decoder.decode(pair.key(), pair.value()),
+              new RowOrigin.Stored(table.tableName(), pair.key(), pair.value(), wait));
+        }
+      }
+      return null;
+    };
+  }
+
+  private boolean stopsAtLimit(Candidate candidate) {
+    return hints.limit() != null && (hints.order() == null || candidate.ordered());
+  }
+
+  private int firstPageRows(Choice choice) {
+    Candidate candidate = choice.candidate();
+    if (!stopsAtLimit(candidate)) {
+      boolean batch = candidate.path().usesLookup() || !choice.keys().points().isEmpty();
+      return batch ? 4 * FIRST_PAGE_ROWS : FIRST_PAGE_ROWS;
+    }
+    long wanted = Math.min(PageFetcher.PAGE_ROWS_MAX, hints.limit().rows().getAsLong());
+    return (int) Math.max(wanted, candidate.residual() ? FILTERED_PAGE_ROWS_MIN : 1);
+  }
+
+  /** Takes the best path, unless a count of the first keys shows that a rival has fewer. */
+  private Choice choose() {
+    Candidate best = candidates.get(0);
+    if (candidates.size() == 1) {
+      return new Choice(
+          best,
+          best.path().resolve(best.path().usesLookup() ? hints.lookup().tuples() : NO_LOOKUP));
+    }
+    List<Choice> choices =
+        candidates.stream().map(each -> new Choice(each, each.path().resolve(NO_LOOKUP))).toList();
+    List<CompletableFuture<Long>> counts = choices.stream().map(this::probe).toList();
+    run.fetch(CompletableFuture.allOf(counts.toArray(CompletableFuture<?>[]::new)));
+    Choice chosen = choices.get(0);
+    long fewest = Long.MAX_VALUE;
+    for (int i = 0; i < choices.size(); i++) {
+      long count = run.context().await(counts.get(i));
+      if (count < fewest) {
+        fewest = count;
+        chosen = choices.get(i);
+      }
+    }
+    return chosen;
+  }
+
+  /** Counts the keys of a choice; the result is {@code Long.MAX_VALUE} if there are many. */
+  private CompletableFuture<Long> probe(Choice choice) {
+    List<KeyRange> ranges = choice.keys().ranges();
+    if (ranges.isEmpty() || !choice.candidate().path().isRestricted()) {
+      return CompletableFuture.completedFuture(
+          ranges.isEmpty() ? choice.keys().points().size() : Long.MAX_VALUE);
+    }
+    List<KeyRange> sample = ranges.subList(0, Math.min(ranges.size(), PROBED_RANGES_MAX));
+    CompletableFuture<Double> total = CompletableFuture.completedFuture(0.0);
+    for (KeyRange range : sample) {
+      ScanRange keys = ScanRange.of(range.start(), range.end()).withoutValues();
+      total =
+          total.thenCombine(
+              reader().scan(keys, PROBED_KEYS_MAX),
+              (sum, page) ->
+                  page.continuation().isPresent()
+                      ? Double.POSITIVE_INFINITY
+                      : sum + page.pairs().size());
+    }
+    return total.thenApply(sum -> (long) (sum * ranges.size() / sample.size()));
+  }
+
+  /** Returns whether the keys are unknown until another part of the query has run. */
+  private boolean hasDeferredKeys() {
+    return candidates.get(0).path().usesLookup()
+        || hints.filters().stream()
+            .anyMatch(filter -> filter.exists(part -> part instanceof ScalarSubquery));
+  }
+
+  @Override
+  public double estimateRowsRead() {
+    Candidate best = candidates.get(0);
+    if (best.path().isPoints()) {
+      return best.path().rows();
+    } else if (best.path().usesLookup()) {
+      return ROWS_PER_LOOKUP;
+    } else if (stopsAtLimit(best) && !best.residual()) {
+      double limit = (double) hints.limit().rows().getAsLong();
+      return limit <= TRUSTED_SPAN_MAX ? limit : Math.min(limit, countRows());
+    }
+    return countRows();
+  }
+
+  private double countRows() {
+    KeyPath best = candidates.get(0).path();
+    if (hasDeferredKeys() && best.rows() <= TRUSTED_SPAN_MAX) {
+      return best.rows();
+    }
+    if (run.assumedRangeRows() >= 0 && !best.isSliceOfIntegers()) {
+      return (double) run.assumedRangeRows();
+    }
+    if (hasDeferredKeys()) {
+      return sizes.rows(table, null, List.of(TableKeys.tableRange(table.tableId())));
+    }
+    Choice choice = choose();
+    KeySet keys = choice.keys();
+    if (keys.ranges().isEmpty()) {
+      return keys.points().size();
+    }
+    KeyPath path = choice.candidate().path();
+    double span = path.index() == null ? span(keys.ranges()) : Double.POSITIVE_INFINITY;
+    if (span <= TRUSTED_SPAN_MAX) {
+      return span;
+    }
+    // A wide span is evidence against the last execution, unless the range is open.
+    return run.assumedRangeRows() >= 0 && Double.isInfinite(span)
+        ? (double) run.assumedRangeRows()
+        : sizes.rows(table, path.index(), keys.ranges());
+  }
+
+  /** Returns the number of integer keys that fit into ranges of rows. */
+  private double span(List<KeyRange> ranges) {
+    double span = 0;
+    for (KeyRange range : ranges) {
+      if (table.primaryKey().isComposite()
+          || range.start().length() < TableKeys.INT_HANDLE_KEY_LENGTH
+          || range.end().length() < TableKeys.INT_HANDLE_KEY_LENGTH) {
+        return Double.POSITIVE_INFINITY;
+      }
+      span += 1 + (double) handle(range.end()) - (double) handle(range.start());
+    }
+    return span;
+  }
+
+  private static long handle(Bytes key) {
+    return TableKeys.handleOf(Arrays.copyOf(key.unsafeArray(), TableKeys.INT_HANDLE_KEY_LENGTH));
+  }
+
+  @Override
+  public String describe() {
+    Choice choice = hasDeferredKeys() ? null : choose();
+    Candidate candidate = choice == null ? candidates.get(0) : choice.candidate();
+    KeyPath path = candidate.path();
+    if (hints.order() != null) {
+      hints.order().status().set(candidate.ordered());
+    }
+    StringBuilder line = new StringBuilder();
+    line.append(path.isPoints() ? "Get " : path.isRestricted() ? "Range scan " : "Full scan ");
+    line.append(table.name());
+    if (path.index() != null) {
+      line.append(" by index ").append(path.index().name());
+    } else if (path.isRestricted() || candidate.ordered()) {
+      line.append(" by primary key");
+    }
+    if (path.isRestricted()) {
+      line.append(
+          table.columns().stream()
+              .filter(path.restrictedColumns()::contains)
+              .map(Column::name)
+              .collect(Collectors.joining(", ", " on (", ")")));
+    }
+    if (path.usesLookup()) {
+      line.append(", join keys");
+    } else if (choice != null && path.isRestricted()) {
+      boolean points = choice.keys().ranges().isEmpty();
+      int count = points ? choice.keys().points().size() : choice.keys().ranges().size();
+      line.append(", ").append(count).append(points ? " key" : " range");
+      line.append(count == 1 ? "" : "s");
+    }
+    if (candidate.ordered() && !path.isPoints()) {
+      line.append(descending ? ", descending" : ", ascending");
+    }
+    if (wait != null) {
+      line.append(choice != null && locksWhileReading(choice) ? ", locks keys" : ", for update");
+      line.append(
+          wait.skipLocked() ? " skip locked" : wait.equals(LockWaitPolicy.NOWAIT) ? " nowait" : "");
+    }
+    return line.toString();
+  }
+}

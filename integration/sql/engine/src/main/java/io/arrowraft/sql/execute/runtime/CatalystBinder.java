@@ -1,0 +1,209 @@
+package io.arrowraft.sql.execute.runtime;
+
+import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.plan.ParameterSlot;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.AttributeReference;
+import org.apache.spark.sql.catalyst.expressions.BoundReference;
+import org.apache.spark.sql.catalyst.expressions.ExprId;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.ExpressionWithRandomSeed;
+import org.apache.spark.sql.catalyst.expressions.In;
+import org.apache.spark.sql.catalyst.expressions.Like;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.NamedLambdaVariable;
+import org.apache.spark.sql.catalyst.expressions.Nondeterministic;
+import org.apache.spark.sql.catalyst.expressions.PlanExpression;
+import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
+import org.apache.spark.sql.catalyst.trees.CurrentOrigin;
+import org.apache.spark.sql.types.DataTypes;
+
+/**
+ * Prepares the expressions of a shared plan for evaluation in one operator tree. It replaces
+ * columns, parameters and subqueries, and copies every expression that has state.
+ */
+public final class CatalystBinder {
+  private static final SecureRandom SEEDS = new SecureRandom();
+
+  /** Shorter {@code IN} lists are searched linearly. */
+  private static final int HASHED_LIST_MIN = 8;
+
+  private final QueryRun run;
+  private final Function<ScalarSubquery, Expression> subqueries;
+
+  /**
+   * @param subqueries compiles a subquery into an expression that returns its value
+   */
+  public CatalystBinder(QueryRun run, Function<ScalarSubquery, Expression> subqueries) {
+    this.run = run;
+    this.subqueries = subqueries;
+  }
+
+  public QueryRun run() {
+    return run;
+  }
+
+  /** Returns whether an expression has the same value for all rows of an execution. */
+  public static boolean isConstant(Expression expression) {
+    return expression.deterministic()
+        && expression.references().isEmpty()
+        && !expression.exists(part -> part instanceof NamedLambdaVariable);
+  }
+
+  public Expression[] bind(List<? extends Expression> expressions, List<Attribute> input) {
+    Map<ExprId, Integer> positions = positions(input);
+    return expressions.stream().map(each -> bind(each, positions)).toArray(Expression[]::new);
+  }
+
+  public Expression bind(Expression expression, List<Attribute> input) {
+    return bind(expression, positions(input));
+  }
+
+  private static Map<ExprId, Integer> positions(List<Attribute> input) {
+    Map<ExprId, Integer> positions = new HashMap<>();
+    for (int i = 0; i < input.size(); i++) {
+      positions.putIfAbsent(input.get(i).exprId(), i);
+    }
+    return positions;
+  }
+
+  private Expression bind(Expression expression, Map<ExprId, Integer> positions) {
+    return new Binding(positions).bind(expression);
+  }
+
+  private final class Binding {
+    private final Map<ExprId, Integer> positions;
+    private final Map<ExprId, Expression> variables = new HashMap<>();
+
+    Binding(Map<ExprId, Integer> positions) {
+      this.positions = positions;
+    }
+
+    Expression bind(Expression node) {
+      if (node instanceof AttributeReference column) {
+        Integer position = positions.get(column.exprId());
+        if (position == null) {
+          throw new IllegalStateException("The input has no column " + column);
+        }
+        return new BoundReference(position, column.dataType(), true);
+      } else if (node instanceof ParameterSlot parameter) {
+        int slot = parameter.slot();
+        return new CallbackExpression(node.dataType(), row -> run.parameter(slot));
+      } else if (node instanceof Alias alias) {
+        return bind(alias.child());
+      } else if (node instanceof ScalarSubquery subquery) {
+        return subqueries.apply(subquery);
+      } else if (node instanceof NamedLambdaVariable variable) {
+        return variables.computeIfAbsent(variable.exprId(), id -> unshared(variable));
+      } else if (node instanceof In in && isHashable(in)) {
+        return hashed(in);
+      } else if (node instanceof Like like && isConstant(like.right())) {
+        return precompiled(like);
+      } else if (node instanceof PlanExpression) {
+        throw SqlError.UNSUPPORTED.exception(
+            "The subquery in %s is not supported in this position. Rewrite it as a join.",
+            node.prettyName());
+      }
+      return copy(node);
+    }
+
+    private Expression copy(Expression node) {
+      if (node.children().isEmpty() && !node.stateful() && !(node instanceof Nondeterministic)) {
+        return node;
+      }
+      List<Expression> children = Trees.list(node.children()).stream().map(this::bind).toList();
+      Expression copy =
+          CurrentOrigin.withOrigin(
+              node.origin(),
+              () -> node.withNewChildrenInternal(Trees.seq(children).toIndexedSeq()));
+      copy.copyTagsFrom(node);
+      boolean seeded = Trees.field(node, "hideSeed").filter(Boolean.FALSE::equals).isPresent();
+      if (copy instanceof ExpressionWithRandomSeed random && !seeded) {
+        // The seed in the plan would give all sessions the same values.
+        copy = random.withNewSeed(SEEDS.nextLong());
+      }
+      if (copy instanceof Nondeterministic stateful) {
+        stateful.initialize(0);
+        if (seeded || !(copy instanceof ExpressionWithRandomSeed)) {
+          run.onReset(() -> stateful.initialize(0));
+        }
+      }
+      return copy;
+    }
+
+    /** Catalyst hashes only lists of literals, but a cached plan has parameters in their place. */
+    private Expression hashed(In in) {
+      Expression value = bind(in.value());
+      List<Expression> list = Trees.list(in.list()).stream().map(this::bind).toList();
+      UnaryOperator<Object> key = HashKeys.of(value.dataType());
+      Supplier<Set<Object>> keys =
+          oncePerRun(
+              () -> {
+                Set<Object> all = new HashSet<>();
+                list.forEach(each -> all.add(key.apply(each.eval(LocalRow.EMPTY))));
+                return all;
+              });
+      return new CallbackExpression(
+          DataTypes.BooleanType,
+          row -> {
+            Object wanted = value.eval(row);
+            if (wanted != null && keys.get().contains(key.apply(wanted))) {
+              return true;
+            }
+            return (wanted == null || keys.get().contains(null)) ? null : Boolean.FALSE;
+          });
+    }
+
+    /** Catalyst compiles a pattern for each row unless the pattern is a literal. */
+    private Expression precompiled(Like like) {
+      Expression text = bind(like.left());
+      Expression pattern = bind(like.right());
+      Supplier<Expression> compiled =
+          oncePerRun(
+              () ->
+                  new Like(
+                      text,
+                      new Literal(pattern.eval(LocalRow.EMPTY), pattern.dataType()),
+                      like.escapeChar()));
+      return new CallbackExpression(DataTypes.BooleanType, row -> compiled.get().eval(row));
+    }
+  }
+
+  private static boolean isHashable(In in) {
+    return in.list().size() >= HASHED_LIST_MIN
+        && Trees.list(in.list()).stream().allMatch(CatalystBinder::isConstant);
+  }
+
+  private static Expression unshared(NamedLambdaVariable variable) {
+    return new NamedLambdaVariable(
+        variable.name(),
+        variable.dataType(),
+        variable.nullable(),
+        variable.exprId(),
+        new java.util.concurrent.atomic.AtomicReference<>());
+  }
+
+  /** Returns a supplier that computes its value, which may be null, once in each execution. */
+  public <T> Supplier<T> oncePerRun(Supplier<T> computation) {
+    List<T> known = new ArrayList<>(1);
+    run.onReset(known::clear);
+    return () -> {
+      if (known.isEmpty()) {
+        known.add(computation.get());
+      }
+      return known.get(0);
+    };
+  }
+}

@@ -1,0 +1,44 @@
+package io.arrowraft.sql.execute.runtime;
+
+import java.util.List;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+
+/** A node of an executable plan. */
+public abstract class LocalOperator {
+  protected final QueryRun run;
+  private final List<Attribute> output;
+  private final List<LocalOperator> inputs;
+
+  protected LocalOperator(QueryRun run, List<Attribute> output, List<LocalOperator> inputs) {
+    this.run = run;
+    this.output = List.copyOf(output);
+    this.inputs = List.copyOf(inputs);
+  }
+
+  /** Returns the columns of the rows. Their order may differ from that in the logical plan. */
+  public final List<Attribute> output() {
+    return output;
+  }
+
+  public final List<LocalOperator> inputs() {
+    return inputs;
+  }
+
+  /**
+   * Starts to produce rows, and invalidates the cursor of the previous call. An operator that
+   * preserves the order of an input opens that input before it returns.
+   */
+  public abstract LocalCursor open();
+
+  /** Returns the operator's line in {@code EXPLAIN}. */
+  public abstract String describe();
+
+  /** Estimates how many stored or generated rows this operator and its inputs read. */
+  public double estimateRowsRead() {
+    double rows = 0;
+    for (LocalOperator input : inputs) {
+      rows += input.estimateRowsRead();
+    }
+    return rows;
+  }
+}

@@ -1,0 +1,154 @@
+package io.arrowraft.sql.execute.runtime;
+
+import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.plan.ParameterSlot;
+import io.arrowraft.sql.session.StatementContext;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
+
+/** The state that all operators of a tree share during one execution. */
+public final class QueryRun {
+  /** Memory is reserved in steps, because the server's pool is shared between threads. */
+  private static final long RESERVATION_STEP_BYTES = 16 << 10;
+
+  private final List<Runnable> resets = new ArrayList<>();
+  private final Set<Bytes> skippedRows = new HashSet<>();
+  private StatementContext context;
+  private Object[] parameters;
+  private boolean readsLatest;
+  private TransactionalReader reader;
+  private long usedBytes;
+  private long reservedBytes;
+  private long rowsRead;
+  private int roundTrips;
+  private long assumedRangeRows;
+
+  /**
+   * Begins an execution.
+   *
+   * @param latest whether to read the latest committed rows instead of the statement's snapshot
+   */
+  public void begin(Object[] values, StatementContext statement, boolean latest) {
+    parameters = values;
+    context = statement;
+    readsLatest = latest;
+    rowsRead = 0;
+    roundTrips = 0;
+    assumedRangeRows = -1;
+  }
+
+  /** Discards all intermediate results and the read timestamp, so that the tree can run again. */
+  public void reset() {
+    reader = null;
+    for (int i = 0; i < resets.size(); i++) {
+      resets.get(i).run();
+    }
+  }
+
+  /** Ends an execution, and drops all references to its data. */
+  public void end() {
+    try {
+      reset();
+    } finally {
+      if (reservedBytes > 0) {
+        context.release(reservedBytes);
+      }
+      reservedBytes = 0;
+      usedBytes = 0;
+      skippedRows.clear();
+      context = null;
+      parameters = null;
+    }
+  }
+
+  /** Registers, during compilation, an action that discards the state of an operator. */
+  public void onReset(Runnable action) {
+    resets.add(action);
+  }
+
+  public StatementContext context() {
+    return context;
+  }
+
+  public Object parameter(int slot) {
+    return parameters[slot];
+  }
+
+  public TransactionalReader reader() {
+    if (reader == null) {
+      reader = readsLatest ? context.await(context.transaction().latest()) : context.reader();
+    }
+    return reader;
+  }
+
+  /** Returns the keys of the rows that scans omit because of {@code SKIP LOCKED}. */
+  public Set<Bytes> skippedRows() {
+    return skippedRows;
+  }
+
+  /** Returns how many rows this execution has fetched from the stores. */
+  public long rowsRead() {
+    return rowsRead;
+  }
+
+  public void countRowsRead(int rows) {
+    rowsRead += rows;
+  }
+
+  /** Waits for requests to the stores, and counts them as one round trip. */
+  public <T> T fetch(CompletableFuture<T> requests) {
+    roundTrips++;
+    return context.await(requests);
+  }
+
+  public int roundTrips() {
+    return roundTrips;
+  }
+
+  /** Lets an estimate assume a number of rows for each range, or count them if it is -1. */
+  public void assumeRangeRows(long rows) {
+    assumedRangeRows = rows;
+  }
+
+  public long assumedRangeRows() {
+    return assumedRangeRows;
+  }
+
+  /** Adjusts the memory in use by a positive or negative number of bytes. */
+  public void account(long bytes) {
+    usedBytes += bytes;
+    long change = usedBytes + RESERVATION_STEP_BYTES - reservedBytes;
+    if (usedBytes > reservedBytes) {
+      context.reserve(change);
+      reservedBytes += change;
+    } else if (change < -4 * RESERVATION_STEP_BYTES) {
+      context.release(-change);
+      reservedBytes += change;
+    }
+  }
+
+  /** Formats expressions for {@code EXPLAIN}, with the values of their parameters. */
+  public String sql(List<? extends Expression> expressions) {
+    return expressions.stream()
+        .map(each -> Trees.sql(each.transformUp(Trees.everywhere(this::displayed))))
+        .collect(Collectors.joining(", "));
+  }
+
+  private Expression displayed(Expression node) {
+    if (node instanceof ParameterSlot parameter) {
+      return new Literal(parameters[parameter.slot()], node.dataType());
+    }
+    return node instanceof ScalarSubquery
+        ? Trees.attribute("subquery", node.dataType(), true)
+        : node;
+  }
+}
