@@ -111,7 +111,7 @@ train() {
 is_long() {
   case "$*" in
     quickstart*--scale?0*) false ;;
-    quickstart*--scale* | pd* | store\ run* | backup* | restore*) true ;;
+    quickstart*--scale* | pd* | store\ run* | sql-server* | import* | export* | backup* | restore*) true ;;
     *) false ;;
   esac
 }
@@ -122,7 +122,7 @@ size_server() {
   memory=''
   case " $* " in
     *' --help '* | *' -h '* | *' --version '* | *' -V '* | *' --config-check '*) ;;
-    ' pd '* | ' store run '*)
+    ' pd '* | ' store run '* | ' sql-server '*)
       # shellcheck disable=SC2086 # word splitting of the options is intended
       memory=$("$java" $jvm -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${archived:+"$archived"} -cp "$class_path" \
         io.arrowraft.cli.ArrowraftCommand "$@" --print-jvm-options 2>/dev/null </dev/null | grep '^-Xmx') || memory=''

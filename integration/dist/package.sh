@@ -44,7 +44,7 @@ cp "$here/launch.sh" "$root/lib/"
 cp "$here/tarball/arrowraft" "$root/"
 sed "s/@version@/$version/g" "$here/tarball/README.md" >"$root/README.md"
 mkdir "$root/conf"
-for kind in store pd up; do
+for kind in store pd sql up; do
   "$home/arrowraft" config template $kind >"$root/conf/$kind.toml"
 done
 chmod -R u+w,a+rX "$root"

@@ -1,5 +1,6 @@
 package io.arrowraft.cli;
 
+import io.arrowraft.cli.sqlserver.SqlServerCommand;
 import io.arrowraft.cli.backup.BackupCommand;
 import io.arrowraft.cli.backup.RestoreCommand;
 import io.arrowraft.cli.config.ConfigCommand;
@@ -34,6 +35,7 @@ public final class ArrowraftCommand {
           SqlShellCommand.class,
           PlacementDriverCommand.class,
           StoreCommand.class,
+          SqlServerCommand.class,
           CtlCommand.class,
           ConfigCommand.class,
           BackupCommand.class,

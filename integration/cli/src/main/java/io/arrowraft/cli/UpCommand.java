@@ -1,5 +1,8 @@
 package io.arrowraft.cli;
 
+import io.arrowraft.config.ConfigFile;
+import io.arrowraft.cli.process.LocalSqlServer;
+import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.cli.config.ConfigOptions;
 import io.arrowraft.cli.config.SettingFlag;
 import io.arrowraft.cli.process.ClusterLayout;
@@ -35,7 +38,7 @@ import picocli.CommandLine.Spec;
     name = "up",
     mixinStandardHelpOptions = true,
     description = {
-      "Start a local cluster, with each placement driver and store in its own process.",
+      "Start a local cluster, with each placement driver, store and SQL server in its own process.",
       "Runs in the foreground and restarts any process that exits. Ctrl-C or SIGTERM stops all"
           + " processes cleanly.",
       "To restart an existing cluster with its data, pass the same --data directory."
@@ -138,7 +141,7 @@ final class UpCommand implements Callable<Integer> {
       names = "--memory",
       paramLabel = "SIZE",
       description = {
-        "Total memory for all processes, such as 16GiB, which is divided among the stores",
+        "Total memory for the placement driver and the stores, such as 16GiB",
         "(default: up to 1GiB per store)."
       })
   private String memory;
@@ -160,6 +163,24 @@ final class UpCommand implements Callable<Integer> {
       description =
           "Log format of all processes: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
   private LogFormat logFormat;
+
+  @Option(
+      names = "--sql-port",
+      paramLabel = "PORT",
+      description = {
+        "Port of the SQL server for the MySQL protocol; Flight SQL and its status use the next two",
+        "(default: 4000, 4001 and 10080, or from --pd-port plus 7 if --pd-port is given)."
+      })
+  private Integer sqlPort;
+
+  @Option(
+      names = "--sql-config",
+      paramLabel = "FILE",
+      description = "Configuration file of the SQL server; see `arrowraft config template sql`.")
+  private Path sqlConfig;
+
+  @Option(names = "--no-sql", description = "Do not start an SQL server.")
+  private boolean noSql;
 
   @Mixin private ConfigOptions options;
 
@@ -189,6 +210,8 @@ final class UpCommand implements Callable<Integer> {
             LocalPorts.of(pdPort, storePort, statusPort));
     ClusterSupervisor.Sizing sizing = sizing();
     ClusterConfig config = sizing.of(stores + columnar, Math.max(1, layout.placementDrivers()));
+    LocalSqlServer sqlServer =
+        LocalSqlServer.of(pdPort, sqlPort, sqlConfig == null ? Map.of() : ConfigFile.read(sqlConfig, SqlSettings.CATALOG));
     if (options.isCheck()) {
       options.printCheck(
           "each process of the cluster", config.combined(), ClusterConfig.configurable());
@@ -201,6 +224,9 @@ final class UpCommand implements Callable<Integer> {
     Runtime.getRuntime().addShutdownHook(shutdownHook);
     try {
       supervisor.start(columnar);
+      if (!noSql) {
+        supervisor.startSqlServer(sqlServer);
+      }
       if (demoScale != null) {
         ClientOptions client =
             ClientOptions.of(supervisor.pdAddresses()).withSecurity(security.client());

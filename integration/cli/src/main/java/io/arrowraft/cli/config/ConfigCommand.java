@@ -1,5 +1,6 @@
 package io.arrowraft.cli.config;
 
+import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.config.ConfigFile;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.MachineResources;
@@ -26,10 +27,11 @@ import picocli.CommandLine.Spec;
 public final class ConfigCommand {
   private ConfigCommand() {}
 
-  /** The commands that read a configuration file, named as users type them. */
+  /** The kinds of configuration file, named as users type them. */
   enum Kind {
     store,
     pd,
+    sql,
     up
   }
 
@@ -42,7 +44,7 @@ public final class ConfigCommand {
         paramLabel = "KIND",
         defaultValue = "store",
         description =
-            "Command that will read the file: ${COMPLETION-CANDIDATES} (default:"
+            "Kind of process that will read the file: ${COMPLETION-CANDIDATES} (default:"
                 + " ${DEFAULT-VALUE}).")
     private Kind kind;
 
@@ -63,11 +65,12 @@ public final class ConfigCommand {
         switch (kind) {
           case store -> StoreSettings.CATALOG.defaults(machine);
           case pd -> PdSettings.CATALOG.defaults(machine);
+          case sql -> SqlSettings.CATALOG.defaults(machine);
           case up -> ClusterConfig.sharing(machine, 3, 1, OptionalLong.empty()).combined();
         };
     List<Setting<?>> settings =
         kind == Kind.up ? ClusterConfig.configurable() : values.catalog().settings();
-    String command = kind == Kind.store ? "store run" : kind.name();
+    String command = kind == Kind.store ? "store run" : kind == Kind.sql ? "sql-server" : kind.name();
     return ConfigFile.comment(
             "##",
             "Configuration file for `arrowraft %s --config FILE`. Every setting shows its default;"

@@ -1,5 +1,8 @@
 package io.arrowraft.cli.process;
 
+import io.arrowraft.runtime.Async;
+import java.nio.file.Path;
+import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.cli.security.LocalTls;
 import io.arrowraft.config.JvmSizes;
 import io.arrowraft.embedded.ClusterConfig;
@@ -44,12 +47,14 @@ public final class ClusterSupervisor implements AutoCloseable {
   /** The process name of the first placement driver, and the name prefix of the others. */
   private static final String PD = "pd";
 
+  private static final String SQL = "sql";
   private static final String COLUMNAR = ColumnarLabel.KEY + "=" + ColumnarLabel.VALUE;
 
   private final ClusterLayout layout;
   private final PrintWriter out;
   private final List<SupervisedProcess> placementDrivers = new ArrayList<>();
   private final List<SupervisedProcess> stores = new ArrayList<>();
+  private final List<SupervisedProcess> sqlServers = new ArrayList<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final List<String> labels;
   private final LogFormat logFormat;
@@ -138,6 +143,42 @@ public final class ClusterSupervisor implements AutoCloseable {
         "metrics of the first store: %s://%s/metrics",
         security.client().scheme(), layout.statusAddress(firstStore));
     security.instructions().forEach(this::print);
+  }
+
+  /**
+   * Starts the SQL server in the background, and prints how to connect once it is serving. The
+   * cluster keeps running if the server cannot start.
+   */
+  public void startSqlServer(LocalSqlServer server) {
+    SupervisedProcess process = new SupervisedProcess(SQL, () -> newSqlServer(server), this::print, () -> {});
+    synchronized (this) {
+      requireRunning();
+      sqlServers.add(process);
+    }
+    process.start();
+    process
+        .startResult()
+        .whenComplete(
+            (serving, failure) -> {
+              if (failure != null && !isStopping()) {
+                print("%s. The cluster runs without it; see --sql-port and --no-sql.", Async.cause(failure).getMessage());
+              } else if (failure == null && serving) {
+                server.instructions().forEach(this::print);
+              }
+            });
+  }
+
+  private synchronized boolean isStopping() {
+    return stopping;
+  }
+
+  private ServerProcess newSqlServer(LocalSqlServer server) {
+    Path data = layout.data().resolve(SQL);
+    List<String> arguments =
+        new ArrayList<>(List.of("sql-server", "--pd=" + pdAddresses(), "--data=" + data, "--log-format=" + logFormat, "--stop-with-parent"));
+    arguments.addAll(security.arguments());
+    arguments.addAll(ServingOptions.inheritArguments(security.forSqlClients(server.settings())));
+    return new ServerProcess(SQL, jvmOptions(SqlSettings.jvmSizes(server.settings())), arguments, data);
   }
 
   /**
@@ -230,7 +271,7 @@ public final class ClusterSupervisor implements AutoCloseable {
   }
 
   /**
-   * Stops all stores concurrently, without leadership transfers, and then the placement drivers.
+   * Stops the SQL server, then all stores concurrently, without leadership transfers, and then the placement drivers.
    * Idempotent, and safe to call from a shutdown hook.
    */
   @Override
@@ -249,6 +290,7 @@ public final class ClusterSupervisor implements AutoCloseable {
       control.close();
     }
     try {
+      stopTogether(sqlServers);
       stopTogether(first);
       stopTogether(last);
       print("stopped");

@@ -4,6 +4,7 @@ import io.arrowraft.runtime.files.LocalFiles;
 import io.arrowraft.storage.rocks.DataDirectory;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,6 +129,11 @@ final class ServerProcess {
     command.add("--enable-native-access=ALL-UNNAMED");
     command.add("--sun-misc-unsafe-memory-access=allow");
     command.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
+    // Spark, in the SQL server, needs the other packages that the launcher opens.
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(option -> option.startsWith("--add-opens=") && !command.contains(option))
+        .toList()
+        .forEach(command::add);
     command.add("-Dlog4j2.configurationFile=log4j2-process.xml");
     command.add("-Darrowraft.log.dir=" + logDirectory);
     command.add("-cp");

@@ -1,5 +1,12 @@
 package io.arrowraft.cli.quickstart;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.account.SqlAccounts;
+import io.arrowraft.sql.SqlEngine;
+import io.arrowraft.sql.SqlSession;
+import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.cli.progress.ProgressBars;
 import io.arrowraft.client.Database;
 import io.arrowraft.client.internal.AsyncClient;
@@ -15,6 +22,7 @@ import io.arrowraft.table.TableKeys;
 import io.arrowraft.tpch.TpchParquet;
 import io.arrowraft.tpch.TpchTables;
 import io.trino.tpch.TpchTable;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -37,6 +45,15 @@ public final class Quickstart {
   private static final String PARQUET = "parquet_";
   private static final String TOTAL_SQL =
       "SELECT count(*) AS accounts, sum(balance) AS total FROM accounts";
+
+  private static final String SQL_TRANSACTION =
+      """
+      CREATE TABLE bank.payments (id BIGINT AUTO_INCREMENT PRIMARY KEY, payee TEXT, amount INT);
+      BEGIN;
+      INSERT INTO bank.payments (payee, amount) VALUES ('Ann', 40), ('Bob', 25);
+      UPDATE bank.payments SET amount = amount - 10 WHERE payee = 'Ann';
+      COMMIT;
+      """;
 
   private final double scale;
   private final Path directory;
@@ -157,6 +174,7 @@ public final class Quickstart {
       }
     }
     passed &= sumDuringTransfers(cluster, client, spark, runner);
+    passed &= readSqlTransaction(cluster, spark, runner);
     return passed & compare(spark, runner, results);
   }
 
@@ -222,6 +240,30 @@ public final class Quickstart {
       }
     }
     out.table(table);
+    return passed;
+  }
+
+  /** Commits a transaction in an SQL session, and checks that Spark's next query sees it. */
+  private boolean readSqlTransaction(EmbeddedCluster cluster, SparkSession spark, QueryRunner runner) throws Exception {
+    out.section("A transaction in the SQL server, which Spark then reads");
+    out.sql(SQL_TRANSACTION.strip());
+    Configuration settings = SqlSettings.fixed().with(SqlSettings.PD_ENDPOINTS, List.of(cluster.pdAddress()));
+    try (SqlEngine engine = SqlEngine.start(settings, new SimpleMeterRegistry());
+        SqlSession session = engine.open(SqlAccounts.internalUser(), Dialect.MYSQL, "quickstart", () -> {})) {
+      SqlText.split(SQL_TRANSACTION).forEach(statement -> session.execute(statement, List.of()));
+    }
+    view(spark, cluster, "bank", "payments");
+    String query = "SELECT id, payee, amount FROM payments ORDER BY id";
+    out.line("Spark runs:");
+    out.sql(query);
+    QueryRun run = ProgressBars.during("Spark", () -> runner.run(query));
+    ResultTable table = new ResultTable(run.columns());
+    run.rows().forEach(row -> table.row(List.of(row.get(0), row.get(1), row.get(2))));
+    out.table(table);
+    boolean passed = run.rows().stream().map(row -> row.getInt(2)).toList().equals(List.of(30, 25));
+    if (!passed) {
+      out.line("FAILED: Spark did not see the transaction");
+    }
     return passed;
   }
 

@@ -1,5 +1,8 @@
 package io.arrowraft.cli.security;
 
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.SettingSource;
+import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;
 import io.arrowraft.runtime.files.LocalFiles;
 import io.arrowraft.runtime.security.Role;
@@ -57,6 +60,17 @@ public final class LocalTls {
                     "--cert-member-cn=" + Role.MEMBER,
                     "--cert-administrator-cn=" + Role.ADMINISTRATOR))
         .orElse(List.of());
+  }
+
+  /** Returns the settings of an SQL server that offers TLS with the nodes' certificate. */
+  public Configuration forSqlClients(Configuration settings) {
+    return certificates
+        .map(
+            generated ->
+                settings
+                    .with(SettingSource.LOCAL_CLUSTER, SqlSettings.TLS_CERT_PATH, generated.certificate(Role.MEMBER).toString())
+                    .with(SettingSource.LOCAL_CLUSTER, SqlSettings.TLS_KEY_PATH, generated.key(Role.MEMBER).toString()))
+        .orElse(settings);
   }
 
   /**

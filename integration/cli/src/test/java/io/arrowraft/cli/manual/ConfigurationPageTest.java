@@ -1,5 +1,6 @@
 package io.arrowraft.cli.manual;
 
+import io.arrowraft.sql.config.SqlSettings;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
@@ -31,6 +32,11 @@ class ConfigurationPageTest {
   @Test
   void listsEveryPlacementDriverSetting() throws IOException {
     Manual.assertGenerated(PAGE, "pd", tables("PD", PdSettings.CATALOG));
+  }
+
+  @Test
+  void listsEverySqlServerSetting() throws IOException {
+    Manual.assertGenerated(PAGE, "sql", tables("SQL server", SqlSettings.CATALOG));
   }
 
   /** Returns one table for each top-level section of the configuration file. */

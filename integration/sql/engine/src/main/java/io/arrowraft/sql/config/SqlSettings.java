@@ -1,5 +1,6 @@
 package io.arrowraft.sql.config;
 
+import io.arrowraft.config.JvmSizes;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.MachineResources;
 import io.arrowraft.config.Setting;
@@ -21,6 +22,16 @@ public final class SqlSettings {
       Setting.string("host", SharedDefaults.HOST).description("Address to listen on.");
 
   public static final Setting<String> CA_PATH = TlsSettings.caPath("security.ca-path");
+
+  public static final Setting<Integer> STATUS_PORT =
+      Setting.integer("status-port", 10_080)
+          .range(0, 65_535)
+          .description("HTTP port that serves /metrics, /status and /config.");
+
+  public static final Setting<String> LOG_LEVEL =
+      Setting.string("log.level", "warn")
+          .oneOf("trace", "debug", "info", "warn", "error")
+          .description("Minimum severity of the messages that are logged.");
 
   // Sessions.
 
@@ -279,6 +290,16 @@ public final class SqlSettings {
       SettingCatalog.of("an SQL server", SqlSettings.class, TlsSettings.class);
 
   private SqlSettings() {}
+
+  /** Returns the heap and direct memory limits with which the server's JVM should be started. */
+  public static JvmSizes jvmSizes(Configuration settings) {
+    return new JvmSizes(settings.get(HEAP), settings.get(DIRECT));
+  }
+
+  /** Returns the settings updated with the JVM's actual memory limits. */
+  public static Configuration inJvm(Configuration settings, JvmSizes actual) {
+    return actual.override(settings, HEAP, DIRECT);
+  }
 
   /** Returns defaults that are the same on every machine, for tests and benchmarks. */
   public static Configuration fixed() {

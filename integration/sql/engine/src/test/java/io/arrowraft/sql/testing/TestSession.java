@@ -1,5 +1,6 @@
 package io.arrowraft.sql.testing;
 
+import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -47,15 +48,20 @@ public record TestSession(SqlEngine engine, SqlSession session) implements AutoC
 
   /** Reads and closes a result. */
   public static List<String> text(QueryResult result) {
-    List<String> lines = new ArrayList<>();
+    return cells(result).stream().map(row -> String.join("|", row)).collect(Collectors.toList());
+  }
+
+  /** Reads and closes a result, and returns the text of each value. */
+  public static List<List<String>> cells(QueryResult result) {
+    List<List<String>> lines = new ArrayList<>();
     try (RowStream rows = result.rows()) {
       for (InternalRow row = rows.next(); row != null; row = rows.next()) {
-        StringJoiner line = new StringJoiner("|");
+        List<String> line = new ArrayList<>();
         for (int i = 0; i < result.columns().size(); i++) {
           DataType type = result.columns().get(i).type();
           line.add(row.isNullAt(i) ? "NULL" : text(row.get(i, type), type));
         }
-        lines.add(line.toString());
+        lines.add(line);
       }
     }
     return lines;

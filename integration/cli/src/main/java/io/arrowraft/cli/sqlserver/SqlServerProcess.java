@@ -1,0 +1,97 @@
+package io.arrowraft.cli.sqlserver;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import io.arrowraft.config.ConfigJson;
+import io.arrowraft.config.Configuration;
+import java.time.Duration;
+import io.arrowraft.rpc.grpc.GrpcTransportOptions;
+import io.arrowraft.rpc.http.HttpResult;
+import io.arrowraft.rpc.http.HttpRoutes;
+import io.arrowraft.rpc.grpc.HttpServers;
+import io.arrowraft.sql.mysql.MysqlServer;
+import io.arrowraft.runtime.threads.OpenResources;
+import io.arrowraft.runtime.rpc.RpcServer;
+import io.arrowraft.runtime.security.SecurityOptions;
+import io.arrowraft.runtime.SharedDefaults;
+import io.arrowraft.sql.SqlEngine;
+import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.rpc.http.Telemetry;
+import io.arrowraft.config.TlsSettings;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+/** A running SQL server: the engine, both protocols and the status port. */
+public final class SqlServerProcess implements AutoCloseable {
+  private final OpenResources opened = new OpenResources();
+  private final Configuration settings;
+  private MysqlServer mysql;
+  private FlightSqlServer flight;
+  private RpcServer status;
+
+  private SqlServerProcess(Configuration settings) {
+    this.settings = settings;
+  }
+
+  /** Connects to the cluster, warms up the planner and opens the ports. */
+  public static SqlServerProcess start(Configuration settings, Telemetry telemetry) {
+    SqlServerProcess process = new SqlServerProcess(settings);
+    try {
+      process.open(telemetry);
+      return process;
+    } catch (RuntimeException failure) {
+      process.close();
+      throw failure;
+    }
+  }
+
+  private void open(Telemetry telemetry) {
+    SqlEngine engine = opened.add(SqlEngine.start(settings, telemetry.meters()));
+    engine.warmUp();
+    mysql = opened.add(MysqlServer.start(engine));
+    flight = opened.add(FlightSqlServer.start(engine));
+    HttpRoutes routes =
+        HttpRoutes.builder()
+            .get("/metrics", (request, parts) -> done(HttpResult.metrics(telemetry.exposition().get())))
+            .get("/config", (request, parts) -> done(HttpResult.json(ConfigJson.tree(settings).toString())))
+            .get("/status", (request, parts) -> done(HttpResult.json(statusJson())))
+            .build();
+    status =
+        new HttpServers("sql", GrpcTransportOptions.defaults().withSecurity(security(settings)))
+            .bind(statusHost(settings), settings.get(SqlSettings.STATUS_PORT), routes);
+    opened.add(() -> status.close(Duration.ZERO));
+  }
+
+  private static CompletionStage<HttpResult> done(HttpResult result) {
+    return CompletableFuture.completedFuture(result);
+  }
+
+  private String statusJson() {
+    return JsonNodeFactory.instance.objectNode().put("port", mysql.port()).put("flight_port", flight.port()).toString();
+  }
+
+  /** Returns the cluster's TLS options, which also protect the status port. */
+  static SecurityOptions security(Configuration settings) {
+    return TlsSettings.read(settings, SqlSettings.CA_PATH);
+  }
+
+  /** The status port has no passwords, so it stays on loopback unless certificates protect it. */
+  static String statusHost(Configuration settings) {
+    return security(settings).hasTls() || settings.get(TlsSettings.INSECURE)
+        ? settings.get(SqlSettings.HOST)
+        : SharedDefaults.HOST;
+  }
+
+  public String statusAddress() {
+    return status.address();
+  }
+
+  String describePorts() {
+    String host = settings.get(SqlSettings.HOST);
+    return "MySQL protocol %s:%d, Flight SQL %s:%d, status %s".formatted(host, mysql.port(), host, flight.port(), statusAddress());
+  }
+
+  /** Closes the ports, and rolls back the open transactions. */
+  @Override
+  public void close() {
+    opened.close();
+  }
+}

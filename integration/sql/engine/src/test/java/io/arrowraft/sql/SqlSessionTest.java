@@ -1,0 +1,260 @@
+package io.arrowraft.sql;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import io.arrowraft.config.Configuration;
+import java.util.concurrent.CountDownLatch;
+import io.arrowraft.sql.text.Dialect;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.io.IOException;
+import java.util.List;
+import io.arrowraft.sql.result.QueryResult;
+import io.arrowraft.sql.account.SqlAccounts;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.sql.config.SqlSettings;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+import io.arrowraft.sql.testing.TestSession;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.net.URI;
+import java.io.InputStream;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import static io.arrowraft.sql.error.SqlError.DEADLOCK;
+import static io.arrowraft.sql.error.SqlError.DIVISION_BY_ZERO;
+import static io.arrowraft.sql.error.SqlError.DUPLICATE_KEY;
+import static io.arrowraft.sql.error.SqlError.INTERRUPTED;
+import static io.arrowraft.sql.error.SqlError.INVALID_VARIABLE_VALUE;
+import static io.arrowraft.sql.error.SqlError.LOCK_WAIT_TIMEOUT;
+import static io.arrowraft.sql.error.SqlError.READ_ONLY_TRANSACTION;
+import static io.arrowraft.sql.error.SqlError.SESSION_CLOSED;
+import static io.arrowraft.sql.error.SqlError.STATEMENT_TIMEOUT;
+import static io.arrowraft.sql.error.SqlError.SYNTAX;
+import static io.arrowraft.sql.error.SqlError.TRANSACTION_IN_PROGRESS;
+import static io.arrowraft.sql.error.SqlError.UNKNOWN_SAVEPOINT;
+import static io.arrowraft.sql.error.SqlError.UNKNOWN_VARIABLE;
+import static io.arrowraft.sql.error.SqlError.UNSUPPORTED;
+
+/** Tests transactions, variables, timeouts and cancellation through SQL. */
+class SqlSessionTest {
+  private final TestSession first = SqlFixture.session();
+  private final TestSession second = first.another();
+  private final ExecutorService background = Executors.newCachedThreadPool();
+
+  @BeforeEach
+  void createTable() {
+    first.run("CREATE TABLE t (id INT PRIMARY KEY, v INT)", "INSERT INTO t VALUES (1, 10), (2, 20)");
+  }
+
+  @AfterEach
+  void close() {
+    background.shutdownNow();
+    first.close();
+    second.close();
+  }
+
+  private static List<String> table(TestSession session) {
+    return session.rows("SELECT * FROM t ORDER BY id");
+  }
+
+  private void awaitRunning(TestSession session) throws InterruptedException {
+    try (TestSession observer = first.another()) {
+      String running = session.session().state().id() + "\\|.*\\|Query\\|.*";
+      while (observer.rows("SHOW PROCESSLIST").stream().noneMatch(row -> row.matches(running))) {
+        Thread.sleep(5);
+      }
+    }
+  }
+
+  @Test
+  void showsWritesToOtherSessionsOnlyAfterCommit() {
+    first.run("BEGIN", "UPDATE t SET v = 11 WHERE id = 1", "DELETE FROM t WHERE id = 2");
+    assertThat(table(first)).containsExactly("1|11");
+    assertThat(table(second)).containsExactly("1|10", "2|20");
+    first.run("COMMIT");
+    assertThat(table(second)).containsExactly("1|11");
+  }
+
+  @Test
+  void keepsSnapshotOfFirstReadInRepeatableRead() {
+    first.run("BEGIN");
+    second.run("UPDATE t SET v = 11 WHERE id = 1");
+    assertThat(table(first)).containsExactly("1|11", "2|20");
+    second.run("UPDATE t SET v = 12 WHERE id = 1");
+    assertThat(table(first)).containsExactly("1|11", "2|20");
+    first.run("UPDATE t SET v = v + 1 WHERE id = 1");
+    assertThat(table(first)).containsExactly("1|13", "2|20");
+  }
+
+  @Test
+  void seesLatestCommitsAndOwnWritesInReadCommitted() {
+    first.run("SET TRANSACTION ISOLATION LEVEL READ COMMITTED", "BEGIN");
+    table(first);
+    second.run("UPDATE t SET v = 11 WHERE id = 1");
+    assertThat(table(first)).containsExactly("1|11", "2|20");
+    first.run("UPDATE t SET v = 21 WHERE id = 2");
+    second.run("UPDATE t SET v = 12 WHERE id = 1");
+    assertThat(table(first)).containsExactly("1|12", "2|21");
+
+    first.run("COMMIT", "START TRANSACTION WITH CONSISTENT SNAPSHOT");
+    second.run("DELETE FROM t");
+    assertThat(table(first)).as("the level applied to one transaction").hasSize(2);
+  }
+
+  @Test
+  void undoesOnlyTheFailedStatement() {
+    first.run("BEGIN", "INSERT INTO t VALUES (3, 30)");
+    first.fails(DUPLICATE_KEY, "INSERT INTO t VALUES (4, 40), (1, 0)");
+    first.fails(DIVISION_BY_ZERO, "UPDATE t SET v = 100 DIV (3 - id)");
+    first.fails(SYNTAX, "SELEC 1");
+    first.run("COMMIT");
+    assertThat(table(second)).containsExactly("1|10", "2|20", "3|30");
+  }
+
+  @Test
+  void rollsBackToSavepointsSetBeforeAndAfterTheFirstWrite() {
+    first.run("BEGIN", "SAVEPOINT a", "DELETE FROM t WHERE id = 1", "SAVEPOINT b", "DELETE FROM t", "ROLLBACK TO B");
+    assertThat(table(first)).containsExactly("2|20");
+    first.run("ROLLBACK TO SAVEPOINT a", "INSERT INTO t VALUES (3, 30)", "ROLLBACK TO a", "RELEASE SAVEPOINT a");
+    first.fails(UNKNOWN_SAVEPOINT, "ROLLBACK TO b");
+    first.run("INSERT INTO t VALUES (4, 40)", "COMMIT");
+    assertThat(table(second)).containsExactly("1|10", "2|20", "4|40");
+  }
+
+  @Test
+  void commitsWhenAutocommitIsEnabledAndBeforeDdl() {
+    first.run("SET autocommit = OFF", "DELETE FROM t WHERE id = 1");
+    assertThat(first.session().inTransaction()).isTrue();
+    first.run("CREATE TABLE u (id INT)");
+    assertThat(first.session().inTransaction()).isFalse();
+    first.run("DELETE FROM t WHERE id = 2");
+    assertThat(table(second)).containsExactly("2|20");
+    first.run("SET @@session.autocommit = 1");
+    assertThat(table(second)).isEmpty();
+  }
+
+  @Test
+  void rejectsSerializableAndWritesInReadOnlyTransactions() {
+    assertThat(first.fails(INVALID_VARIABLE_VALUE, "SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE")).contains("FOR UPDATE");
+    first.run("START TRANSACTION READ ONLY");
+    first.fails(READ_ONLY_TRANSACTION, "DELETE FROM t");
+    first.fails(READ_ONLY_TRANSACTION, "DROP TABLE t");
+    first.fails(TRANSACTION_IN_PROGRESS, "SET TRANSACTION READ WRITE");
+    first.run("COMMIT", "DELETE FROM t");
+  }
+
+  @Test
+  void rollsBackTheWholeTransactionOfADeadlockVictim() throws Exception {
+    first.run("BEGIN", "UPDATE t SET v = 1 WHERE id = 1");
+    second.run("BEGIN", "UPDATE t SET v = 2 WHERE id = 2");
+    Future<Boolean> firstWon = background.submit(() -> commitsAfter(first, "UPDATE t SET v = 1 WHERE id = 2"));
+    boolean secondWon = commitsAfter(second, "UPDATE t SET v = 2 WHERE id = 1");
+
+    assertThat(firstWon.get()).isNotEqualTo(secondWon);
+    assertThat(first.rows("SELECT DISTINCT v FROM t")).containsExactly(secondWon ? "2" : "1");
+  }
+
+  private static boolean commitsAfter(TestSession session, String sql) {
+    try {
+      session.run(sql, "COMMIT");
+      return true;
+    } catch (SqlException victim) {
+      assertThat(victim.error()).isEqualTo(DEADLOCK);
+      assertThat(session.session().inTransaction()).isFalse();
+      return false;
+    }
+  }
+
+  @Test
+  void keepsTheTransactionWhenALockWaitTimesOutOrIsKilled() throws Exception {
+    second.run("BEGIN", "UPDATE t SET v = 0 WHERE id = 2");
+    first.run("BEGIN", "INSERT INTO t VALUES (3, 30)", "SET max_execution_time = 100");
+    first.fails(STATEMENT_TIMEOUT, "UPDATE t SET v = v + 1");
+
+    first.run("SET max_execution_time = DEFAULT");
+    Future<?> waiting = background.submit(() -> first.fails(INTERRUPTED, "UPDATE t SET v = v + 1"));
+    awaitRunning(first);
+    second.run("KILL QUERY " + first.session().state().id());
+    waiting.get();
+
+    first.run("SET innodb_lock_wait_timeout = 1");
+    first.fails(LOCK_WAIT_TIMEOUT, "UPDATE t SET v = v + 1");
+    first.run("COMMIT");
+    assertThat(table(first)).containsExactly("1|10", "2|20", "3|30");
+  }
+
+  @Test
+  void releasesTheLocksOfAnIdleTransactionAtItsTimeout() throws Exception {
+    Configuration settings = SqlFixture.settings().with(SqlSettings.IDLE_TRANSACTION_TIMEOUT, Duration.ofSeconds(1)).with(SqlSettings.SESSIONS_MAX, 1);
+    try (SqlEngine engine = SqlEngine.start(settings, new SimpleMeterRegistry())) {
+      CountDownLatch disconnected = new CountDownLatch(1);
+      TestSession idle = new TestSession(engine, engine.open(SqlAccounts.internalUser(), Dialect.MYSQL, "test", disconnected::countDown));
+      assertThatThrownBy(() -> SqlFixture.session(engine, Dialect.MYSQL, first.namespace())).hasMessageContaining("sql.max-connections");
+      idle.run("USE " + first.namespace(), "BEGIN", "DELETE FROM t");
+
+      disconnected.await();
+      idle.fails(SESSION_CLOSED, "COMMIT");
+      idle.close();
+      assertThat(first.rows("SELECT id FROM t FOR UPDATE NOWAIT")).hasSize(2);
+    }
+  }
+
+  @Test
+  void protectsTheSnapshotOfALongTransactionFromGarbageCollection() throws Exception {
+    first.run("BEGIN");
+    table(first);
+    while (!hasSqlSafePoint()) {
+      Thread.sleep(20);
+    }
+    first.run("COMMIT");
+    while (hasSqlSafePoint()) {
+      Thread.sleep(20);
+    }
+  }
+
+  private static boolean hasSqlSafePoint() throws IOException {
+    URI listing = URI.create("http://" + SqlFixture.cluster().pdAddress() + "/pd/api/v1/gc/safepoint");
+    try (InputStream body = listing.toURL().openStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8).contains("sql-server-");
+    }
+  }
+
+  @Test
+  void appliesNoAssignmentOfASetStatementThatFails() {
+    first.run("SET @a = 1 + 2, time_zone = '+2:00', sql_select_limit = 1");
+    first.fails(INVALID_VARIABLE_VALUE, "SET @a = 5, sql_mode = 'ANSI_QUOTES'");
+    first.fails(UNKNOWN_VARIABLE, "SET @a = 5, no_such = 1");
+    first.fails(INVALID_VARIABLE_VALUE, "SET NAMES latin1");
+    first.fails(UNSUPPORTED, "SET @@global.autocommit = 0");
+
+    assertThat(first.rows("SELECT @a, @b, @@time_zone, @@global.time_zone")).containsExactly("3|NULL|+02:00|UTC");
+    assertThat(first.rows("SHOW VARIABLES LIKE 'time\\_z%'")).containsExactly("time_zone|+02:00");
+    assertThat(table(first)).hasSize(1);
+    assertThat(first.rows("SELECT * FROM t LIMIT 5")).hasSize(2);
+    first.session().reset();
+    assertThat(first.rows("SELECT @a, @@time_zone")).containsExactly("NULL|UTC");
+  }
+
+  @Test
+  void failsToReadAResultThatAnotherStatementHasClosed() {
+    QueryResult unread = (QueryResult) first.session().execute("SELECT * FROM t");
+    table(first);
+    assertThatThrownBy(unread.rows()::next).hasMessageContaining("closed before all its rows were read");
+  }
+
+  @Test
+  void retriesAutocommitWritesDuringSchemaChanges() throws Exception {
+    Future<?> changes =
+        background.submit(() -> second.run("ALTER TABLE t ADD COLUMN w INT", "CREATE INDEX by_v ON t (v)"));
+    int updates = 0;
+    for (; !changes.isDone(); updates++) {
+      first.run("UPDATE t SET v = v + 1 WHERE id = 1");
+    }
+    changes.get();
+    assertThat(first.rows("SELECT id FROM t WHERE v = " + (10 + updates))).contains("1");
+  }
+}
