@@ -211,7 +211,7 @@ final class UpCommand implements Callable<Integer> {
     ClusterSupervisor.Sizing sizing = sizing();
     ClusterConfig config = sizing.of(stores + columnar, Math.max(1, layout.placementDrivers()));
     LocalSqlServer sqlServer =
-        LocalSqlServer.of(pdPort, sqlPort, sqlConfig == null ? Map.of() : ConfigFile.read(sqlConfig, SqlSettings.CATALOG));
+        LocalSqlServer.of(pdPort, sqlPort, sqlConfig == null ? Map.of() : ConfigFile.read(SqlSettings.CATALOG, sqlConfig));
     if (options.isCheck()) {
       options.printCheck(
           "each process of the cluster", config.combined(), ClusterConfig.configurable());
