@@ -30,6 +30,7 @@ import textwrap
 from dataclasses import dataclass
 from pathlib import Path
 
+import pymysql
 import pytest
 from pyspark.errors import PySparkException
 
@@ -42,6 +43,7 @@ UPDATE = os.environ.get("MANUAL_UPDATE") == "1"
 
 FENCE = re.compile(r"(?ms)^(?P<indent> *)```(?P<language>\w*)\n(?P<body>.*?)^(?P=indent)```$")
 RUN_ELSEWHERE = re.compile(r"<!-- Run by \w+\. -->\s*\Z")
+RUN_IN_SERVER = re.compile(r"<!-- Run in the SQL server\. -->\s*\Z")
 STATEMENT_END = re.compile(r"(?m);[ ]*(?:--.*)?$")
 BACKUP_COMMAND = re.compile(r"(?m)^\./arrowraft (backup [^#\n]*)")
 FAILURE = re.compile(r"(?m)^\w*Exception: ")
@@ -68,6 +70,8 @@ class Example:
 
 
 def examples(page: Path) -> list[Example]:
+    if page.parent == DOCS / "sql":
+        return []  # The tests of the SQL server run these pages.
     text = page.read_text()
     if page.parent == DOCS / "sql":
         return []
@@ -85,7 +89,7 @@ def examples(page: Path) -> list[Example]:
             found.append(
                 Example(
                     before.count("\n") + 1,
-                    fence["language"],
+                    "server" if RUN_IN_SERVER.search(before) else fence["language"],
                     textwrap.dedent(fence["body"]),
                     following if has_output else None,
                 )
@@ -112,6 +116,13 @@ def run_sql(spark, code: str) -> None:
             result.show(100, truncate=False)
 
 
+def run_in_sql_server(code: str) -> None:
+    port = int(os.environ.get("ARROWRAFT_SQL_PORT", "4000"))
+    with pymysql.connect(host="127.0.0.1", port=port, user="root", autocommit=True) as connection:
+        for statement in filter(str.strip, STATEMENT_END.split(code)):
+            connection.query(statement)
+
+
 def run(page: Path, example: Example, variables: dict, pd_address: str) -> str:
     """Runs an example and returns its output."""
     code = example.code.replace(DOCUMENTED_ADDRESS, pd_address)
@@ -119,6 +130,8 @@ def run(page: Path, example: Example, variables: dict, pd_address: str) -> str:
         try:
             if example.language == "sql":
                 run_sql(variables["spark"], code)
+            elif example.language == "server":
+                run_in_sql_server(code)
             else:
                 # The padding makes tracebacks show the line numbers of the page.
                 exec(compile("\n" * example.line + code, page, "exec"), variables)

@@ -247,6 +247,13 @@ class DependencyRulesIT {
   }
 
   @Test
+  void sqlModulesDependOnlyOnClientSideModules() {
+    List<String> allowed =
+        List.of("sql-engine", "spark-connector", "config", "client", "pd-client", "table", "coprocessor-plan", "coprocessor-read", "runtime", "keys", "rpc", "proto");
+    List.of("sql-engine", "sql-mysql", "sql-flight").forEach(module -> check(module, allowed, ROCKS));
+  }
+
+  @Test
   void embeddedDoesNotDependOnSpark() {
     check(
         "embedded",
@@ -376,6 +383,9 @@ class DependencyRulesIT {
     modules.put("coprocessor-columnar", "io.arrowraft.coprocessor.columnar");
     modules.put("coprocessor-read", "io.arrowraft.coprocessor.read");
     modules.put("spark-connector", "io.arrowraft.spark");
+    modules.put("sql-engine", "io.arrowraft.sql");
+    modules.put("sql-mysql", "io.arrowraft.sql.mysql");
+    modules.put("sql-flight", "io.arrowraft.sql.flight");
     modules.put("embedded", "io.arrowraft.embedded");
     modules.put("tpch", "io.arrowraft.tpch");
     modules.put("cli", "io.arrowraft.cli");

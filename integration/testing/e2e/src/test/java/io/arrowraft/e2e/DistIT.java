@@ -40,7 +40,7 @@ class DistIT {
     assertThat(moved.resolve("NOTICE")).exists();
     assertThat(moved.resolve("THIRD-PARTY.txt")).content().contains("org.rocksdb:rocksdbjni");
     assertThat(moved.resolve("docs/operations/backup.md")).exists();
-    for (String kind : List.of("store", "pd", "up")) {
+    for (String kind : List.of("store", "pd", "sql", "up")) {
       assertThat(moved.resolve("conf/" + kind + ".toml"))
           .content()
           .contains("# level = ")
@@ -61,6 +61,7 @@ class DistIT {
                 command,
                 "up",
                 "--stores=1",
+                "--no-sql",
                 "--pd-port=" + ports[0],
                 "--store-port=" + ports[1]))) {
       // The first start with this JDK builds the class data archive, which takes a while.

@@ -23,7 +23,9 @@ public final class LocalCluster implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
   private static final int PORTS_BEGIN = 10_000;
   private static final int PORTS_END = 32_000;
-  private static final Pattern PID = Pattern.compile("(pd|store-\\d+): pid (\\d+).*");
+  private static final Pattern PID = Pattern.compile("(pd|sql|store-\\d+): pid (\\d+).*");
+
+  private static final Pattern SQL_PORT = Pattern.compile("sql: mysql .*--port (\\d+)");
 
   private final int pdPort;
   private final Process process;
@@ -39,6 +41,26 @@ public final class LocalCluster implements AutoCloseable {
   static LocalCluster start(Path data, int stores, String... moreOptions) throws IOException {
     int[] ports = freePorts(stores + 1);
     return start(data, stores, ports[0], ports[1], moreOptions);
+  }
+
+  /** Starts a cluster that has an SQL server, and waits until both are ready. */
+  static LocalCluster startWithSql(Path data, int stores, String... moreOptions) throws IOException {
+    List<String> options = new ArrayList<>(List.of(moreOptions));
+    options.add("--sql-port=" + freePorts(3)[0]);
+    LocalCluster cluster = start(data, stores, options.toArray(String[]::new));
+    try {
+      cluster.sqlPort();
+      return cluster;
+    } catch (IllegalStateException failure) {
+      cluster.close();
+      throw failure;
+    }
+  }
+
+  /** Waits for the printed {@code mysql} command, and returns its port. */
+  int sqlPort() {
+    await(START_TIMEOUT, () -> SQL_PORT.matcher(output()).find());
+    return Integer.parseInt(SQL_PORT.matcher(output()).results().findFirst().orElseThrow().group(1));
   }
 
   /**
@@ -74,6 +96,9 @@ public final class LocalCluster implements AutoCloseable {
     List<String> command =
         new ArrayList<>(List.of(launcher().toString(), "up", "--pd-port=" + pdPort));
     command.addAll(List.of(options));
+    if (command.stream().noneMatch(option -> option.startsWith("--sql-port"))) {
+      command.add("--no-sql");
+    }
     return launch(folder, pdPort, command);
   }
 
@@ -166,6 +191,11 @@ public final class LocalCluster implements AutoCloseable {
    */
   void awaitRestart(String name, long oldPid, Duration timeout) {
     await(timeout, () -> pid(name) != oldPid);
+  }
+
+  /** Kills the launched process itself with SIGKILL. */
+  void kill() {
+    process.destroyForcibly().onExit().join();
   }
 
   boolean isAlive() {

@@ -19,7 +19,7 @@ class OtherSparksLongIT {
   @Test
   void newerSparkPassesAllTests() throws IOException {
     PySpark spark = PySpark.install("4.3");
-    try (LocalCluster cluster = LocalCluster.start(data, 1, "--demo")) {
+    try (LocalCluster cluster = LocalCluster.startWithSql(data, 1, "--demo")) {
       assertThat(spark.passTests(cluster)).doesNotContain("skipped");
       spark.runNotebooks(cluster);
     }

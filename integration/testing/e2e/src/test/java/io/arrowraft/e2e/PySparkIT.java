@@ -23,7 +23,7 @@ class PySparkIT {
   @BeforeAll
   void start(@TempDir Path data) throws IOException {
     spark = PySpark.install(PySpark.DOCUMENTED_VERSION);
-    cluster = LocalCluster.start(data, 1, "--demo");
+    cluster = LocalCluster.startWithSql(data, 1, "--demo");
   }
 
   @AfterAll

@@ -1,0 +1,75 @@
+package io.arrowraft.e2e;
+
+import java.time.Duration;
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+/** Runs a bank workload through two SQL servers while they and the stores are killed. */
+class SqlFaultIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final int COMMITS_PER_STEP = 30;
+
+  @Test
+  void keepsEveryAcknowledgedTransferWhenServersAndAStoreAreKilled(@TempDir Path data) throws Exception {
+    run(data, 1);
+  }
+
+  @Test
+  @Tag("nightly")
+  void keepsEveryAcknowledgedTransferThroughManyKills(@TempDir Path data) throws Exception {
+    run(data, 9);
+  }
+
+  private static void run(Path data, int rounds) throws Exception {
+    int[] ports = LocalCluster.freePorts(3);
+    try (LocalCluster cluster = LocalCluster.startWithSql(data, 3)) {
+      LocalCluster second = launchSqlServer(data, cluster, ports);
+      try (SqlBank bank = new SqlBank(cluster.sqlPort(), ports[0])) {
+        awaitProgress(bank);
+        for (int round = 0; round < rounds; round++) {
+          // The supervisor restarts its own processes.
+          cluster.kill("store-" + (round % 3 + 1));
+          if (round % 2 == 0) {
+            second.kill();
+            second = launchSqlServer(data, cluster, ports);
+          } else {
+            cluster.kill("sql");
+          }
+          awaitProgress(bank);
+        }
+        bank.verify();
+      } finally {
+        second.close();
+      }
+    }
+  }
+
+  private static LocalCluster launchSqlServer(Path data, LocalCluster cluster, int[] ports) throws IOException {
+    return LocalCluster.launch(
+        data,
+        0,
+        List.of(
+            LocalCluster.launcher().toString(),
+            "sql-server",
+            "--pd=" + cluster.pdAddress(),
+            "--port=" + ports[0],
+            "--flight-port=" + ports[1],
+            "--status-port=" + ports[2]));
+  }
+
+  /** Waits until more transfers have committed through both servers. */
+  private static void awaitProgress(SqlBank bank) throws Exception {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    for (int server = 0; server < 2; server++) {
+      long wanted = bank.commits(server) + COMMITS_PER_STEP;
+      while (bank.commits(server) < wanted) {
+        assertThat(deadline - System.nanoTime()).as("time left for server %d", server).isPositive();
+        Thread.sleep(50);
+      }
+    }
+  }
+}
