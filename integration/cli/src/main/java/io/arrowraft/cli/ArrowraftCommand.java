@@ -1,12 +1,12 @@
 package io.arrowraft.cli;
 
-import io.arrowraft.cli.sqlserver.SqlServerCommand;
 import io.arrowraft.cli.backup.BackupCommand;
 import io.arrowraft.cli.backup.RestoreCommand;
 import io.arrowraft.cli.config.ConfigCommand;
 import io.arrowraft.cli.ctl.CtlCommand;
 import io.arrowraft.cli.process.FatalExit;
 import io.arrowraft.cli.sql.SqlShellCommand;
+import io.arrowraft.cli.sqlserver.SqlServerCommand;
 import io.arrowraft.cli.store.StoreCommand;
 import io.arrowraft.runtime.files.LocalFiles;
 import java.nio.file.AccessDeniedException;

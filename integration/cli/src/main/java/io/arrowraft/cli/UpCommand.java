@@ -1,17 +1,16 @@
 package io.arrowraft.cli;
 
-import io.arrowraft.config.ConfigFile;
-import io.arrowraft.cli.process.LocalSqlServer;
-import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.cli.config.ConfigOptions;
 import io.arrowraft.cli.config.SettingFlag;
 import io.arrowraft.cli.process.ClusterLayout;
 import io.arrowraft.cli.process.ClusterSupervisor;
 import io.arrowraft.cli.process.LocalPorts;
+import io.arrowraft.cli.process.LocalSqlServer;
 import io.arrowraft.cli.process.LogFormat;
 import io.arrowraft.cli.quickstart.DemoTables;
 import io.arrowraft.cli.security.LocalTls;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.config.ConfigFile;
 import io.arrowraft.config.MachineResources;
 import io.arrowraft.config.Quantities;
 import io.arrowraft.config.SettingSource;
@@ -21,6 +20,7 @@ import io.arrowraft.server.settings.RaftSettings;
 import io.arrowraft.server.settings.ServerSettings;
 import io.arrowraft.server.settings.StorageSettings;
 import io.arrowraft.server.settings.StoreSettings;
+import io.arrowraft.sql.config.SqlSettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -211,7 +211,10 @@ final class UpCommand implements Callable<Integer> {
     ClusterSupervisor.Sizing sizing = sizing();
     ClusterConfig config = sizing.of(stores + columnar, Math.max(1, layout.placementDrivers()));
     LocalSqlServer sqlServer =
-        LocalSqlServer.of(pdPort, sqlPort, sqlConfig == null ? Map.of() : ConfigFile.read(SqlSettings.CATALOG, sqlConfig));
+        LocalSqlServer.of(
+            pdPort,
+            sqlPort,
+            sqlConfig == null ? Map.of() : ConfigFile.read(SqlSettings.CATALOG, sqlConfig));
     if (options.isCheck()) {
       options.printCheck(
           "each process of the cluster", config.combined(), ClusterConfig.configurable());

@@ -1,6 +1,5 @@
 package io.arrowraft.cli.config;
 
-import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.config.ConfigFile;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.MachineResources;
@@ -9,6 +8,7 @@ import io.arrowraft.config.Setting;
 import io.arrowraft.embedded.ClusterConfig;
 import io.arrowraft.pd.settings.PdSettings;
 import io.arrowraft.server.settings.StoreSettings;
+import io.arrowraft.sql.config.SqlSettings;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.OptionalLong;
@@ -70,7 +70,8 @@ public final class ConfigCommand {
         };
     List<Setting<?>> settings =
         kind == Kind.up ? ClusterConfig.configurable() : values.catalog().settings();
-    String command = kind == Kind.store ? "store run" : kind == Kind.sql ? "sql-server" : kind.name();
+    String command =
+        kind == Kind.store ? "store run" : kind == Kind.sql ? "sql-server" : kind.name();
     return ConfigFile.comment(
             "##",
             "Configuration file for `arrowraft %s --config FILE`. Every setting shows its default;"

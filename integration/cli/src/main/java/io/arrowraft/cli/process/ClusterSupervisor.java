@@ -1,17 +1,17 @@
 package io.arrowraft.cli.process;
 
-import io.arrowraft.runtime.Async;
-import java.nio.file.Path;
-import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.cli.security.LocalTls;
 import io.arrowraft.config.JvmSizes;
 import io.arrowraft.embedded.ClusterConfig;
 import io.arrowraft.pd.client.ColumnarLabel;
 import io.arrowraft.pd.settings.PdSettings;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.server.settings.StoreSettings;
+import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.storage.rocks.DataDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +150,8 @@ public final class ClusterSupervisor implements AutoCloseable {
    * cluster keeps running if the server cannot start.
    */
   public void startSqlServer(LocalSqlServer server) {
-    SupervisedProcess process = new SupervisedProcess(SQL, () -> newSqlServer(server), this::print, () -> {});
+    SupervisedProcess process =
+        new SupervisedProcess(SQL, () -> newSqlServer(server), this::print, () -> {});
     synchronized (this) {
       requireRunning();
       sqlServers.add(process);
@@ -161,7 +162,9 @@ public final class ClusterSupervisor implements AutoCloseable {
         .whenComplete(
             (serving, failure) -> {
               if (failure != null && !isStopping()) {
-                print("%s. The cluster runs without it; see --sql-port and --no-sql.", Async.cause(failure).getMessage());
+                print(
+                    "%s. The cluster runs without it; see --sql-port and --no-sql.",
+                    Async.cause(failure).getMessage());
               } else if (failure == null && serving) {
                 server.instructions().forEach(this::print);
               }
@@ -175,10 +178,17 @@ public final class ClusterSupervisor implements AutoCloseable {
   private ServerProcess newSqlServer(LocalSqlServer server) {
     Path data = layout.data().resolve(SQL);
     List<String> arguments =
-        new ArrayList<>(List.of("sql-server", "--pd=" + pdAddresses(), "--data=" + data, "--log-format=" + logFormat, "--stop-with-parent"));
+        new ArrayList<>(
+            List.of(
+                "sql-server",
+                "--pd=" + pdAddresses(),
+                "--data=" + data,
+                "--log-format=" + logFormat,
+                "--stop-with-parent"));
     arguments.addAll(security.arguments());
     arguments.addAll(ServingOptions.inheritArguments(security.forSqlClients(server.settings())));
-    return new ServerProcess(SQL, jvmOptions(SqlSettings.jvmSizes(server.settings())), arguments, data);
+    return new ServerProcess(
+        SQL, jvmOptions(SqlSettings.jvmSizes(server.settings())), arguments, data);
   }
 
   /**
@@ -271,8 +281,8 @@ public final class ClusterSupervisor implements AutoCloseable {
   }
 
   /**
-   * Stops the SQL server, then all stores concurrently, without leadership transfers, and then the placement drivers.
-   * Idempotent, and safe to call from a shutdown hook.
+   * Stops the SQL server, then all stores concurrently, without leadership transfers, and then the
+   * placement drivers. Idempotent, and safe to call from a shutdown hook.
    */
   @Override
   public void close() {

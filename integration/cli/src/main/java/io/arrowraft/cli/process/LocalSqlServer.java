@@ -1,12 +1,13 @@
 package io.arrowraft.cli.process;
 
 import io.arrowraft.config.Configuration;
-import java.util.List;
 import io.arrowraft.config.MachineResources;
-import java.util.Map;
 import io.arrowraft.config.SettingSource;
 import io.arrowraft.runtime.SharedDefaults;
 import io.arrowraft.sql.config.SqlSettings;
+import java.util.List;
+import java.util.Map;
+
 /**
  * The SQL server of a local cluster.
  *
@@ -15,7 +16,9 @@ import io.arrowraft.sql.config.SqlSettings;
 public record LocalSqlServer(Configuration settings) {
   private static final long HEAP_BYTES_MAX = 2L << 30;
 
-  /** Offset from the placement driver's port, between the ports of its members and of the stores. */
+  /**
+   * Offset from the placement driver's port, between the ports of its members and of the stores.
+   */
   private static final int PD_DISTANCE = 7;
 
   /**
@@ -28,10 +31,14 @@ public record LocalSqlServer(Configuration settings) {
   public static LocalSqlServer of(int pdPort, Integer port, Map<String, String> file) {
     Configuration settings = SqlSettings.CATALOG.defaults(MachineResources.current());
     settings =
-        settings.with(SettingSource.LOCAL_CLUSTER, SqlSettings.HEAP, Math.min(HEAP_BYTES_MAX, settings.get(SqlSettings.HEAP)));
+        settings.with(
+            SettingSource.LOCAL_CLUSTER,
+            SqlSettings.HEAP,
+            Math.min(HEAP_BYTES_MAX, settings.get(SqlSettings.HEAP)));
     if (port != null || pdPort != SharedDefaults.PD_PORT) {
       int first = port == null ? pdPort + PD_DISTANCE : port;
-      SettingSource source = port == null ? SettingSource.LOCAL_CLUSTER : SettingSource.COMMAND_LINE;
+      SettingSource source =
+          port == null ? SettingSource.LOCAL_CLUSTER : SettingSource.COMMAND_LINE;
       settings =
           settings
               .with(source, SqlSettings.MYSQL_PORT, first)
@@ -45,7 +52,11 @@ public record LocalSqlServer(Configuration settings) {
   List<String> instructions() {
     int flightPort = settings.get(SqlSettings.FLIGHT_PORT);
     return List.of(
-        "sql: mysql --host 127.0.0.1 --port %d --user root".formatted(settings.get(SqlSettings.MYSQL_PORT)),
-        "sql: arrowraft sql" + (flightPort == SqlSettings.fixed().get(SqlSettings.FLIGHT_PORT) ? "" : " --port " + flightPort));
+        "sql: mysql --host 127.0.0.1 --port %d --user root"
+            .formatted(settings.get(SqlSettings.MYSQL_PORT)),
+        "sql: arrowraft sql"
+            + (flightPort == SqlSettings.fixed().get(SqlSettings.FLIGHT_PORT)
+                ? ""
+                : " --port " + flightPort));
   }
 }

@@ -1,28 +1,28 @@
 package io.arrowraft.cli.quickstart;
 
-import io.arrowraft.config.Configuration;
-import io.arrowraft.sql.text.Dialect;
-import io.arrowraft.sql.account.SqlAccounts;
-import io.arrowraft.sql.SqlEngine;
-import io.arrowraft.sql.SqlSession;
-import io.arrowraft.sql.config.SqlSettings;
-import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.cli.progress.ProgressBars;
 import io.arrowraft.client.Database;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.config.Configuration;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.pd.client.RangeStatistics;
 import io.arrowraft.server.coprocessor.CoprocessorCounters;
+import io.arrowraft.sql.SqlEngine;
+import io.arrowraft.sql.SqlSession;
+import io.arrowraft.sql.account.SqlAccounts;
+import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.tpch.TpchParquet;
 import io.arrowraft.tpch.TpchTables;
-import io.trino.tpch.TpchTable;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.trino.tpch.TpchTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -244,12 +244,15 @@ public final class Quickstart {
   }
 
   /** Commits a transaction in an SQL session, and checks that Spark's next query sees it. */
-  private boolean readSqlTransaction(EmbeddedCluster cluster, SparkSession spark, QueryRunner runner) throws Exception {
+  private boolean readSqlTransaction(
+      EmbeddedCluster cluster, SparkSession spark, QueryRunner runner) throws Exception {
     out.section("A transaction in the SQL server, which Spark then reads");
     out.sql(SQL_TRANSACTION.strip());
-    Configuration settings = SqlSettings.fixed().with(SqlSettings.PD_ENDPOINTS, List.of(cluster.pdAddress()));
+    Configuration settings =
+        SqlSettings.fixed().with(SqlSettings.PD_ENDPOINTS, List.of(cluster.pdAddress()));
     try (SqlEngine engine = SqlEngine.start(settings, new SimpleMeterRegistry());
-        SqlSession session = engine.open(SqlAccounts.internalUser(), Dialect.MYSQL, "quickstart", () -> {})) {
+        SqlSession session =
+            engine.open(SqlAccounts.internalUser(), Dialect.MYSQL, "quickstart", () -> {})) {
       SqlText.split(SQL_TRANSACTION).forEach(statement -> session.execute(statement, List.of()));
     }
     view(spark, cluster, "bank", "payments");

@@ -2,11 +2,11 @@ package io.arrowraft.cli.security;
 
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.SettingSource;
-import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;
 import io.arrowraft.runtime.files.LocalFiles;
 import io.arrowraft.runtime.security.Role;
 import io.arrowraft.runtime.security.SecurityOptions;
+import io.arrowraft.sql.config.SqlSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,8 +68,14 @@ public final class LocalTls {
         .map(
             generated ->
                 settings
-                    .with(SettingSource.LOCAL_CLUSTER, SqlSettings.TLS_CERT_PATH, generated.certificate(Role.MEMBER).toString())
-                    .with(SettingSource.LOCAL_CLUSTER, SqlSettings.TLS_KEY_PATH, generated.key(Role.MEMBER).toString()))
+                    .with(
+                        SettingSource.LOCAL_CLUSTER,
+                        SqlSettings.TLS_CERT_PATH,
+                        generated.certificate(Role.MEMBER).toString())
+                    .with(
+                        SettingSource.LOCAL_CLUSTER,
+                        SqlSettings.TLS_KEY_PATH,
+                        generated.key(Role.MEMBER).toString()))
         .orElse(settings);
   }
 

@@ -1,23 +1,24 @@
 package io.arrowraft.cli.sqlserver;
 
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import java.util.concurrent.CompletableFuture;
 import io.arrowraft.cli.config.ConfigOptions;
-import io.arrowraft.config.Configuration;
-import io.arrowraft.config.JvmSizes;
-import java.util.List;
-import picocli.CommandLine.Mixin;
-import java.nio.file.Path;
+import io.arrowraft.cli.config.SettingFlag;
 import io.arrowraft.cli.process.ProcessMeters;
 import io.arrowraft.cli.process.ServingOptions;
 import io.arrowraft.cli.process.ServingProcess;
-import io.arrowraft.cli.config.SettingFlag;
-import picocli.CommandLine.Spec;
+import io.arrowraft.config.Configuration;
+import io.arrowraft.config.JvmSizes;
 import io.arrowraft.sql.config.SqlSettings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
 /** Runs one SQL server in this process. */
 @Command(
     name = "sql-server",
@@ -64,14 +65,16 @@ public final class SqlServerCommand implements Callable<Integer> {
       return 0;
     }
     if (options.isCheck()) {
-      ServingOptions.checkSecurity(SqlServerProcess.security(settings), SqlServerProcess.statusHost(settings));
+      ServingOptions.checkSecurity(
+          SqlServerProcess.security(settings), SqlServerProcess.statusHost(settings));
       options.printCheck("the SQL server", settings, SqlSettings.CATALOG.settings());
       return 0;
     }
     serving.applyLogFormat(data);
     ServingProcess.setLogLevel(settings.get(SqlSettings.LOG_LEVEL));
     SqlServerProcess process =
-        SqlServerProcess.start(SqlSettings.inJvm(settings, JvmSizes.current()), ProcessMeters.prometheus());
+        SqlServerProcess.start(
+            SqlSettings.inJvm(settings, JvmSizes.current()), ProcessMeters.prometheus());
     spec.commandLine().getOut().println(process.describePorts());
     return serving.serve(process, new CompletableFuture<>());
   }

@@ -1,24 +1,26 @@
 package io.arrowraft.cli.sqlserver;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.arrowraft.config.ConfigJson;
 import io.arrowraft.config.Configuration;
-import java.time.Duration;
+import io.arrowraft.config.TlsSettings;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
+import io.arrowraft.rpc.grpc.HttpServers;
 import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.rpc.http.HttpRoutes;
-import io.arrowraft.rpc.grpc.HttpServers;
-import io.arrowraft.sql.mysql.MysqlServer;
-import io.arrowraft.runtime.threads.OpenResources;
+import io.arrowraft.rpc.http.Telemetry;
+import io.arrowraft.runtime.SharedDefaults;
 import io.arrowraft.runtime.rpc.RpcServer;
 import io.arrowraft.runtime.security.SecurityOptions;
-import io.arrowraft.runtime.SharedDefaults;
+import io.arrowraft.runtime.threads.OpenResources;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
-import io.arrowraft.rpc.http.Telemetry;
-import io.arrowraft.config.TlsSettings;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.arrowraft.sql.flight.FlightSqlServer;
+import io.arrowraft.sql.mysql.MysqlServer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
 /** A running SQL server: the engine, both protocols and the status port. */
 public final class SqlServerProcess implements AutoCloseable {
   private final OpenResources opened = new OpenResources();
@@ -50,8 +52,12 @@ public final class SqlServerProcess implements AutoCloseable {
     flight = opened.add(FlightSqlServer.start(engine));
     HttpRoutes routes =
         HttpRoutes.builder()
-            .get("/metrics", (request, parts) -> done(HttpResult.metrics(telemetry.exposition().get())))
-            .get("/config", (request, parts) -> done(HttpResult.json(ConfigJson.tree(settings).toString())))
+            .get(
+                "/metrics",
+                (request, parts) -> done(HttpResult.metrics(telemetry.exposition().get())))
+            .get(
+                "/config",
+                (request, parts) -> done(HttpResult.json(ConfigJson.tree(settings).toString())))
             .get("/status", (request, parts) -> done(HttpResult.json(statusJson())))
             .build();
     status =
@@ -65,7 +71,11 @@ public final class SqlServerProcess implements AutoCloseable {
   }
 
   private String statusJson() {
-    return JsonNodeFactory.instance.objectNode().put("port", mysql.port()).put("flight_port", flight.port()).toString();
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("port", mysql.port())
+        .put("flight_port", flight.port())
+        .toString();
   }
 
   /** Returns the cluster's TLS options, which also protect the status port. */
@@ -86,7 +96,8 @@ public final class SqlServerProcess implements AutoCloseable {
 
   String describePorts() {
     String host = settings.get(SqlSettings.HOST);
-    return "MySQL protocol %s:%d, Flight SQL %s:%d, status %s".formatted(host, mysql.port(), host, flight.port(), statusAddress());
+    return "MySQL protocol %s:%d, Flight SQL %s:%d, status %s"
+        .formatted(host, mysql.port(), host, flight.port(), statusAddress());
   }
 
   /** Closes the ports, and rolls back the open transactions. */

@@ -249,8 +249,21 @@ class DependencyRulesIT {
   @Test
   void sqlModulesDependOnlyOnClientSideModules() {
     List<String> allowed =
-        List.of("sql-engine", "spark-connector", "config", "client", "pd-client", "table", "coprocessor-plan", "coprocessor-read", "runtime", "keys", "rpc", "proto");
-    List.of("sql-engine", "sql-mysql", "sql-flight").forEach(module -> check(module, allowed, ROCKS));
+        List.of(
+            "sql-engine",
+            "spark-connector",
+            "config",
+            "client",
+            "pd-client",
+            "table",
+            "coprocessor-plan",
+            "coprocessor-read",
+            "runtime",
+            "keys",
+            "rpc",
+            "proto");
+    List.of("sql-engine", "sql-mysql", "sql-flight")
+        .forEach(module -> check(module, allowed, ROCKS));
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.arrowraft.cli.manual;
 
-import io.arrowraft.sql.config.SqlSettings;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
@@ -12,6 +11,7 @@ import io.arrowraft.config.Setting;
 import io.arrowraft.config.SettingCatalog;
 import io.arrowraft.pd.settings.PdSettings;
 import io.arrowraft.server.settings.StoreSettings;
+import io.arrowraft.sql.config.SqlSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -14,6 +14,7 @@ import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.execute.LocalExecutor;
 import io.arrowraft.sql.metadata.ShowCommands;
 import io.arrowraft.sql.plan.SqlPlanner;
+import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.route.QueryRouter;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.SessionRegistry;
@@ -91,6 +92,19 @@ public final class SqlEngine implements AutoCloseable {
   /** Allocates the id of a session, for a protocol that announces it before authentication. */
   public long newSessionId() {
     return sessions.newId();
+  }
+
+  /** Loads and compiles the planner's code, which takes seconds, so that no client waits for it. */
+  public void warmUp() {
+    try (SqlSession session =
+        open(SqlAccounts.internalUser(), Dialect.MYSQL, "warm-up", () -> {})) {
+      session.execute(
+          "warm-up",
+          statement -> {
+            planned.planner().warmUp(statement);
+            return UpdateResult.NONE;
+          });
+    }
   }
 
   SessionRegistry sessions() {

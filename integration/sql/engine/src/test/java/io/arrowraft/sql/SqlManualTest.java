@@ -1,31 +1,34 @@
 package io.arrowraft.sql;
 
-import java.util.ArrayList;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
-import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.testing.SqlFixture;
-import io.arrowraft.sql.text.SqlText;
-import java.util.stream.Stream;
-import java.util.StringJoiner;
 import io.arrowraft.sql.testing.TestSession;
-import static org.assertj.core.api.Assertions.assertThat;
+import io.arrowraft.sql.text.SqlText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.spark.sql.types.NumericType;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+
 /**
  * Runs the SQL examples of the manual's SQL section. Each page has its own session and namespace. A
  * text block that directly follows an example must equal its last result or its error; {@code
  * -Dmanual.update=true} rewrites those blocks.
  */
 class SqlManualTest {
-  private static final Path PAGES = Path.of(System.getProperty("arrowraft.home"), "integration/docs/sql");
+  private static final Path PAGES =
+      Path.of(System.getProperty("arrowraft.home"), "integration/docs/sql");
   private static final Pattern EXAMPLE =
       Pattern.compile("(?ms)^```sql\\n(.*?)^```\\n(?:\\n```text\\n(.*?)^```$)?");
 
@@ -44,9 +47,12 @@ class SqlManualTest {
     try (TestSession session = SqlFixture.session()) {
       for (Matcher example = EXAMPLE.matcher(text); example.find(); ) {
         String shown = example.group(2);
-        String output = run(session.session(), example.group(1), shown != null && shown.startsWith("ERROR"));
+        String output =
+            run(session.session(), example.group(1), shown != null && shown.startsWith("ERROR"));
         if (shown != null) {
-          actual.append(text, copied, example.start(2)).append(output.replace(session.namespace(), "shop"));
+          actual
+              .append(text, copied, example.start(2))
+              .append(output.replace(session.namespace(), "shop"));
           copied = example.end(2);
         }
       }
@@ -70,7 +76,9 @@ class SqlManualTest {
         if (!expectsError) {
           throw new AssertionError(statement.source(), error);
         }
-        output = "ERROR %d (%s): %s\n".formatted(error.error().number(), error.error().sqlState(), error.getMessage());
+        output =
+            "ERROR %d (%s): %s\n"
+                .formatted(error.error().number(), error.error().sqlState(), error.getMessage());
       }
     }
     return output;

@@ -1,29 +1,5 @@
 package io.arrowraft.sql;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import io.arrowraft.config.Configuration;
-import java.util.concurrent.CountDownLatch;
-import io.arrowraft.sql.text.Dialect;
-import java.time.Duration;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.io.IOException;
-import java.util.List;
-import io.arrowraft.sql.result.QueryResult;
-import io.arrowraft.sql.account.SqlAccounts;
-import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.testing.SqlFixture;
-import io.arrowraft.sql.config.SqlSettings;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.Test;
-import io.arrowraft.sql.testing.TestSession;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.net.URI;
-import java.io.InputStream;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import static io.arrowraft.sql.error.SqlError.DEADLOCK;
 import static io.arrowraft.sql.error.SqlError.DIVISION_BY_ZERO;
 import static io.arrowraft.sql.error.SqlError.DUPLICATE_KEY;
@@ -38,6 +14,31 @@ import static io.arrowraft.sql.error.SqlError.TRANSACTION_IN_PROGRESS;
 import static io.arrowraft.sql.error.SqlError.UNKNOWN_SAVEPOINT;
 import static io.arrowraft.sql.error.SqlError.UNKNOWN_VARIABLE;
 import static io.arrowraft.sql.error.SqlError.UNSUPPORTED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.arrowraft.config.Configuration;
+import io.arrowraft.sql.account.SqlAccounts;
+import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.result.QueryResult;
+import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.sql.text.Dialect;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Tests transactions, variables, timeouts and cancellation through SQL. */
 class SqlSessionTest {
@@ -47,7 +48,8 @@ class SqlSessionTest {
 
   @BeforeEach
   void createTable() {
-    first.run("CREATE TABLE t (id INT PRIMARY KEY, v INT)", "INSERT INTO t VALUES (1, 10), (2, 20)");
+    first.run(
+        "CREATE TABLE t (id INT PRIMARY KEY, v INT)", "INSERT INTO t VALUES (1, 10), (2, 20)");
   }
 
   @AfterEach
@@ -117,9 +119,19 @@ class SqlSessionTest {
 
   @Test
   void rollsBackToSavepointsSetBeforeAndAfterTheFirstWrite() {
-    first.run("BEGIN", "SAVEPOINT a", "DELETE FROM t WHERE id = 1", "SAVEPOINT b", "DELETE FROM t", "ROLLBACK TO B");
+    first.run(
+        "BEGIN",
+        "SAVEPOINT a",
+        "DELETE FROM t WHERE id = 1",
+        "SAVEPOINT b",
+        "DELETE FROM t",
+        "ROLLBACK TO B");
     assertThat(table(first)).containsExactly("2|20");
-    first.run("ROLLBACK TO SAVEPOINT a", "INSERT INTO t VALUES (3, 30)", "ROLLBACK TO a", "RELEASE SAVEPOINT a");
+    first.run(
+        "ROLLBACK TO SAVEPOINT a",
+        "INSERT INTO t VALUES (3, 30)",
+        "ROLLBACK TO a",
+        "RELEASE SAVEPOINT a");
     first.fails(UNKNOWN_SAVEPOINT, "ROLLBACK TO b");
     first.run("INSERT INTO t VALUES (4, 40)", "COMMIT");
     assertThat(table(second)).containsExactly("1|10", "2|20", "4|40");
@@ -139,7 +151,10 @@ class SqlSessionTest {
 
   @Test
   void rejectsSerializableAndWritesInReadOnlyTransactions() {
-    assertThat(first.fails(INVALID_VARIABLE_VALUE, "SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE")).contains("FOR UPDATE");
+    assertThat(
+            first.fails(
+                INVALID_VARIABLE_VALUE, "SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE"))
+        .contains("FOR UPDATE");
     first.run("START TRANSACTION READ ONLY");
     first.fails(READ_ONLY_TRANSACTION, "DELETE FROM t");
     first.fails(READ_ONLY_TRANSACTION, "DROP TABLE t");
@@ -151,7 +166,8 @@ class SqlSessionTest {
   void rollsBackTheWholeTransactionOfADeadlockVictim() throws Exception {
     first.run("BEGIN", "UPDATE t SET v = 1 WHERE id = 1");
     second.run("BEGIN", "UPDATE t SET v = 2 WHERE id = 2");
-    Future<Boolean> firstWon = background.submit(() -> commitsAfter(first, "UPDATE t SET v = 1 WHERE id = 2"));
+    Future<Boolean> firstWon =
+        background.submit(() -> commitsAfter(first, "UPDATE t SET v = 1 WHERE id = 2"));
     boolean secondWon = commitsAfter(second, "UPDATE t SET v = 2 WHERE id = 1");
 
     assertThat(firstWon.get()).isNotEqualTo(secondWon);
@@ -189,11 +205,19 @@ class SqlSessionTest {
 
   @Test
   void releasesTheLocksOfAnIdleTransactionAtItsTimeout() throws Exception {
-    Configuration settings = SqlFixture.settings().with(SqlSettings.IDLE_TRANSACTION_TIMEOUT, Duration.ofSeconds(1)).with(SqlSettings.SESSIONS_MAX, 1);
+    Configuration settings =
+        SqlFixture.settings()
+            .with(SqlSettings.IDLE_TRANSACTION_TIMEOUT, Duration.ofSeconds(1))
+            .with(SqlSettings.SESSIONS_MAX, 1);
     try (SqlEngine engine = SqlEngine.start(settings, new SimpleMeterRegistry())) {
       CountDownLatch disconnected = new CountDownLatch(1);
-      TestSession idle = new TestSession(engine, engine.open(SqlAccounts.internalUser(), Dialect.MYSQL, "test", disconnected::countDown));
-      assertThatThrownBy(() -> SqlFixture.session(engine, Dialect.MYSQL, first.namespace())).hasMessageContaining("sql.max-connections");
+      TestSession idle =
+          new TestSession(
+              engine,
+              engine.open(
+                  SqlAccounts.internalUser(), Dialect.MYSQL, "test", disconnected::countDown));
+      assertThatThrownBy(() -> SqlFixture.session(engine, Dialect.MYSQL, first.namespace()))
+          .hasMessageContaining("sql.max-connections");
       idle.run("USE " + first.namespace(), "BEGIN", "DELETE FROM t");
 
       disconnected.await();
@@ -217,7 +241,8 @@ class SqlSessionTest {
   }
 
   private static boolean hasSqlSafePoint() throws IOException {
-    URI listing = URI.create("http://" + SqlFixture.cluster().pdAddress() + "/pd/api/v1/gc/safepoint");
+    URI listing =
+        URI.create("http://" + SqlFixture.cluster().pdAddress() + "/pd/api/v1/gc/safepoint");
     try (InputStream body = listing.toURL().openStream()) {
       return new String(body.readAllBytes(), StandardCharsets.UTF_8).contains("sql-server-");
     }
@@ -231,7 +256,8 @@ class SqlSessionTest {
     first.fails(INVALID_VARIABLE_VALUE, "SET NAMES latin1");
     first.fails(UNSUPPORTED, "SET @@global.autocommit = 0");
 
-    assertThat(first.rows("SELECT @a, @b, @@time_zone, @@global.time_zone")).containsExactly("3|NULL|+02:00|UTC");
+    assertThat(first.rows("SELECT @a, @b, @@time_zone, @@global.time_zone"))
+        .containsExactly("3|NULL|+02:00|UTC");
     assertThat(first.rows("SHOW VARIABLES LIKE 'time\\_z%'")).containsExactly("time_zone|+02:00");
     assertThat(table(first)).hasSize(1);
     assertThat(first.rows("SELECT * FROM t LIMIT 5")).hasSize(2);
@@ -243,13 +269,15 @@ class SqlSessionTest {
   void failsToReadAResultThatAnotherStatementHasClosed() {
     QueryResult unread = (QueryResult) first.session().execute("SELECT * FROM t");
     table(first);
-    assertThatThrownBy(unread.rows()::next).hasMessageContaining("closed before all its rows were read");
+    assertThatThrownBy(unread.rows()::next)
+        .hasMessageContaining("closed before all its rows were read");
   }
 
   @Test
   void retriesAutocommitWritesDuringSchemaChanges() throws Exception {
     Future<?> changes =
-        background.submit(() -> second.run("ALTER TABLE t ADD COLUMN w INT", "CREATE INDEX by_v ON t (v)"));
+        background.submit(
+            () -> second.run("ALTER TABLE t ADD COLUMN w INT", "CREATE INDEX by_v ON t (v)"));
     int updates = 0;
     for (; !changes.isDone(); updates++) {
       first.run("UPDATE t SET v = v + 1 WHERE id = 1");

@@ -44,7 +44,8 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /** Starts a cluster that has an SQL server, and waits until both are ready. */
-  static LocalCluster startWithSql(Path data, int stores, String... moreOptions) throws IOException {
+  static LocalCluster startWithSql(Path data, int stores, String... moreOptions)
+      throws IOException {
     List<String> options = new ArrayList<>(List.of(moreOptions));
     options.add("--sql-port=" + freePorts(3)[0]);
     LocalCluster cluster = start(data, stores, options.toArray(String[]::new));
@@ -60,7 +61,8 @@ public final class LocalCluster implements AutoCloseable {
   /** Waits for the printed {@code mysql} command, and returns its port. */
   int sqlPort() {
     await(START_TIMEOUT, () -> SQL_PORT.matcher(output()).find());
-    return Integer.parseInt(SQL_PORT.matcher(output()).results().findFirst().orElseThrow().group(1));
+    return Integer.parseInt(
+        SQL_PORT.matcher(output()).results().findFirst().orElseThrow().group(1));
   }
 
   /**

@@ -86,7 +86,13 @@ final class PySpark {
                 "-k",
                 selection,
                 PACKAGE.toString()),
-            Map.of("ARROWRAFT_PD", cluster.pdAddress(), "ARROWRAFT_SQL_PORT", String.valueOf(cluster.sqlPort()), "PYTHONDONTWRITEBYTECODE", "1"));
+            Map.of(
+                "ARROWRAFT_PD",
+                cluster.pdAddress(),
+                "ARROWRAFT_SQL_PORT",
+                String.valueOf(cluster.sqlPort()),
+                "PYTHONDONTWRITEBYTECODE",
+                "1"));
     assertThat(tests.exitCode()).as(tests.output()).isZero();
     return tests.output();
   }
@@ -115,7 +121,11 @@ final class PySpark {
       for (Path file : files) {
         Path copy = folder.resolve(file.getFileName());
         String committed = Files.readString(file);
-        Files.writeString(copy, committed.replace(DOCUMENTED_ADDRESS, cluster.pdAddress()).replace("127.0.0.1:4000", "127.0.0.1:" + cluster.sqlPort()));
+        Files.writeString(
+            copy,
+            committed
+                .replace(DOCUMENTED_ADDRESS, cluster.pdAddress())
+                .replace("127.0.0.1:4000", "127.0.0.1:" + cluster.sqlPort()));
         if (file.toString().endsWith(".ipynb")) {
           assertThat(committed)
               .as("the notebook has the documented address and saved outputs")

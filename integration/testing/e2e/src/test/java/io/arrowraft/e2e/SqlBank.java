@@ -1,26 +1,28 @@
 package io.arrowraft.e2e;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.HashSet;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
 /**
  * Transfers money through several SQL servers with Connector/J. Each transfer also inserts a row
  * into a journal, from which {@link #verify} recomputes the balances.
@@ -46,10 +48,13 @@ final class SqlBank implements AutoCloseable {
   SqlBank(int... ports) throws SQLException {
     this.ports = ports.clone();
     this.commits = new AtomicLongArray(ports.length);
-    try (Connection connection = connect(0); Statement sql = connection.createStatement()) {
+    try (Connection connection = connect(0);
+        Statement sql = connection.createStatement()) {
       sql.execute("CREATE DATABASE bank");
-      sql.execute("CREATE TABLE bank.accounts (id INT PRIMARY KEY, balance BIGINT NOT NULL, KEY (balance))");
-      sql.execute("CREATE TABLE bank.journal (id BIGINT PRIMARY KEY, payer INT, payee INT, amount INT)");
+      sql.execute(
+          "CREATE TABLE bank.accounts (id INT PRIMARY KEY, balance BIGINT NOT NULL, KEY (balance))");
+      sql.execute(
+          "CREATE TABLE bank.journal (id BIGINT PRIMARY KEY, payer INT, payee INT, amount INT)");
       sql.execute(
           IntStream.range(0, ACCOUNTS)
               .mapToObj(id -> "(" + id + ", " + OPENING_BALANCE + ")")
@@ -64,7 +69,13 @@ final class SqlBank implements AutoCloseable {
 
   private Connection connect(int server) throws SQLException {
     Connection connection =
-        DriverManager.getConnection("jdbc:mysql://127.0.0.1:" + ports[server] + "/?socketTimeout=120000&useServerPrepStmts=" + (server % 2 == 0), "root", "");
+        DriverManager.getConnection(
+            "jdbc:mysql://127.0.0.1:"
+                + ports[server]
+                + "/?socketTimeout=120000&useServerPrepStmts="
+                + (server % 2 == 0),
+            "root",
+            "");
     connection.setAutoCommit(false);
     return connection;
   }
@@ -84,7 +95,8 @@ final class SqlBank implements AutoCloseable {
         while (!stopping) {
           transfer(connection);
           if (commits.incrementAndGet(server) % 10 == 0) {
-            assertThat(column(connection, "SELECT sum(balance) FROM bank.accounts")).containsExactly(ACCOUNTS * OPENING_BALANCE);
+            assertThat(column(connection, "SELECT sum(balance) FROM bank.accounts"))
+                .containsExactly(ACCOUNTS * OPENING_BALANCE);
             connection.commit();
           }
         }
@@ -110,9 +122,15 @@ final class SqlBank implements AutoCloseable {
     int payee = random.nextInt(ACCOUNTS);
     int amount = random.nextInt(1, 50);
     // One side is a read followed by a write, which loses updates unless the read locks the row.
-    long balance = column(connection, "SELECT balance FROM bank.accounts WHERE id = " + payer + " FOR UPDATE NOWAIT").get(0);
-    update(connection, "UPDATE bank.accounts SET balance = ? WHERE id = ?", balance - amount, payer);
-    update(connection, "UPDATE bank.accounts SET balance = balance + ? WHERE id = ?", amount, payee);
+    long balance =
+        column(
+                connection,
+                "SELECT balance FROM bank.accounts WHERE id = " + payer + " FOR UPDATE NOWAIT")
+            .get(0);
+    update(
+        connection, "UPDATE bank.accounts SET balance = ? WHERE id = ?", balance - amount, payer);
+    update(
+        connection, "UPDATE bank.accounts SET balance = balance + ? WHERE id = ?", amount, payee);
     update(connection, "INSERT INTO bank.journal VALUES (?, ?, ?, ?)", id, payer, payee, amount);
     try {
       connection.commit();
@@ -125,7 +143,8 @@ final class SqlBank implements AutoCloseable {
     }
   }
 
-  private static void update(Connection connection, String sql, long... values) throws SQLException {
+  private static void update(Connection connection, String sql, long... values)
+      throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       for (int i = 0; i < values.length; i++) {
         statement.setLong(i + 1, values[i]);
@@ -136,7 +155,8 @@ final class SqlBank implements AutoCloseable {
 
   private static List<Long> column(Connection connection, String query) throws SQLException {
     List<Long> values = new ArrayList<>();
-    try (Statement statement = connection.createStatement(); ResultSet rows = statement.executeQuery(query)) {
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
       while (rows.next()) {
         values.add(rows.getLong(1));
       }
@@ -153,7 +173,10 @@ final class SqlBank implements AutoCloseable {
     for (int server = 0; server < ports.length; server++) {
       try (Connection connection = connect(server)) {
         Set<Long> journal = new HashSet<>(column(connection, "SELECT id FROM bank.journal"));
-        assertThat(acknowledged).as("acknowledged transfers that are lost").filteredOn(id -> !journal.contains(id)).isEmpty();
+        assertThat(acknowledged)
+            .as("acknowledged transfers that are lost")
+            .filteredOn(id -> !journal.contains(id))
+            .isEmpty();
         journal.removeAll(acknowledged);
         assertThat(journal).as("transfers that committed after an error").isSubsetOf(unknown);
         assertThat(

@@ -1,20 +1,23 @@
 package io.arrowraft.e2e;
 
-import java.time.Duration;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Runs a bank workload through two SQL servers while they and the stores are killed. */
 class SqlFaultIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int COMMITS_PER_STEP = 30;
 
   @Test
-  void keepsEveryAcknowledgedTransferWhenServersAndAStoreAreKilled(@TempDir Path data) throws Exception {
+  void keepsEveryAcknowledgedTransferWhenServersAndAStoreAreKilled(@TempDir Path data)
+      throws Exception {
     run(data, 1);
   }
 
@@ -48,7 +51,8 @@ class SqlFaultIT {
     }
   }
 
-  private static LocalCluster launchSqlServer(Path data, LocalCluster cluster, int[] ports) throws IOException {
+  private static LocalCluster launchSqlServer(Path data, LocalCluster cluster, int[] ports)
+      throws IOException {
     return LocalCluster.launch(
         data,
         0,

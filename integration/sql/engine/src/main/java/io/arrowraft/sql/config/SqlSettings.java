@@ -1,7 +1,7 @@
 package io.arrowraft.sql.config;
 
-import io.arrowraft.config.JvmSizes;
 import io.arrowraft.config.Configuration;
+import io.arrowraft.config.JvmSizes;
 import io.arrowraft.config.MachineResources;
 import io.arrowraft.config.Setting;
 import io.arrowraft.config.SettingCatalog;
