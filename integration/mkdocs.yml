@@ -59,8 +59,20 @@ nav:
       - Column chunks: concepts/column-chunks.md
       - Glossary: concepts/glossary.md
   - SQL:
+      - Overview: sql/index.md
+      - Connect: sql/connect.md
+      - Tables and indexes: sql/ddl.md
+      - Queries: sql/queries.md
+      - Writes: sql/writes.md
+      - Transactions: sql/transactions.md
+      - Locking: sql/locking.md
+      - Performance: sql/performance.md
+      - Differences from MySQL: sql/mysql-differences.md
       - SQL shell: sql/shell.md
       - SQL from Python: sql/python.md
+      - Import and export: sql/import-export.md
+      - Users and grants: sql/users.md
+      - Run SQL servers: sql/server.md
   - Spark:
       - Configuration: spark/configuration.md
       - DDL: spark/ddl.md
