@@ -244,8 +244,7 @@ public class TikvTable
     QueryTimestamp timestamp = timestamp(cluster, timeTravel, options, relationOptions);
     TikvScanBuilder builder =
         new TikvScanBuilder(cluster, schemaAt(timestamp.value()), options, timestamp);
-    // A session without extensions lacks the rules that make Spark's aggregate pushdown safe.
-    return cluster.host().hasConnectorRules() ? builder : builder.decliningAggregations();
+    return cluster.host().acceptsSparkAggregates() ? builder : builder.decliningAggregations();
   }
 
   public CaseInsensitiveStringMap options(CaseInsensitiveStringMap relationOptions) {

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
  * @param after start, exclusive; empty if not specified
  * @param upTo end, inclusive; empty for the current time
  */
-record ChangeInterval(OptionalLong after, OptionalLong upTo) {
+public record ChangeInterval(OptionalLong after, OptionalLong upTo) {
   private static final long MICROS = 1_000;
 
   /**

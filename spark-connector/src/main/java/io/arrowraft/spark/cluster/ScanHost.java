@@ -21,8 +21,11 @@ public interface ScanHost {
     return OptionalInt.empty();
   }
 
-  /** Returns whether the optimizer has the connector's rules, which aggregate pushdown requires. */
-  boolean hasConnectorRules();
+  /**
+   * Returns whether scans accept the aggregates that Spark's own pushdown offers. That is safe only
+   * with the connector's session extensions. {@code PushDownRule} pushes aggregates in either case.
+   */
+  boolean acceptsSparkAggregates();
 
   /** Protects the versions that a scan reads from garbage collection, before its tasks run. */
   void protect(RunningQueries.Read read);

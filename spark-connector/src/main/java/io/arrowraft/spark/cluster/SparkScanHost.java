@@ -10,7 +10,7 @@ final class SparkScanHost implements ScanHost {
   }
 
   @Override
-  public boolean hasConnectorRules() {
+  public boolean acceptsSparkAggregates() {
     return !ExtensionsMarker.isMissingFrom(SparkSession.active());
   }
 

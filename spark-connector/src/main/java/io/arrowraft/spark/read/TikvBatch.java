@@ -12,6 +12,7 @@ import io.arrowraft.spark.options.IndexChoice;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.read.access.AccessPath;
 import io.arrowraft.spark.read.access.AccessPlanner;
+import io.arrowraft.spark.read.access.FilteredRows;
 import io.arrowraft.spark.read.access.ScanEstimates;
 import io.arrowraft.spark.read.columnar.ReadTask;
 import io.arrowraft.spark.read.pushdown.JoinKeys;
@@ -67,10 +68,15 @@ final class TikvBatch implements Batch {
   }
 
   TikvStatistics statistics() {
-    return TikvStatistics.of(
-        spec,
-        estimates.filtered(path, spec.sample().map(TikvSample::fraction).orElse(1.0)),
-        plan().regions());
+    return TikvStatistics.of(spec, filteredRows(), plan().regions());
+  }
+
+  long rowsSent(long unknownValues) {
+    return TikvStatistics.rowsSent(spec, filteredRows(), plan().regions(), unknownValues);
+  }
+
+  private FilteredRows filteredRows() {
+    return estimates.filtered(path, spec.sample().map(TikvSample::fraction).orElse(1.0));
   }
 
   long timestamp() {

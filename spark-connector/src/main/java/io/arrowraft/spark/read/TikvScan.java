@@ -97,6 +97,16 @@ public final class TikvScan
     return batch.rowsInRanges();
   }
 
+  /**
+   * Returns the estimated number of rows that the stores return. {@link #estimateStatistics}
+   * assumes that a grouping key without statistics is unique, which is safe for broadcasts.
+   *
+   * @param unknownValues the number of values to assume for such a key instead
+   */
+  public long estimateRowsSent(long unknownValues) {
+    return batch.rowsSent(unknownValues);
+  }
+
   /** Fails. The connector's extensions give a streaming read a scan of another class. */
   @Override
   public MicroBatchStream toMicroBatchStream(String checkpointLocation) {

@@ -49,7 +49,7 @@ record TikvStatistics(
     if (size.bytes() <= 0) {
       return new TikvStatistics(OptionalLong.empty(), OptionalLong.empty(), Map.of());
     }
-    long rows = rowsSent(spec, filtered, regions);
+    long rows = rowsSent(spec, filtered, regions, Long.MAX_VALUE);
     long stringBytes = stringBytes(spec.schema(), filtered);
     long rowBytes = SPARK_OVERHEAD_BYTES;
     Map<NamedReference, ColumnStatistics> columns = new LinkedHashMap<>();
@@ -100,8 +100,13 @@ record TikvStatistics(
                     filtered));
   }
 
-  /** Estimates the output rows. Each region returns its own groups, or at most the limit. */
-  private static long rowsSent(ScanSpec spec, FilteredRows filtered, int regions) {
+  /**
+   * Estimates the output rows. Each region returns its own groups, or at most the limit.
+   *
+   * @param unknownValues the assumed number of values of a grouping key that has no statistics and
+   *     is not the primary key
+   */
+  static long rowsSent(ScanSpec spec, FilteredRows filtered, int regions, long unknownValues) {
     long rows = filtered.size().rows();
     if (spec.aggregates().isEmpty()) {
       return spec.limit().isPresent()
@@ -115,7 +120,14 @@ record TikvStatistics(
           key instanceof Expression.ColumnReference column && column.index() < columns.size()
               ? of(columns.get(column.index()), spec, filtered)
               : Optional.empty();
-      long values = known.map(each -> Math.max(1, each.distinctCount().getAsLong())).orElse(rows);
+      boolean unique =
+          key instanceof Expression.ColumnReference column
+              && column.index() < columns.size()
+              && spec.schema().primaryKeyColumns().equals(List.of(columns.get(column.index())));
+      long values =
+          known
+              .map(each -> Math.max(1, each.distinctCount().getAsLong()))
+              .orElse(unique ? rows : unknownValues);
       groups = Math.min((double) rows, groups * values);
     }
     return (long) groups;

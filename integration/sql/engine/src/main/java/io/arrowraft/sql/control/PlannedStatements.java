@@ -13,6 +13,7 @@ import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.SqlValue;
 import io.arrowraft.sql.write.WriteExecutor;
 import java.util.List;
+import java.util.Optional;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.types.DataType;
 
@@ -20,7 +21,17 @@ import org.apache.spark.sql.types.DataType;
 public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteExecutor writes) {
   /** Starts a query, or applies DML. */
   public StatementResult execute(SqlText text, List<SqlValue> arguments, StatementContext context) {
-    BoundStatement bound = planner.plan(text, arguments, context);
+    BoundStatement bound;
+    try {
+      bound = planner.plan(text, arguments, context);
+    } catch (Exception rejected) {
+      // Catalyst throws checked exceptions without declaring them.
+      Optional<StatementResult> external = queries.executeExternal(text, context);
+      if (external.isEmpty()) {
+        throw rejected;
+      }
+      return external.get();
+    }
     if (bound.plan() instanceof QueryPlan query) {
       return new QueryResult(query.columns(), queries.execute(query, bound.parameters(), context));
     }

@@ -223,7 +223,10 @@ final class GroupingRules {
   }
 
   private static boolean hasKnownKey(DataSourceV2Relation relation, Set<ExprId> known) {
-    TableSchema table = SqlTable.of(relation).tableSchema();
+    if (!(relation.table() instanceof SqlTable stored)) {
+      return false;
+    }
+    TableSchema table = stored.tableSchema();
     List<List<Long>> keys = new ArrayList<>();
     keys.add(table.primaryKeyColumns().stream().map(column -> column.id()).toList());
     for (IndexSchema index : table.indexes()) {

@@ -139,7 +139,10 @@ final class LockingClauses {
               + " or name the other tables with FOR UPDATE OF.");
     }
     if (plan instanceof DataSourceV2Relation relation && !SystemTableRows.isLeaf(plan)) {
-      SqlTable table = SqlTable.of(relation);
+      if (!(relation.table() instanceof SqlTable table)) {
+        throw SqlError.UNSUPPORTED.exception(
+            "The rows of a change query cannot be locked. Remove the locking clause.");
+      }
       return table.lock().isPresent()
           ? plan
           : Trees.copy(plan, Map.of("table", old -> table.locked(policy)));

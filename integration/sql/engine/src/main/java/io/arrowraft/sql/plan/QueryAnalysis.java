@@ -7,6 +7,9 @@ import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
 import io.arrowraft.client.internal.table.ViewDefinition;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.catalog.TikvTable;
+import io.arrowraft.spark.changelog.TikvChangelog;
+import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
@@ -45,11 +48,16 @@ import org.apache.spark.sql.catalyst.plans.logical.ScriptTransformation;
 import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
 import org.apache.spark.sql.catalyst.trees.TreePattern;
 import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
+import org.apache.spark.sql.connector.catalog.Changelog;
+import org.apache.spark.sql.connector.catalog.ChangelogContext;
+import org.apache.spark.sql.execution.datasources.v2.ChangelogTable;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import scala.Option;
 import scala.collection.immutable.Seq;
 
@@ -109,10 +117,11 @@ final class QueryAnalysis {
       return timeTravel(travel);
     } else if (node instanceof UnresolvedTableValuedFunction call) {
       requireFunction(call.name(), DialectRules.of(text.dialect()).tableFunctions());
-    } else if (node instanceof ScriptTransformation || node instanceof RelationChanges) {
+    } else if (node instanceof RelationChanges changes) {
+      return changes(changes);
+    } else if (node instanceof ScriptTransformation) {
       throw SqlError.UNSUPPORTED.exception(
-          "%s is not supported in the SQL server. Run the query in a Spark application.",
-          node instanceof RelationChanges ? "CHANGES" : "TRANSFORM");
+          "TRANSFORM is not supported in the SQL server. Run the query in a Spark application.");
     }
     for (Expression expression : list(node.expressions())) {
       if (expression.containsPattern(TreePattern.UNRESOLVED_FUNCTION())) {
@@ -156,6 +165,28 @@ final class QueryAnalysis {
           travel.timestamp().get().sql());
     }
     return relation(relation, OptionalLong.of(Timestamps.lastOf(known / 1_000)));
+  }
+
+  /** Resolves {@code CHANGES FROM} to the connector's changelog, which the router reads. */
+  private LogicalPlan changes(RelationChanges changes) {
+    if (!(changes.relation() instanceof UnresolvedRelation relation) || relation.isStreaming()) {
+      throw SqlError.UNSUPPORTED.exception("CHANGES requires the name of a table, without STREAM.");
+    }
+    TableName written = Relations.qualify(list(relation.multipartIdentifier()), namespace);
+    TableName name = relations.stored(written, OptionalLong.empty(), Privilege.SELECT).name();
+    relations.preventCaching();
+    ChangelogContext range = changes.changelogContext();
+    TikvCluster cluster = ConnectedCluster.at(context.engine().location());
+    Changelog changelog =
+        TikvChangelog.of(cluster, name, range, CaseInsensitiveStringMap.empty())
+            .orElseThrow(
+                () ->
+                    SqlError.UNKNOWN_TABLE.exception(
+                        "%s is not a table at the end of the range of changes.", name));
+    return qualified(
+        name,
+        DataSourceV2Relation.create(
+            new ChangelogTable(changelog, range, false), Option.empty(), Option.empty()));
   }
 
   private LogicalPlan relation(UnresolvedRelation relation, OptionalLong timestamp) {

@@ -29,8 +29,9 @@ final class ResultColumns {
   }
 
   private static Optional<ResultColumn.Source> source(LogicalPlan plan, Attribute column) {
-    if (plan instanceof DataSourceV2Relation relation) {
-      TableSchema table = SqlTable.of(relation).tableSchema();
+    if (plan instanceof DataSourceV2Relation relation
+        && relation.table() instanceof SqlTable stored) {
+      TableSchema table = stored.tableSchema();
       return table.column(column.name()).map(found -> new ResultColumn.Source(table, found.name()));
     }
     if (plan instanceof UnionBase || plan instanceof SetOperation) {

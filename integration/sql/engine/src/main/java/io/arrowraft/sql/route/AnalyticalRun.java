@@ -34,15 +34,18 @@ final class AnalyticalRun {
     return context;
   }
 
-  /**
-   * Waits for a slot, which the statement keeps until {@link #pause}, and makes a blocking call.
-   */
-  <T> T compute(Supplier<T> call) {
+  /** Waits for a slot, which the statement keeps until {@link #pause}. */
+  void admit() {
     if (ticket == null) {
       ticket = queue.enter(admitted);
       admitted = true;
     }
     context.await(ticket);
+  }
+
+  /** Makes a blocking call with a slot. */
+  <T> T compute(Supplier<T> call) {
+    admit();
     return interruptibly(call);
   }
 

@@ -1,40 +1,78 @@
 package io.arrowraft.sql.route;
 
 import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.execute.LocalExecutor;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.result.UpdateResult;
+import io.arrowraft.sql.session.ClientSession;
 import io.arrowraft.sql.session.EngineContext;
+import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.text.SqlText;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Runs each query in the server, in the coprocessors or on Spark, by cost. Thread-safe. */
 public final class QueryRouter implements AutoCloseable {
   private final LocalExecutor local;
   private final SparkRoute spark;
-  private final AnalyticsQueue queue;
+  private final RouteSelector selector;
+  private final RouteMeters meters;
 
   public QueryRouter(EngineContext engine, LocalExecutor local) {
-    this.local = local;
-    this.spark = new SparkRoute(engine);
-    this.queue =
+    AnalyticsQueue queue =
         new AnalyticsQueue(
             engine.settings().get(SqlSettings.ANALYTICS_RUNNING_MAX),
             engine.settings().get(SqlSettings.ANALYTICS_QUEUED_MAX),
             engine.meters());
+    this.local = local;
+    this.spark = new SparkRoute(engine, queue);
+    this.selector =
+        new RouteSelector(engine.settings(), local, new CoprocessorRoute(engine, local, queue));
+    this.meters = new RouteMeters(engine.meters());
   }
 
   /** Starts a query. */
   public RowStream execute(QueryPlan plan, Object[] parameters, StatementContext context) {
-    return local.execute(plan, parameters, context);
+    RouteSelector.Choice choice = selector.choose(plan, parameters, context);
+    meters.onStart(choice.route());
+    Supplier<RowStream> start =
+        () ->
+            switch (choice.route()) {
+              case LOCAL -> local.execute(plan, parameters, context);
+              case COPROCESSOR -> choice.pushed();
+              case SPARK -> spark.execute(plan, parameters, context);
+            };
+    if (!choice.movable()) {
+      return start.get();
+    }
+    return SparkFallback.start(
+        start,
+        () -> {
+          meters.onFallback();
+          meters.onStart(Route.SPARK);
+          return spark.execute(plan, parameters, context);
+        });
   }
 
-  /** Returns the lines of {@code EXPLAIN}: the route, its reason and the operators. */
+  /** Returns the lines of {@code EXPLAIN}: the route and its reason, then the operators. */
   public List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
-    return local.explain(plan, parameters, context);
+    RouteSelector.Choice choice = selector.choose(plan, parameters, context);
+    List<String> lines = new ArrayList<>();
+    lines.add("Route: " + choice.route().label() + " (" + choice.reason().get() + ")");
+    lines.addAll(
+        switch (choice.route()) {
+          case LOCAL -> local.explain(plan, parameters, context);
+          case COPROCESSOR -> choice.pushed().explain();
+          case SPARK -> spark.explain(plan, parameters, context);
+        });
+    return lines;
   }
 
   /**
@@ -46,12 +84,40 @@ public final class QueryRouter implements AutoCloseable {
    * @return an {@link UpdateResult} if the command has no result columns
    */
   public StatementResult executeOnSpark(String sql, StatementContext context) {
-    QueryResult result = spark.executeText(sql, new AnalyticalRun(queue, context));
+    meters.onStart(Route.SPARK);
+    QueryResult result = spark.executeText(sql, context);
     if (!result.columns().isEmpty()) {
       return result;
     }
     result.rows().close();
     return UpdateResult.NONE;
+  }
+
+  /**
+   * Runs a statement that the planner has rejected on Spark, if it reads files or loads code. That
+   * requires the setting {@code spark.allow-external-access} and the ADMIN privilege.
+   *
+   * @return empty if the statement does nothing of that kind
+   */
+  public Optional<StatementResult> executeExternal(SqlText text, StatementContext context) {
+    Optional<String> feature = ExternalAccess.feature(text);
+    if (feature.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!context.engine().settings().get(SqlSettings.SPARK_EXTERNAL_ACCESS)) {
+      throw SqlError.DISABLED_BY_SETTING.exception(
+          "%s is disabled, because it can access the server's files or run code. An administrator can enable it with the setting %s.",
+          feature.get(), SqlSettings.SPARK_EXTERNAL_ACCESS.key());
+    }
+    context.session().user().require(Privilege.ADMIN, null, null);
+    // Spark cannot join the session's transaction.
+    boolean autocommit =
+        context.session() instanceof ClientSession session && session.transaction().isAutocommit();
+    if (!autocommit || text.placeholders() > 0) {
+      throw SqlError.UNSUPPORTED.exception(
+          "%s is possible only in autocommit mode, and without placeholders.", feature.get());
+    }
+    return Optional.of(executeOnSpark(text.source(), context));
   }
 
   @Override

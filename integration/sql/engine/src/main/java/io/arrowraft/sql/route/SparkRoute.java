@@ -1,7 +1,13 @@
 package io.arrowraft.sql.route;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.spark.TikvCatalog;
+import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.spark.extensions.FinalRules;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.plan.CatalystSetup;
+import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.RowStream;
@@ -9,31 +15,117 @@ import io.arrowraft.sql.route.spark.SparkApplication;
 import io.arrowraft.sql.route.spark.SparkJob;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.StatementContext;
+import java.time.ZoneId;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.plans.logical.GlobalLimit;
+import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Offset;
+import org.apache.spark.sql.catalyst.plans.logical.OneRowRelation;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.plans.logical.RebalancePartitions;
+import org.apache.spark.sql.catalyst.plans.logical.Sort;
+import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
+import org.apache.spark.sql.catalyst.plans.logical.WithCTE;
 import org.apache.spark.sql.classic.SparkSession;
+import org.apache.spark.sql.execution.CommandExecutionMode;
 import org.apache.spark.sql.execution.QueryExecution;
 import org.apache.spark.sql.internal.SQLConf;
+import scala.Option;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** Runs statements as Spark jobs. Thread-safe. */
 final class SparkRoute implements AutoCloseable {
   private static final String CATALOG = "tikv";
+  private static final int SESSIONS_MAX = 16;
 
   private final EngineContext engine;
   private final SparkApplication application;
+  private final AnalyticsQueue queue;
+  private final PlanBinder binder;
 
-  SparkRoute(EngineContext engine) {
+  /** Creating a session takes longer than a small job, so queries share one for each time zone. */
+  private final Cache<Object, SparkSession> sessions =
+      Caffeine.newBuilder().maximumSize(SESSIONS_MAX).executor(Runnable::run).build();
+
+  SparkRoute(EngineContext engine, AnalyticsQueue queue) {
     this.engine = engine;
+    this.queue = queue;
+    this.binder = new PlanBinder(ConnectedCluster.at(engine.location()), Map.of());
     this.application = new SparkApplication(engine.settings());
   }
 
+  /** Runs the analyzed plan of a query. Spark optimizes it, but resolves no names. */
+  RowStream execute(QueryPlan plan, Object[] parameters, StatementContext context) {
+    SparkSession session = session(context);
+    long timestamp = context.reader().timestamp().value();
+    return start(session, context, () -> query(session, plan, parameters, timestamp)).rows();
+  }
+
+  /** Returns the lines of Spark's physical plan. */
+  List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
+    SparkSession session = session(context);
+    long timestamp = context.reader().timestamp().value();
+    Supplier<String> text =
+        () -> query(session, plan, parameters, timestamp).executedPlan().treeString();
+    return new AnalyticalRun(queue, context)
+        .interruptibly(() -> session.withActive(text::get))
+        .lines()
+        .toList();
+  }
+
+  private SparkSession session(StatementContext context) {
+    SparkSession root = context.await(application.session());
+    ZoneId zone = context.session().timeZone();
+    return sessions.get(
+        List.of(root.sparkContext(), zone),
+        absent -> {
+          SparkSession session = root.newSession();
+          CollectionConverters.asJava(CatalystSetup.settings(zone).getAllConfs())
+              .forEach(session.conf()::set);
+          FinalRules.addTo(session);
+          return session;
+        });
+  }
+
+  private QueryExecution query(
+      SparkSession session, QueryPlan plan, Object[] parameters, long timestamp) {
+    LogicalPlan bound = binder.bind(plan.analyzed(), parameters, timestamp);
+    if (hasArbitraryPartitions(bound)) {
+      bound = new RebalancePartitions(Trees.seq(List.of()), bound, Option.empty(), Option.empty());
+    }
+    bound.setAnalyzed();
+    return session.sessionState().executePlan(bound, CommandExecutionMode.SKIP());
+  }
+
+  /**
+   * Returns whether the result should be shuffled, which computes it in parallel and divides it
+   * into partitions that the server can hold. Sorts and aggregates end with a shuffle anyway.
+   */
+  private static boolean hasArbitraryPartitions(LogicalPlan plan) {
+    if (plan instanceof Project || plan instanceof Filter || plan instanceof SubqueryAlias) {
+      return hasArbitraryPartitions(plan.children().head());
+    }
+    return plan instanceof WithCTE with
+        ? hasArbitraryPartitions(with.plan())
+        : !(plan instanceof Sort
+            || plan instanceof Aggregate
+            || plan instanceof GlobalLimit
+            || plan instanceof Offset
+            || plan instanceof OneRowRelation
+            || plan instanceof LocalRelation);
+  }
+
   /** Runs Spark SQL in a new session, with the cluster as its default catalog. */
-  QueryResult executeText(String sql, AnalyticalRun run) {
-    StatementContext context = run.context();
+  QueryResult executeText(String sql, StatementContext context) {
     SparkSession session = context.await(application.session()).newSession();
     String catalog = "spark.sql.catalog." + CATALOG;
     session.conf().set(catalog, TikvCatalog.class.getName());
@@ -47,7 +139,7 @@ final class SparkRoute implements AutoCloseable {
         .set(SQLConf.SESSION_LOCAL_TIMEZONE().key(), context.session().timeZone().getId());
     return start(
         session,
-        run,
+        context,
         () -> {
           context
               .session()
@@ -62,9 +154,10 @@ final class SparkRoute implements AutoCloseable {
         });
   }
 
-  private static QueryResult start(
-      SparkSession session, AnalyticalRun run, Supplier<QueryExecution> query) {
-    PartitionRows rows = new PartitionRows(new SparkJob(session, run.context()), run);
+  private QueryResult start(
+      SparkSession session, StatementContext context, Supplier<QueryExecution> query) {
+    AnalyticalRun run = new AnalyticalRun(queue, context);
+    PartitionRows rows = new PartitionRows(new SparkJob(session, context), run);
     try {
       List<ResultColumn> columns =
           Trees.list(run.compute(() -> rows.job.start(query)).analyzed().output()).stream()

@@ -1,0 +1,180 @@
+package io.arrowraft.sql.route;
+
+import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.spark.cluster.RunningQueries;
+import io.arrowraft.spark.cluster.ScanHost;
+import io.arrowraft.spark.options.ConnectorOption;
+import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.execute.ExternalLeaves;
+import io.arrowraft.sql.execute.LocalExecutor;
+import io.arrowraft.sql.plan.CatalystSetup;
+import io.arrowraft.sql.plan.QueryPlan;
+import io.arrowraft.sql.result.ArrowBatches;
+import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.session.EngineContext;
+import io.arrowraft.sql.session.StatementContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.connector.read.Scan;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
+import org.apache.spark.sql.internal.SQLConf;
+
+/**
+ * Runs the scans of a query in the stores' coprocessors, and its other operators in the local
+ * executor. It needs no Spark context. Thread-safe.
+ */
+final class CoprocessorRoute {
+  private static final int PREFETCH_BATCHES = 2;
+
+  private final LocalExecutor local;
+  private final AnalyticsQueue queue;
+  private final PlanBinder binder;
+  private final int regions;
+
+  CoprocessorRoute(EngineContext engine, LocalExecutor local, AnalyticsQueue queue) {
+    this.local = local;
+    this.queue = queue;
+    this.regions = engine.settings().get(SqlSettings.ANALYTICS_REGIONS);
+    this.binder =
+        new PlanBinder(
+            ConnectedCluster.at(engine.location(), new Host(regions)),
+            Map.of(ConnectorOption.PREFETCH_BATCHES.key(), Integer.toString(PREFETCH_BATCHES)));
+  }
+
+  /** Plans one execution. It may query the cluster for estimates, but reads no rows. */
+  Execution plan(QueryPlan plan, Object[] parameters, StatementContext context) {
+    AnalyticalRun run = new AnalyticalRun(queue, context);
+    SQLConf conf = CatalystSetup.settings(context.session().timeZone());
+    long timestamp = context.reader().timestamp().value();
+    return run.interruptibly(
+        () ->
+            SQLConf.withExistingConf(
+                conf,
+                () -> {
+                  LogicalPlan bound = binder.bind(plan.optimized(), parameters, timestamp);
+                  return new Execution(conf, parameters, PushedPlan.of(bound), run);
+                }));
+  }
+
+  /** One execution of a query. It starts with the first request for rows or batches. */
+  final class Execution implements RowStream, ExternalLeaves {
+    private final SQLConf conf;
+    private final Object[] parameters;
+    private final PushedPlan pushed;
+    private final AnalyticalRun run;
+    private final List<ScanRows> scans = new ArrayList<>();
+    private RowStream rows;
+
+    private Execution(SQLConf conf, Object[] parameters, PushedPlan pushed, AnalyticalRun run) {
+      this.conf = conf;
+      this.parameters = parameters;
+      this.pushed = pushed;
+      this.run = run;
+    }
+
+    PushedPlan.Estimate estimate() {
+      return run.interruptibly(() -> SQLConf.withExistingConf(conf, pushed::estimate));
+    }
+
+    /** Returns why the local executor cannot run the remaining operators, or empty if it can. */
+    Optional<String> unsupported() {
+      return local.unsupported(pushed.plan(), this, run.context());
+    }
+
+    List<String> explain() {
+      return local.explain(pushed.plan(), this, parameters, run.context());
+    }
+
+    @Override
+    public InternalRow next() {
+      try {
+        if (rows == null) {
+          run.admit();
+          rows = local.execute(pushed.plan(), this, parameters, run.context());
+        }
+        return rows.next();
+      } finally {
+        run.pause();
+      }
+    }
+
+    @Override
+    public Optional<ArrowBatches> batches() {
+      return ScanBatches.of(pushed.plan())
+          .map(plain -> plain.read(open(plain.scan())))
+          .map(
+              batches ->
+                  () -> {
+                    try {
+                      return batches.next();
+                    } finally {
+                      run.pause();
+                    }
+                  });
+    }
+
+    @Override
+    public boolean supplies(LogicalPlan node) {
+      return node instanceof DataSourceV2ScanRelation;
+    }
+
+    @Override
+    public RowStream open(LogicalPlan node) {
+      return open(((DataSourceV2ScanRelation) node).scan());
+    }
+
+    private ScanRows open(Scan scan) {
+      scans.removeIf(ScanRows::isFinished);
+      ScanRows opened = new ScanRows(scan, run, regions * PREFETCH_BATCHES);
+      scans.add(opened);
+      return opened;
+    }
+
+    @Override
+    public String describe(LogicalPlan node) {
+      return "Coprocessor scan " + ((DataSourceV2ScanRelation) node).scan().description();
+    }
+
+    @Override
+    public void close() {
+      run.pause();
+      try {
+        if (rows != null) {
+          rows.close();
+        }
+      } finally {
+        scans.forEach(ScanRows::close);
+      }
+    }
+  }
+
+  /** Runs each scan as one task that reads several regions at a time. */
+  private record Host(int regions) implements ScanHost {
+    @Override
+    public int parallelism() {
+      return 1;
+    }
+
+    @Override
+    public OptionalInt regionsPerTask() {
+      return OptionalInt.of(regions);
+    }
+
+    @Override
+    public boolean acceptsSparkAggregates() {
+      return false;
+    }
+
+    /**
+     * Does nothing. The session protects the statement's timestamp, and the stores reject a read at
+     * an older timestamp that garbage collection has passed.
+     */
+    @Override
+    public void protect(RunningQueries.Read read) {}
+  }
+}

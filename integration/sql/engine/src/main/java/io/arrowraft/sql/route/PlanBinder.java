@@ -1,0 +1,69 @@
+package io.arrowraft.sql.route;
+
+import io.arrowraft.spark.catalog.TikvTable;
+import io.arrowraft.spark.changelog.ChangeInterval;
+import io.arrowraft.spark.changelog.TikvChangelog;
+import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.options.ConnectorOption;
+import io.arrowraft.sql.catalog.SqlTable;
+import io.arrowraft.sql.plan.ParameterSlot;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.connector.catalog.Table;
+import org.apache.spark.sql.execution.datasources.v2.ChangelogTable;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+
+/**
+ * Prepares a shared plan for one execution with the connector: parameters become literals, and
+ * tables become the connector's tables at the statement's timestamp. Thread-safe.
+ */
+final class PlanBinder {
+  private final TikvCluster cluster;
+  private final CaseInsensitiveStringMap options;
+
+  /**
+   * @param options read options of the connector
+   */
+  PlanBinder(TikvCluster cluster, Map<String, String> options) {
+    Map<String, String> all = new HashMap<>(options);
+    // The order of additions differs between the routes anyway.
+    all.put(ConnectorOption.FLOATING_SUM.key(), "true");
+    // A plan never runs twice, so its snapshot needs no protection after its end.
+    all.put(ConnectorOption.HOLD_SECONDS_IDLE.key(), "0");
+    this.cluster = cluster;
+    this.options = new CaseInsensitiveStringMap(all);
+  }
+
+  LogicalPlan bind(LogicalPlan plan, Object[] parameters, long timestamp) {
+    return ParameterSlot.bind(plan, parameters)
+        .transformUpWithSubqueries(
+            Trees.everywhere(
+                node ->
+                    node instanceof DataSourceV2Relation relation
+                        ? Trees.copy(node, Map.of("table", old -> at(relation.table(), timestamp)))
+                        : node));
+  }
+
+  private Table at(Table table, long timestamp) {
+    if (table instanceof ChangelogTable changes) {
+      TikvChangelog log = (TikvChangelog) changes.changelog();
+      ChangeInterval range =
+          new ChangeInterval(
+              log.range().after(), OptionalLong.of(log.range().upTo().orElse(timestamp)));
+      return new ChangelogTable(
+          new TikvChangelog(cluster, log.schema(), range, options),
+          changes.changelogContext(),
+          changes.resolved());
+    }
+    SqlTable stored = (SqlTable) table;
+    return TikvTable.of(
+        cluster,
+        stored.tableSchema(),
+        options,
+        OptionalLong.of(stored.timestamp().orElse(timestamp)));
+  }
+}

@@ -1,0 +1,52 @@
+package io.arrowraft.sql.route;
+
+import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.catalog.SqlTable;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.table.TableName;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+
+/**
+ * The properties of a plan's tables that restrict its routes.
+ *
+ * @param current the tables that are read at the statement's timestamp
+ * @param locks whether the query locks rows
+ */
+record PlanSources(List<TableName> current, boolean locks) {
+  static PlanSources of(LogicalPlan plan) {
+    List<SqlTable> tables = new ArrayList<>();
+    collect(plan, tables);
+    return new PlanSources(
+        tables.stream()
+            .filter(table -> table.timestamp().isEmpty())
+            .map(table -> table.tableSchema().tableName())
+            .distinct()
+            .toList(),
+        tables.stream().anyMatch(table -> table.lock().isPresent()));
+  }
+
+  private static void collect(LogicalPlan node, List<SqlTable> tables) {
+    if (node instanceof DataSourceV2Relation relation
+        && relation.table() instanceof SqlTable table) {
+      tables.add(table);
+    }
+    Trees.list(node.children()).forEach(child -> collect(child, tables));
+    Trees.list(node.subqueries()).forEach(subquery -> collect(subquery, tables));
+  }
+
+  /** Returns why only the server can run the query in a statement, or null if any route can. */
+  String localOnly(StatementContext context) {
+    if (locks) {
+      return "the query locks rows";
+    }
+    for (int i = 0; i < current.size(); i++) {
+      if (context.hasWritten(current.get(i))) {
+        return "the transaction has written to " + current.get(i);
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,130 @@
+package io.arrowraft.sql.route;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.arrowraft.config.Configuration;
+import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.execute.LocalExecutor;
+import io.arrowraft.sql.plan.QueryPlan;
+import io.arrowraft.sql.session.StatementContext;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Chooses the route of a query by estimated cost. Thread-safe. */
+final class RouteSelector {
+  private static final String VARIABLE = "@@arrowraft_route";
+
+  /** Approximate microseconds for a row that the table API returns. */
+  private static final double LOCAL_ROW_COST = 2;
+
+  /** Approximate microseconds for a row that a store scans in a column chunk. */
+  private static final double SCANNED_ROW_COST = 0.05;
+
+  /** Approximate microseconds for a row that a coprocessor returns. */
+  private static final double SENT_ROW_COST = 0.5;
+
+  /**
+   * The route of one execution.
+   *
+   * @param reason for {@code EXPLAIN}; computed lazily, because short queries never need it
+   * @param movable whether the query may restart on Spark
+   * @param pushed the planned execution on the coprocessor route; otherwise null
+   */
+  record Choice(
+      Route route, Supplier<String> reason, boolean movable, CoprocessorRoute.Execution pushed) {}
+
+  private final LocalExecutor local;
+  private final CoprocessorRoute coprocessor;
+  private final long localRowsMax;
+  private final long mergedRowsMax;
+
+  /** An entry disappears when the plan cache drops its plan. */
+  private final Cache<QueryPlan, PlanSources> sources =
+      Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+
+  RouteSelector(Configuration settings, LocalExecutor local, CoprocessorRoute coprocessor) {
+    this.local = local;
+    this.coprocessor = coprocessor;
+    this.localRowsMax = settings.get(SqlSettings.LOCAL_ROWS_MAX);
+    this.mergedRowsMax = settings.get(SqlSettings.MERGED_ROWS_MAX);
+  }
+
+  Choice choose(QueryPlan plan, Object[] parameters, StatementContext context) {
+    String localOnly = sources.get(plan, key -> PlanSources.of(key.analyzed())).localOnly(context);
+    if (localOnly != null) {
+      local.unsupported(plan, context).ifPresent(why -> reject(why, localOnly));
+      return new Choice(Route.LOCAL, () -> localOnly, false, null);
+    }
+    String forced = context.session().variable(VARIABLE).value().toString();
+    if (!forced.equals("auto")) {
+      return forced(Route.valueOf(forced.toUpperCase(Locale.ROOT)), plan, parameters, context);
+    }
+    long localRows =
+        local.unsupported(plan, context).isPresent()
+            ? Long.MAX_VALUE
+            : local.estimateRowsRead(plan, parameters, context);
+    if (localRows <= localRowsMax) {
+      return new Choice(Route.LOCAL, () -> "reads about " + rows(localRows), true, null);
+    }
+    return analytical(coprocessor.plan(plan, parameters, context), localRows);
+  }
+
+  private Choice analytical(CoprocessorRoute.Execution execution, long localRows) {
+    PushedPlan.Estimate estimate = execution.estimate();
+    if (localRows <= mergedRowsMax
+        && localRows * LOCAL_ROW_COST
+            < estimate.read() * SCANNED_ROW_COST + estimate.sent() * SENT_ROW_COST) {
+      return new Choice(
+          Route.LOCAL,
+          () ->
+              "reads about %s by key instead of %s"
+                  .formatted(rows(localRows), rows(estimate.read())),
+          true,
+          null);
+    }
+    if (estimate.merged() > mergedRowsMax) {
+      return new Choice(
+          Route.SPARK,
+          () -> "joins, sorts or aggregates about " + rows(estimate.merged()),
+          false,
+          null);
+    }
+    Optional<String> unsupported = execution.unsupported();
+    if (unsupported.isPresent()) {
+      return new Choice(
+          Route.SPARK, () -> "only Spark has all operators of the query", false, null);
+    }
+    return new Choice(
+        Route.COPROCESSOR,
+        () ->
+            "the stores read about %s and return about %s"
+                .formatted(rows(estimate.read()), rows(estimate.sent())),
+        true,
+        execution);
+  }
+
+  private Choice forced(
+      Route route, QueryPlan plan, Object[] parameters, StatementContext context) {
+    CoprocessorRoute.Execution execution =
+        route == Route.COPROCESSOR ? coprocessor.plan(plan, parameters, context) : null;
+    Optional<String> unsupported =
+        switch (route) {
+          case LOCAL -> local.unsupported(plan, context);
+          case COPROCESSOR -> execution.unsupported();
+          case SPARK -> Optional.empty();
+        };
+    unsupported.ifPresent(why -> reject(why, VARIABLE + " is '" + route.label() + "'"));
+    return new Choice(route, () -> "set by " + VARIABLE, false, execution);
+  }
+
+  private static void reject(String unsupported, String restriction) {
+    throw SqlError.UNSUPPORTED.exception(
+        "%s The query cannot use another route, because %s.", unsupported, restriction);
+  }
+
+  private static String rows(long count) {
+    return String.format(Locale.ROOT, count == 1 ? "%d row" : "%,d rows", count);
+  }
+}

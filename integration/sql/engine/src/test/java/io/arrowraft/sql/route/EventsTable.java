@@ -1,0 +1,56 @@
+package io.arrowraft.sql.route;
+
+import io.arrowraft.client.data.Row;
+import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.sql.testing.TestSession;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+
+/** A table of two regions that is large enough for analytical queries. */
+final class EventsTable {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  private EventsTable() {}
+
+  /** Creates the table {@code events} in a new namespace, and returns the namespace. */
+  static String create(int rows) {
+    try (TestSession session = SqlFixture.session()) {
+      session.run(
+          "CREATE TABLE events (id BIGINT PRIMARY KEY, kind INT, amount DECIMAL(12, 2), note TEXT)");
+      List<String> columns = List.of("id", "kind", "amount", "note");
+      SqlFixture.database()
+          .table(session.namespace() + ".events")
+          .loader()
+          .asSortedImport()
+          .load(
+              LongStream.range(0, rows)
+                  .mapToObj(
+                      id ->
+                          Row.of(
+                              columns,
+                              new Object[] {
+                                id, (int) id % 10, BigDecimal.valueOf(id, 2), note(id)
+                              })));
+      RouteComparison.split(session, "events", rows / 10);
+      return session.namespace();
+    }
+  }
+
+  static String note(long id) {
+    return "This is the note of the event with the number " + id;
+  }
+
+  static void await(String what, BooleanSupplier condition) {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new AssertionError("Timed out while waiting for " + what);
+      }
+      LockSupport.parkNanos(5_000_000);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package io.arrowraft.sql.route;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.sql.text.Dialect;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks that generated queries return the same rows on all routes, in both dialects. */
+class RouteDifferentialIT {
+  @Test
+  void generatedQueriesReturnTheSameRowsOnAllRoutes() {
+    check(Long.getLong("routes.seed", 1), Integer.getInteger("routes.queries", 24));
+  }
+
+  @Tag("nightly")
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void queriesOnOtherSchemasReturnTheSameRowsOnAllRoutes(long seed) {
+    check(seed, 200);
+  }
+
+  static LongStream seeds() {
+    return LongStream.range(2, 8);
+  }
+
+  private static void check(long seed, int count) {
+    Random random = new Random(seed);
+    List<GeneratedTables.Table> tables = GeneratedTables.create(random);
+    GeneratedQueries queries = new GeneratedQueries(random, tables);
+    RouteComparison comparison = new RouteComparison();
+    try (TestSession mysql = SqlFixture.session();
+        TestSession spark = SqlFixture.session(mysql.engine(), Dialect.SPARK, mysql.namespace())) {
+      tables.forEach(table -> table.statements().forEach(mysql::run));
+      RouteComparison.split(mysql, tables.get(0).name(), 2, 30);
+      for (int i = 0; i < count; i++) {
+        GeneratedQueries.Query query = queries.next();
+        comparison.compare(i % 2 == 0 ? mysql : spark, query.sql(), query.ordered());
+      }
+    }
+    assertThat(comparison.differences())
+        .withFailMessage(
+            "Replay with -Droutes.seed=%d -Droutes.queries=%d%n%s%n%s",
+            seed,
+            count,
+            tables.stream().map(table -> table.statements().get(0)).toList(),
+            comparison.differences())
+        .isEmpty();
+    assertThat(comparison.nonEmpty()).isGreaterThan(count / 3);
+  }
+}

@@ -1,0 +1,214 @@
+package io.arrowraft.sql.route;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.sql.SqlEngine;
+import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.sql.session.SqlUser;
+import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.sql.text.Dialect;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.apache.spark.SparkContext$;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the Spark route, on an engine with small limits that allows external access. */
+class SparkRouteIT {
+  private static final MeterRegistry METERS = new SimpleMeterRegistry();
+  private static final String ENDLESS = "SELECT max(hash(id)) FROM range(1000000000000000)";
+
+  private static SqlEngine engine;
+  private static String namespace;
+  private final TestSession session = SqlFixture.session(engine, Dialect.MYSQL, namespace);
+
+  @BeforeAll
+  static void start() {
+    namespace = EventsTable.create(10_000);
+    engine =
+        SqlEngine.start(
+            SqlFixture.settings()
+                .with(SqlSettings.STATEMENT_MEMORY, 512L << 10)
+                .with(SqlSettings.MERGED_ROWS_MAX, 15_000)
+                .with(SqlSettings.ANALYTICS_RUNNING_MAX, 1)
+                .with(SqlSettings.ANALYTICS_QUEUED_MAX, 1)
+                .with(SqlSettings.SPARK_EXTERNAL_ACCESS, true),
+            METERS);
+  }
+
+  @AfterEach
+  void close() {
+    session.close();
+  }
+
+  @AfterAll
+  static void stop() {
+    engine.close();
+  }
+
+  private static double gauge(String name) {
+    return METERS.get("arrowraft_sql_analytics_" + name).gauge().value();
+  }
+
+  private static long timestamp() {
+    var client = engine.context().client();
+    return client.await(client.timestamp()).value();
+  }
+
+  @Test
+  void largeJoinRunsOnSparkWithTheMeaningsOfTheDialect() {
+    String sql =
+        "SELECT count(*), max(length(concat('é', a.kind))) FROM events a JOIN events b ON a.note = b.note";
+    assertThat(String.join("\n", session.rows("EXPLAIN " + sql)))
+        .startsWith("Route: spark (joins, sorts or aggregates about")
+        .contains("Join", "pushed filters");
+    assertThat(session.rows(sql)).containsExactly("10000|3");
+  }
+
+  @Test
+  void queryThatExceedsTheMemoryLimitRestartsOnSparkAndStreamsInOrder() {
+    String sql = "SELECT id, note FROM events ORDER BY amount DESC";
+    assertThat(session.rows("EXPLAIN " + sql).get(0)).startsWith("Route: coprocessor");
+    double before = METERS.get("arrowraft_sql_spark_fallbacks_total").counter().count();
+
+    List<String> rows = session.rows(sql);
+
+    assertThat(rows).hasSize(10_000);
+    for (int i = 0; i < rows.size(); i++) {
+      assertThat(rows.get(i)).startsWith((9_999 - i) + "|");
+    }
+    assertThat(METERS.get("arrowraft_sql_spark_fallbacks_total").counter().count())
+        .isEqualTo(before + 1);
+    session.run("SET arrowraft_route = 'coprocessor'");
+    session.fails(SqlError.MEMORY_LIMIT, sql);
+  }
+
+  @Test
+  void partitionLargerThanTheMemoryLimitFails() {
+    session.run("SET arrowraft_route = 'spark'");
+    assertThat(
+            session.fails(SqlError.MEMORY_LIMIT, "SELECT repeat(note, 20) FROM events LIMIT 2000"))
+        .contains("sql.statement-memory-limit");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"auto", "coprocessor", "spark"})
+  void readsTheSnapshotOfTheTransactionAndEarlierVersionsAndChanges(String route) {
+    try (TestSession writer = SqlFixture.session();
+        TestSession reader = SqlFixture.session(engine, Dialect.MYSQL, writer.namespace())) {
+      writer.run("CREATE TABLE t (id INT PRIMARY KEY, v INT)", "INSERT INTO t VALUES (1, 10)");
+      long first = timestamp();
+      writer.run("UPDATE t SET v = 20");
+      reader.run("SET arrowraft_route = '" + route + "'", "BEGIN");
+      assertThat(reader.rows("SELECT sum(v) FROM t")).containsExactly("20");
+      writer.run("INSERT INTO t VALUES (2, 5)");
+
+      assertThat(reader.rows("SELECT n.v, o.v FROM t n, t VERSION AS OF " + first + " o"))
+          .containsExactly("20|10");
+      assertThat(reader.rows("SELECT _change_type, v FROM t CHANGES FROM VERSION " + first))
+          .containsExactlyInAnyOrder("update_preimage|10", "update_postimage|20");
+    }
+  }
+
+  @Test
+  void runningAndQueuedStatementsCanBeCancelledAndDoNotDelayShortOnes() {
+    ExecutorService threads = Executors.newFixedThreadPool(2);
+    try (TestSession running = session.another();
+        TestSession queued = session.another()) {
+      var first =
+          CompletableFuture.runAsync(() -> running.fails(SqlError.INTERRUPTED, ENDLESS), threads);
+      EventsTable.await("a Spark job", () -> activeJobs() > 0 || first.isDone());
+      var second =
+          CompletableFuture.runAsync(() -> queued.fails(SqlError.INTERRUPTED, ENDLESS), threads);
+      EventsTable.await("a queued statement", () -> gauge("queued") == 1 || second.isDone());
+
+      session.fails(SqlError.TOO_MANY_STATEMENTS, "SELECT sum(amount) FROM events");
+      assertThat(session.rows("SELECT kind FROM events WHERE id = 13")).containsExactly("3");
+
+      queued.session().cancel();
+      second.join();
+      running.session().cancel();
+      first.join();
+      EventsTable.await("no Spark job", () -> activeJobs() == 0);
+      assertThat(gauge("running") + gauge("queued")).isZero();
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private static int activeJobs() {
+    var context = SparkContext$.MODULE$.getActive();
+    return context.isEmpty() ? 0 : context.get().statusTracker().getActiveJobIds().length;
+  }
+
+  @Test
+  void errorsInTasksHaveTheirSqlError() {
+    session.run("SET arrowraft_route = 'spark'");
+    session.fails(SqlError.OUT_OF_RANGE, "SELECT id * 9223372036854775807 FROM events");
+  }
+
+  @Test
+  void externalAccessIsDisabledByDefault() {
+    try (TestSession restricted = SqlFixture.session()) {
+      restricted.run("SET arrowraft_route = 'spark'");
+      assertThat(
+              List.of(
+                  "SELECT * FROM csv.`/etc/passwd`",
+                  "SELECT reflect('java.lang.System', 'getenv')",
+                  "SELECT java_method('java.lang.System', 'getenv')",
+                  "SELECT TRANSFORM(1) USING 'cat'",
+                  "INSERT OVERWRITE DIRECTORY '/tmp/x' USING csv SELECT 1",
+                  "ADD JAR '/tmp/x.jar'"))
+          .allSatisfy(
+              sql ->
+                  assertThat(restricted.fails(SqlError.DISABLED_BY_SETTING, sql))
+                      .contains("spark.allow-external-access"));
+    }
+  }
+
+  @Test
+  void settingLetsOnlyAdministratorsReadFiles(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("ids.csv"), "13\n");
+    String sql = "SELECT kind FROM csv.`" + file + "` JOIN events ON id = _c0";
+    assertThat(session.rows(sql)).containsExactly("3");
+
+    session.run("BEGIN");
+    session.fails(SqlError.UNSUPPORTED, sql);
+    try (TestSession other =
+        new TestSession(engine, engine.open(new WithoutAdmin(), Dialect.MYSQL, "test", () -> {}))) {
+      other.fails(SqlError.PRIVILEGE_REQUIRED, sql);
+    }
+  }
+
+  private record WithoutAdmin() implements SqlUser {
+    @Override
+    public String name() {
+      return "analyst";
+    }
+
+    @Override
+    public boolean has(Privilege privilege, String namespace, String table) {
+      return privilege != Privilege.ADMIN;
+    }
+
+    @Override
+    public boolean canSee(String namespace, String table) {
+      return true;
+    }
+  }
+}
