@@ -1,50 +1,90 @@
 package io.arrowraft.sql.dialect;
 
 import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+import static io.arrowraft.sql.dialect.Conversions.convert;
+import static io.arrowraft.sql.dialect.Terms.deferred;
+import static io.arrowraft.sql.dialect.Terms.nullOf;
 
 import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.text.Token;
+import java.util.List;
 import java.util.Set;
 import org.apache.spark.sql.catalyst.FunctionIdentifier;
 import org.apache.spark.sql.catalyst.analysis.FunctionRegistry;
+import org.apache.spark.sql.catalyst.analysis.FunctionRegistryBase;
 import org.apache.spark.sql.catalyst.analysis.TableFunctionRegistry;
-import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.internal.SQLConf;
+import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
 import org.apache.spark.sql.types.DataType;
-import scala.Option;
 
 /**
  * The parts of a dialect that a planner installs. Thread-safe.
  *
  * <p>The planner creates its {@code SessionCatalog} with {@link #functions} and {@link
- * #tableFunctions}, and applies {@link #rewrite(LogicalPlan)} to every parsed query, including the
- * source queries of DML and the bodies of views, directly before it is analyzed. The dialect needs
- * no analyzer rules.
+ * #tableFunctions}. It applies {@link #rewrite(List)} to the tokens of every query directly before
+ * they are parsed, and {@link #rewrite(LogicalPlan)} to the plan directly before it is analyzed.
+ * This includes the source queries of DML and the bodies of views.
  */
 public final class DialectRules {
+  /** Spark's functions that no user of a shared server may call. */
   private static final Set<String> FORBIDDEN =
-      Set.of("reflect", "java_method", "try_reflect", "python_worker_logs");
-  private static final DialectRules SPARK = new DialectRules();
+      Set.of(
+          // These call arbitrary Java methods.
+          "reflect",
+          "java_method",
+          "try_reflect",
+          // An argument or option of these names a schema file, which the server would read.
+          "from_avro",
+          "to_avro",
+          "schema_of_avro",
+          "from_protobuf",
+          "to_protobuf",
+          "from_xml",
+          "to_xml",
+          "schema_of_xml",
+          // These return the state of the server's process.
+          "input_file_name",
+          "input_file_block_start",
+          "input_file_block_length",
+          "python_worker_logs");
 
+  /** The XML parser of these functions loads the external DTD that a document names. */
+  private static final String FORBIDDEN_PREFIX = "xpath";
+
+  private static final DialectRules SPARK = new DialectRules(false);
+  private static final DialectRules MYSQL = new DialectRules(true);
+
+  private final boolean mysql;
   private final FunctionRegistry functions = FunctionRegistry.builtin().clone();
   private final TableFunctionRegistry tableFunctions = TableFunctionRegistry.builtin().clone();
 
-  private DialectRules() {
-    for (FunctionIdentifier name : list(functions.listFunction())) {
-      if (FORBIDDEN.contains(name.funcName())) {
-        functions.dropFunction(name);
-      }
+  private DialectRules(boolean mysql) {
+    this.mysql = mysql;
+    dropForbidden(functions);
+    dropForbidden(tableFunctions);
+    FunctionTable table = new FunctionTable(functions);
+    table.defineInternal("assign", 2, 2, a -> convert(a.get(0), a.get(1).dataType()));
+    if (mysql) {
+      MysqlComparisons.define(table);
+      MysqlArithmetic.define(table);
+      MysqlCasts.define(table);
+      MysqlStringFunctions.define(table);
+      MysqlDateFunctions.define(table);
+      MysqlJsonFunctions.define(table);
     }
-    for (FunctionIdentifier name : list(tableFunctions.listFunction())) {
-      if (FORBIDDEN.contains(name.funcName())) {
-        tableFunctions.dropFunction(name);
+  }
+
+  private static void dropForbidden(FunctionRegistryBase<?> registry) {
+    for (FunctionIdentifier name : list(registry.listFunction())) {
+      if (FORBIDDEN.contains(name.funcName()) || name.funcName().startsWith(FORBIDDEN_PREFIX)) {
+        registry.dropFunction(name);
       }
     }
   }
 
   public static DialectRules of(Dialect dialect) {
-    return SPARK;
+    return dialect == Dialect.MYSQL ? MYSQL : SPARK;
   }
 
   /** Returns the scalar, aggregate and window functions. The registry is shared: do not modify. */
@@ -57,9 +97,14 @@ public final class DialectRules {
     return tableFunctions;
   }
 
+  /** Replaces the syntax of expressions that Spark's parser does not accept. */
+  public List<Token> rewrite(List<Token> tokens) {
+    return mysql ? MysqlTokenRewrite.rewrite(tokens) : tokens;
+  }
+
   /** Gives the operators of a parsed query the meaning that they have in this dialect. */
   public LogicalPlan rewrite(LogicalPlan parsed) {
-    return parsed;
+    return mysql ? MysqlOperatorRewrite.rewrite(parsed) : parsed;
   }
 
   /**
@@ -68,6 +113,10 @@ public final class DialectRules {
    * has the column's type. The length of strings and {@code NOT NULL} are not checked.
    */
   public static Expression assign(Expression value, DataType column) {
-    return new Cast(value, column, Option.apply(SQLConf.get().sessionLocalTimeZone()));
+    DataType type = CharVarcharUtils.replaceCharVarcharWithString(column);
+    // An operator that is already resolved must still pass through the rewrite of the plan.
+    return value.resolved() && (value.children().isEmpty() || !value.references().isEmpty())
+        ? convert(value, type)
+        : deferred("assign", List.of(value, nullOf(type)));
   }
 }

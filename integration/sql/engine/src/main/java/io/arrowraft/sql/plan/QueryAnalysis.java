@@ -89,7 +89,7 @@ final class QueryAnalysis {
 
   TokenParser parser(List<Token> tokens) {
     List<Token> rewritten = LockingClauses.toHints(text, SyntaxRewrites.apply(text, tokens));
-    return new TokenParser(text, rewritten, parameters);
+    return new TokenParser(text, DialectRules.of(text.dialect()).rewrite(rewritten), parameters);
   }
 
   LogicalPlan analyze(LogicalPlan parsed) {

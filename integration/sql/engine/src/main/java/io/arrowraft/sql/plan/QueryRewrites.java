@@ -132,12 +132,16 @@ final class QueryRewrites {
         Option.empty());
   }
 
-  /** Lets the {@code ORDER BY} of {@code SELECT DISTINCT} repeat a selected expression. */
+  /**
+   * Lets the {@code ORDER BY} after {@code DISTINCT} or {@code HAVING} repeat a selected
+   * expression.
+   */
   private static LogicalPlan orderAfterDistinct(LogicalPlan node) {
-    if (!(node instanceof Sort sort && sort.child() instanceof Distinct distinct)) {
+    if (!(node instanceof Sort sort
+        && (sort.child() instanceof Distinct || sort.child() instanceof UnresolvedHaving))) {
       return node;
     }
-    LogicalPlan select = distinct.child();
+    LogicalPlan select = sort.child().children().head();
     while (select instanceof UnresolvedHint || select instanceof UnresolvedHaving) {
       select = select.children().head();
     }

@@ -1,6 +1,7 @@
 package io.arrowraft.sql.execute.runtime;
 
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.dialect.runtime.MysqlSleep;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.ParameterSlot;
 import java.security.SecureRandom;
@@ -27,6 +28,7 @@ import org.apache.spark.sql.catalyst.expressions.NamedLambdaVariable;
 import org.apache.spark.sql.catalyst.expressions.Nondeterministic;
 import org.apache.spark.sql.catalyst.expressions.PlanExpression;
 import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
+import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.catalyst.trees.CurrentOrigin;
 import org.apache.spark.sql.types.DataTypes;
 
@@ -111,6 +113,19 @@ public final class CatalystBinder {
         return hashed(in);
       } else if (node instanceof Like like && isConstant(like.right())) {
         return precompiled(like);
+      } else if (node instanceof StaticInvoke call && call.staticObject() == MysqlSleep.class) {
+        Expression duration = bind(call.arguments().head());
+        return new CallbackExpression(
+            call.dataType(),
+            row ->
+                duration.eval(row) instanceof Double seconds
+                    ? MysqlSleep.sleep(seconds, run.context())
+                    : null);
+      } else if (node instanceof StaticInvoke && isConstant(node)) {
+        // Typically the conversion of a parameter, such as a string to a date.
+        Expression call = copy(node);
+        Supplier<Object> value = oncePerRun(() -> call.eval(LocalRow.EMPTY));
+        return new CallbackExpression(node.dataType(), row -> value.get());
       } else if (node instanceof PlanExpression) {
         throw SqlError.UNSUPPORTED.exception(
             "The subquery in %s is not supported in this position. Rewrite it as a join.",

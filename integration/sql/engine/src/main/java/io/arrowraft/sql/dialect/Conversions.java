@@ -1,0 +1,250 @@
+package io.arrowraft.sql.dialect;
+
+import static io.arrowraft.sql.dialect.Terms.BIGINT;
+import static io.arrowraft.sql.dialect.Terms.BINARY;
+import static io.arrowraft.sql.dialect.Terms.BOOLEAN;
+import static io.arrowraft.sql.dialect.Terms.DATE;
+import static io.arrowraft.sql.dialect.Terms.DATETIME;
+import static io.arrowraft.sql.dialect.Terms.DOUBLE;
+import static io.arrowraft.sql.dialect.Terms.INT;
+import static io.arrowraft.sql.dialect.Terms.JSON;
+import static io.arrowraft.sql.dialect.Terms.STRING;
+import static io.arrowraft.sql.dialect.Terms.TIME;
+import static io.arrowraft.sql.dialect.Terms.cast;
+import static io.arrowraft.sql.dialect.Terms.invoke;
+import static io.arrowraft.sql.dialect.Terms.isBinary;
+import static io.arrowraft.sql.dialect.Terms.isBoolean;
+import static io.arrowraft.sql.dialect.Terms.isConstant;
+import static io.arrowraft.sql.dialect.Terms.isDate;
+import static io.arrowraft.sql.dialect.Terms.isDateOrTimestamp;
+import static io.arrowraft.sql.dialect.Terms.isDecimal;
+import static io.arrowraft.sql.dialect.Terms.isFloating;
+import static io.arrowraft.sql.dialect.Terms.isInteger;
+import static io.arrowraft.sql.dialect.Terms.isJson;
+import static io.arrowraft.sql.dialect.Terms.isNested;
+import static io.arrowraft.sql.dialect.Terms.isNumber;
+import static io.arrowraft.sql.dialect.Terms.isString;
+import static io.arrowraft.sql.dialect.Terms.isTime;
+import static io.arrowraft.sql.dialect.Terms.isTimestamp;
+import static io.arrowraft.sql.dialect.Terms.isUntyped;
+import static io.arrowraft.sql.dialect.Terms.literal;
+import static io.arrowraft.sql.dialect.Terms.nullOf;
+import static io.arrowraft.sql.dialect.Terms.sessionZone;
+
+import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.dialect.runtime.MysqlDatePatterns;
+import io.arrowraft.sql.dialect.runtime.MysqlDateText;
+import io.arrowraft.sql.dialect.runtime.MysqlDates;
+import io.arrowraft.sql.dialect.runtime.MysqlJson;
+import io.arrowraft.sql.dialect.runtime.MysqlNumbers;
+import io.arrowraft.sql.dialect.runtime.MysqlStrings;
+import io.arrowraft.sql.error.SqlError;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.apache.spark.sql.catalyst.expressions.EqualTo;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Not;
+import org.apache.spark.sql.catalyst.expressions.Rint;
+import org.apache.spark.sql.catalyst.expressions.Round;
+import org.apache.spark.sql.catalyst.expressions.variant.ToVariantObject;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.DayTimeIntervalType;
+import org.apache.spark.sql.types.FloatType;
+import org.apache.spark.sql.types.LongType;
+import org.apache.spark.sql.types.TimestampType;
+
+/** MySQL's conversions between types. The operands must be resolved. */
+final class Conversions {
+  private Conversions() {}
+
+  /** Converts to a string. A boolean becomes {@code 1} or {@code 0}. */
+  static Expression text(Expression value) {
+    if (isString(value)) {
+      return value;
+    } else if (isBoolean(value)) {
+      return cast(number(value), STRING);
+    } else if (isFloating(value)) {
+      String method = value.dataType() instanceof FloatType ? "floatText" : "doubleText";
+      return invoke(MysqlNumbers.class, method, STRING, value);
+    } else if (isTimestamp(value)) {
+      return invoke(MysqlDateText.class, "datetimeText", STRING, datetime(value));
+    } else if (isTime(value)) {
+      return invoke(MysqlDateText.class, "timeText", STRING, value);
+    } else if (isJson(value)) {
+      return invoke(MysqlJson.class, "text", STRING, value);
+    } else if (isBinary(value)) {
+      return invoke(MysqlStrings.class, "decode", STRING, value);
+    }
+    return cast(value, STRING);
+  }
+
+  static Expression bytes(Expression value) {
+    return isBinary(value) ? value : cast(text(value), BINARY);
+  }
+
+  /** Converts to a string, unless the value is a binary string. */
+  static Expression textOrBytes(Expression value) {
+    return isBinary(value) ? value : text(value);
+  }
+
+  /** Converts to an operand of arithmetic: INT, BIGINT, DECIMAL or DOUBLE. */
+  static Expression number(Expression value) {
+    if (isDecimal(value) || value.dataType() instanceof LongType) {
+      return value;
+    } else if (isInteger(value) || isBoolean(value) || isUntyped(value)) {
+      return cast(value, INT);
+    } else if (isFloating(value)) {
+      return cast(value, DOUBLE);
+    } else if (isBinary(value) && isConstant(value)) {
+      return invoke(MysqlNumbers.class, "hexadecimalLiteral", BIGINT, value);
+    } else if (isString(value) || isBinary(value) || isJson(value)) {
+      return invoke(MysqlNumbers.class, "parseDouble", DOUBLE, numberText(value));
+    }
+    throw SqlError.UNSUPPORTED.exception(
+        "The value %s of type %s cannot be used as a number. For dates, use INTERVAL, DATEDIFF,"
+            + " TIMESTAMPDIFF or UNIX_TIMESTAMP.",
+        Trees.sql(value), value.dataType().sql());
+  }
+
+  private static Expression numberText(Expression value) {
+    return isJson(value) ? invoke(MysqlJson.class, "numberText", STRING, value) : text(value);
+  }
+
+  static Expression real(Expression value) {
+    return cast(number(value), DOUBLE);
+  }
+
+  /** Rounds to a BIGINT. A string with a fraction is an error, because MySQL truncates it. */
+  static Expression integer(Expression value) {
+    return cast(rounded(value), BIGINT);
+  }
+
+  private static Expression rounded(Expression value) {
+    if (isString(value)) {
+      return value;
+    } else if (isJson(value)) {
+      return invoke(MysqlJson.class, "integer", BIGINT, value);
+    } else if (isInteger(value)) {
+      return value;
+    }
+    Expression number = number(value);
+    return isDecimal(number) ? new Round(number) : isFloating(number) ? new Rint(number) : number;
+  }
+
+  /** Converts to a condition: every number except 0 is true. */
+  static Expression truth(Expression value) {
+    if (isBoolean(value) || isUntyped(value)) {
+      return cast(value, BOOLEAN);
+    }
+    Expression number = number(value);
+    return new Not(new EqualTo(number, cast(literal(0), number.dataType())));
+  }
+
+  /** Converts to a DATETIME in the time zone of the session. */
+  static Expression datetime(Expression value) {
+    if (isDateOrTimestamp(value) || isUntyped(value)) {
+      return cast(value, DATETIME);
+    }
+    return invoke(
+        MysqlDateText.class, "parseDatetime", DATETIME, unquoted(value), literal(sessionZone()));
+  }
+
+  static Expression date(Expression value) {
+    return cast(isDateOrTimestamp(value) ? value : datetime(value), DATE);
+  }
+
+  static Expression time(Expression value) {
+    if (isUntyped(value) || value.dataType() instanceof DayTimeIntervalType) {
+      return cast(value, TIME);
+    } else if (isDateOrTimestamp(value)) {
+      return invoke(MysqlDates.class, "timeOfDay", TIME, datetime(value));
+    }
+    return invoke(MysqlDateText.class, "parseTime", TIME, unquoted(value));
+  }
+
+  private static Expression unquoted(Expression value) {
+    return isJson(value) ? invoke(MysqlJson.class, "unquote", STRING, value) : text(value);
+  }
+
+  /** Converts to a JSON document. A string is parsed. */
+  static Expression jsonDocument(Expression value) {
+    return isString(value) || isBinary(value)
+        ? invoke(MysqlJson.class, "parse", JSON, text(value))
+        : jsonValue(value);
+  }
+
+  /** Converts to a JSON value. A string becomes a JSON string. */
+  static Expression jsonValue(Expression value) {
+    if (isNested(value)) {
+      return new ToVariantObject(value);
+    } else if (isTimestamp(value)) {
+      Expression format = literal("%Y-%m-%d %H:%i:%s.%f");
+      return cast(invoke(MysqlDatePatterns.class, "format", STRING, datetime(value), format), JSON);
+    }
+    return cast(isDate(value) || isTime(value) || isBinary(value) ? text(value) : value, JSON);
+  }
+
+  /** Converts for storage in a column, and fails where MySQL's strict mode fails. */
+  static Expression convert(Expression value, DataType type) {
+    Expression target = nullOf(type);
+    if (value.dataType().equals(type) || isUntyped(value) || isNested(target)) {
+      return cast(value, type);
+    } else if (isNested(value) && !isJson(target)) {
+      throw SqlError.INVALID_VALUE.exception(
+          "A value of type %s cannot be converted to %s.", value.dataType().sql(), type.sql());
+    } else if (isBoolean(target)) {
+      Expression source = isBinary(value) ? number(value) : value;
+      return invoke(MysqlNumbers.class, "parseBoolean", BOOLEAN, numberText(source));
+    } else if (isNumber(target)) {
+      return cast(toNumber(value, target), type);
+    } else if (isString(target)) {
+      return cast(text(value), type);
+    } else if (isBinary(target)) {
+      return bytes(value);
+    } else if (isDate(target)) {
+      return date(value);
+    } else if (isTimestamp(target)) {
+      return type instanceof TimestampType && !isDateOrTimestamp(value)
+          ? invoke(
+              MysqlDateText.class, "parseInstant", type, unquoted(value), literal(sessionZone()))
+          : cast(datetime(value), type);
+    } else if (isTime(target)) {
+      return time(value);
+    }
+    return isJson(target) ? jsonDocument(value) : cast(value, type);
+  }
+
+  private static Expression toNumber(Expression value, Expression target) {
+    if (isInteger(target)) {
+      return isString(value)
+          ? invoke(MysqlNumbers.class, "parseRounded", BIGINT, value)
+          : rounded(value);
+    } else if (isDecimal(target)) {
+      return isString(value) || isJson(value) ? numberText(value) : number(value);
+    }
+    return target.dataType() instanceof FloatType
+        ? invoke(MysqlNumbers.class, "toFloat", DataTypes.FloatType, real(value))
+        : real(value);
+  }
+
+  /** Converts the branches of {@code CASE} or {@code COALESCE} so that they have a common type. */
+  static List<Expression> unify(List<Expression> branches) {
+    List<Expression> typed = branches.stream().filter(branch -> !isUntyped(branch)).toList();
+    UnaryOperator<Expression> conversion;
+    if (typed.stream().map(Expression::dataType).distinct().count() <= 1
+        || typed.stream().anyMatch(Terms::isNested)
+        || typed.stream().allMatch(Terms::isNumber)
+        || typed.stream().allMatch(Terms::isInterval)) {
+      return branches;
+    } else if (typed.stream().allMatch(branch -> isNumber(branch) || isBoolean(branch))) {
+      conversion = Conversions::number;
+    } else if (typed.stream().allMatch(Terms::isDateOrTimestamp)) {
+      conversion = Conversions::datetime;
+    } else {
+      conversion =
+          typed.stream().anyMatch(Terms::isBinary) ? Conversions::bytes : Conversions::text;
+    }
+    return branches.stream().map(conversion).toList();
+  }
+}

@@ -1,0 +1,81 @@
+package io.arrowraft.sql.dialect;
+
+import static io.arrowraft.sql.dialect.Conversions.bytes;
+import static io.arrowraft.sql.dialect.Conversions.convert;
+import static io.arrowraft.sql.dialect.Conversions.datetime;
+import static io.arrowraft.sql.dialect.Conversions.integer;
+import static io.arrowraft.sql.dialect.Conversions.jsonDocument;
+import static io.arrowraft.sql.dialect.Conversions.number;
+import static io.arrowraft.sql.dialect.Conversions.text;
+import static io.arrowraft.sql.dialect.Conversions.time;
+import static io.arrowraft.sql.dialect.Terms.BINARY;
+import static io.arrowraft.sql.dialect.Terms.DATETIME;
+import static io.arrowraft.sql.dialect.Terms.INT;
+import static io.arrowraft.sql.dialect.Terms.TIME;
+import static io.arrowraft.sql.dialect.Terms.cast;
+import static io.arrowraft.sql.dialect.Terms.invoke;
+import static io.arrowraft.sql.dialect.Terms.isBinary;
+import static io.arrowraft.sql.dialect.Terms.isDate;
+import static io.arrowraft.sql.dialect.Terms.isDateOrTimestamp;
+import static io.arrowraft.sql.dialect.Terms.isInteger;
+import static io.arrowraft.sql.dialect.Terms.isInterval;
+import static io.arrowraft.sql.dialect.Terms.isNested;
+import static io.arrowraft.sql.dialect.Terms.isNumber;
+import static io.arrowraft.sql.dialect.Terms.isString;
+import static io.arrowraft.sql.dialect.Terms.literal;
+import static io.arrowraft.sql.dialect.Terms.sessionZone;
+
+import io.arrowraft.sql.dialect.FunctionTable.CallArguments;
+import io.arrowraft.sql.dialect.runtime.MysqlDates;
+import io.arrowraft.sql.dialect.runtime.MysqlStrings;
+import io.arrowraft.sql.error.SqlError;
+import java.util.Set;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Substring;
+import scala.Option;
+
+/** {@code CAST} and {@code CONVERT}. */
+final class MysqlCasts {
+  /** The target types that Spark's parser rejects or reads differently. */
+  static final Set<String> TYPES =
+      Set.of("CHAR", "NCHAR", "BINARY", "SIGNED", "UNSIGNED", "DATETIME", "TIME", "JSON");
+
+  private MysqlCasts() {}
+
+  static void define(FunctionTable table) {
+    table.defineInternal("cast", 2, 3, MysqlCasts::toMysqlType);
+    // The second argument is a NULL of the target type.
+    table.defineInternal("cast_as", 2, 2, a -> toSparkType(a.get(0), a.get(1)));
+  }
+
+  private static Expression toMysqlType(CallArguments call) {
+    Expression value = call.get(0);
+    boolean sized = call.size() == 3;
+    Expression size = integer(call.get(2, 0));
+    return switch (call.keyword(1)) {
+      case "CHAR", "NCHAR" ->
+          sized ? new Substring(text(value), literal(1), cast(size, INT)) : text(value);
+      case "BINARY" ->
+          sized ? invoke(MysqlStrings.class, "resize", BINARY, bytes(value), size) : bytes(value);
+      case "SIGNED" -> MysqlArithmetic.bits(isBinary(value) ? number(value) : value);
+      case "UNSIGNED" -> MysqlArithmetic.unsigned(integer(value));
+      case "DATETIME" -> invoke(MysqlDates.class, "roundDatetime", DATETIME, datetime(value), size);
+      case "TIME" -> invoke(MysqlDates.class, "roundTime", TIME, time(value), size);
+      case "JSON" -> jsonDocument(value);
+      default -> throw SqlError.SYNTAX.exception("%s is not a type.", call.keyword(1));
+    };
+  }
+
+  private static Expression toSparkType(Expression value, Expression target) {
+    boolean sparkOnly = isNested(value) || isInterval(value) || isDateOrTimestamp(value);
+    if (isInteger(target) && !sparkOnly) {
+      return cast(isString(value) ? value : integer(value), target.dataType());
+    } else if ((isNumber(target) && !sparkOnly) || isDate(target)) {
+      return convert(value, target.dataType());
+    }
+    Expression cast = new Cast(value, target.dataType(), Option.apply(sessionZone()));
+    cast.setTagValue(Cast.USER_SPECIFIED_CAST(), scala.runtime.BoxedUnit.UNIT);
+    return cast;
+  }
+}

@@ -1,0 +1,335 @@
+package io.arrowraft.sql.dialect;
+
+import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.sql.dialect.Conversions.convert;
+import static io.arrowraft.sql.dialect.Conversions.datetime;
+import static io.arrowraft.sql.dialect.Conversions.jsonValue;
+import static io.arrowraft.sql.dialect.Conversions.number;
+import static io.arrowraft.sql.dialect.Conversions.text;
+import static io.arrowraft.sql.dialect.Conversions.truth;
+import static io.arrowraft.sql.dialect.Conversions.unify;
+import static io.arrowraft.sql.dialect.FunctionTable.ANY;
+import static io.arrowraft.sql.dialect.FunctionTable.spark;
+import static io.arrowraft.sql.dialect.Terms.BIGINT;
+import static io.arrowraft.sql.dialect.Terms.DATE;
+import static io.arrowraft.sql.dialect.Terms.INT;
+import static io.arrowraft.sql.dialect.Terms.cast;
+import static io.arrowraft.sql.dialect.Terms.coerced;
+import static io.arrowraft.sql.dialect.Terms.invoke;
+import static io.arrowraft.sql.dialect.Terms.isBinary;
+import static io.arrowraft.sql.dialect.Terms.isBoolean;
+import static io.arrowraft.sql.dialect.Terms.isConstant;
+import static io.arrowraft.sql.dialect.Terms.isDate;
+import static io.arrowraft.sql.dialect.Terms.isInteger;
+import static io.arrowraft.sql.dialect.Terms.isInterval;
+import static io.arrowraft.sql.dialect.Terms.isJson;
+import static io.arrowraft.sql.dialect.Terms.isNested;
+import static io.arrowraft.sql.dialect.Terms.isNumber;
+import static io.arrowraft.sql.dialect.Terms.isString;
+import static io.arrowraft.sql.dialect.Terms.isTimestamp;
+import static io.arrowraft.sql.dialect.Terms.isUntyped;
+import static io.arrowraft.sql.dialect.Terms.literal;
+import static io.arrowraft.sql.dialect.Terms.nullOf;
+
+import io.arrowraft.sql.dialect.FunctionTable.CallArguments;
+import io.arrowraft.sql.dialect.runtime.MysqlDates;
+import io.arrowraft.sql.dialect.runtime.MysqlJson;
+import io.arrowraft.sql.dialect.runtime.MysqlNumbers;
+import io.arrowraft.sql.error.SqlError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import org.apache.spark.sql.catalyst.expressions.And;
+import org.apache.spark.sql.catalyst.expressions.CaseWhen;
+import org.apache.spark.sql.catalyst.expressions.Coalesce;
+import org.apache.spark.sql.catalyst.expressions.CreateNamedStruct;
+import org.apache.spark.sql.catalyst.expressions.EqualNullSafe;
+import org.apache.spark.sql.catalyst.expressions.EqualTo;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.GreaterThan;
+import org.apache.spark.sql.catalyst.expressions.GreaterThanOrEqual;
+import org.apache.spark.sql.catalyst.expressions.If;
+import org.apache.spark.sql.catalyst.expressions.In;
+import org.apache.spark.sql.catalyst.expressions.IsNull;
+import org.apache.spark.sql.catalyst.expressions.LessThan;
+import org.apache.spark.sql.catalyst.expressions.LessThanOrEqual;
+import org.apache.spark.sql.catalyst.expressions.Not;
+import org.apache.spark.sql.catalyst.expressions.Or;
+import scala.Option;
+import scala.Tuple2;
+
+/** Comparisons, and the conditional functions that are built on them. */
+final class MysqlComparisons {
+  /** A comparison operator. */
+  enum Operator {
+    EQUAL("=", EqualTo::new),
+    NULL_SAFE_EQUAL("<=>", EqualNullSafe::new),
+    LESS("<", LessThan::new),
+    LESS_OR_EQUAL("<=", LessThanOrEqual::new),
+    GREATER(">", GreaterThan::new),
+    GREATER_OR_EQUAL(">=", GreaterThanOrEqual::new);
+
+    private final String symbol;
+
+    @SuppressWarnings("ImmutableEnumChecker") // A constructor reference has no state.
+    private final BiFunction<Expression, Expression, Expression> constructor;
+
+    Operator(String symbol, BiFunction<Expression, Expression, Expression> constructor) {
+      this.symbol = symbol;
+      this.constructor = constructor;
+    }
+
+    Expression of(Expression left, Expression right) {
+      return coerced(constructor.apply(left, right));
+    }
+
+    Operator mirrored() {
+      return switch (this) {
+        case EQUAL, NULL_SAFE_EQUAL -> this;
+        case LESS -> GREATER;
+        case LESS_OR_EQUAL -> GREATER_OR_EQUAL;
+        case GREATER -> LESS;
+        case GREATER_OR_EQUAL -> LESS_OR_EQUAL;
+      };
+    }
+  }
+
+  private MysqlComparisons() {}
+
+  static void define(FunctionTable table) {
+    for (Operator operator : Operator.values()) {
+      table.defineInternal(operator.symbol, 2, 2, a -> compare(operator, a.get(0), a.get(1)));
+    }
+    table.defineInternal("truth", 1, 1, a -> truth(a.get(0)));
+    table.defineInternal("xor", 2, 2, a -> new Not(new EqualTo(truth(a.get(0)), truth(a.get(1)))));
+    table.defineInternal("in", 2, ANY, a -> in(a.get(0), a.from(1, value -> value)));
+    table.defineInternal("case", 3, ANY, a -> caseWhen(a.all()));
+    // Unlike =, the short form of CASE compares JSON by its text.
+    table.defineInternal("when", 2, 2, a -> equal(jsonAsText(a.get(0)), jsonAsText(a.get(1))));
+    table.define("between", 3, 3, a -> between(a.get(0), a.get(1), a.get(2)));
+    table.define("if", 3, 3, a -> ifElse(truth(a.get(0)), unify(a.from(1, value -> value))));
+    table.define("coalesce", 1, ANY, a -> coerced(new Coalesce(seq(unify(a.all())))));
+    table.define("ifnull", 2, 2, a -> coerced(new Coalesce(seq(unify(a.all())))));
+    table.define(
+        "nullif",
+        2,
+        2,
+        a -> new If(equal(a.get(0), a.get(1)), nullOf(a.get(0).dataType()), a.get(0)));
+    table.define("greatest least", 2, ANY, MysqlComparisons::extreme);
+    table.define("field", 2, ANY, a -> field(a.get(0), a.from(1, value -> value)));
+  }
+
+  private static Expression jsonAsText(Expression value) {
+    return isJson(value) ? text(value) : value;
+  }
+
+  private static Expression equal(Expression left, Expression right) {
+    return compare(Operator.EQUAL, left, right);
+  }
+
+  private static Expression compare(Operator operator, Expression left, Expression right) {
+    if (left instanceof CreateNamedStruct first && right instanceof CreateNamedStruct second) {
+      return compareRows(operator, list(first.valExprs()), list(second.valExprs()));
+    } else if (isJson(left) || isJson(right)) {
+      return compareJson(operator, jsonValue(left), jsonValue(right));
+    } else if (needsNoConversion(left, right)) {
+      return operator.of(left, right);
+    } else if (isConstant(left) && !isConstant(right)) {
+      return compare(operator.mirrored(), right, left);
+    }
+    Expression direct = isConstant(right) ? compareWithConstant(operator, left, right) : null;
+    if (direct != null) {
+      return direct;
+    }
+    UnaryOperator<Expression> conversion = commonConversion(List.of(left, right));
+    return operator.of(conversion.apply(left), conversion.apply(right));
+  }
+
+  private static boolean needsNoConversion(Expression left, Expression right) {
+    return left.dataType().equals(right.dataType())
+        || isUntyped(left)
+        || isUntyped(right)
+        || isNested(left)
+        || isNested(right)
+        || (isNumber(left) && isNumber(right))
+        || (isString(left) && isString(right))
+        || (isInterval(left) && isInterval(right));
+  }
+
+  private static UnaryOperator<Expression> commonConversion(List<Expression> operands) {
+    if (operands.stream().anyMatch(Terms::isDateOrTimestamp)) {
+      return Conversions::datetime;
+    } else if (operands.stream().anyMatch(Terms::isInterval)) {
+      return Conversions::time;
+    }
+    return operands.stream().anyMatch(operand -> isNumber(operand) || isBoolean(operand))
+        ? Conversions::number
+        : Conversions::bytes;
+  }
+
+  /** Returns a comparison that leaves {@code column} unconverted, or null if there is none. */
+  private static Expression compareWithConstant(
+      Operator operator, Expression column, Expression constant) {
+    if (isBoolean(column) && operator == Operator.EQUAL && column.deterministic()) {
+      Expression number = number(constant);
+      Expression valid = new Or(equal(number, literal(0)), equal(number, literal(1)));
+      return equalIf(valid, column, truth(number));
+    } else if (isDate(column) && operator != Operator.NULL_SAFE_EQUAL && column.deterministic()) {
+      Expression exact = datetime(constant);
+      Expression floor = cast(exact, DATE);
+      return switch (operator) {
+        case LESS_OR_EQUAL, GREATER -> operator.of(column, floor);
+        case LESS, GREATER_OR_EQUAL ->
+            operator.of(column, invoke(MysqlDates.class, "ceilingDate", DATE, exact));
+        default -> equalIf(new EqualTo(exact, datetime(floor)), column, floor);
+      };
+    }
+    Expression converted = convertConstant(column, constant);
+    return converted == null ? null : operator.of(column, converted);
+  }
+
+  /**
+   * Returns {@code column = value} if {@code valid}, and otherwise false. The result is always NULL
+   * for a NULL column. The second conjunct is constant true for a valid value.
+   */
+  private static Expression equalIf(Expression valid, Expression column, Expression value) {
+    return new And(new EqualTo(column, value), new Or(valid, new Not(new EqualTo(column, column))));
+  }
+
+  /** Converts a constant to the type of a column without changing it, or returns null. */
+  private static Expression convertConstant(Expression column, Expression constant) {
+    if (isUntyped(constant) || constant.dataType().equals(column.dataType())) {
+      return cast(constant, column.dataType());
+    } else if (isTimestamp(column)) {
+      return convert(constant, column.dataType());
+    } else if (isInteger(column) && isString(constant) && !isConstant(column)) {
+      return invoke(MysqlNumbers.class, "parseExactInteger", BIGINT, constant);
+    } else if (isNumber(column) && (isNumber(constant) || isBoolean(constant))) {
+      return isNumber(constant) ? constant : number(constant);
+    } else if (isString(column) && isBinary(constant) && !isConstant(column)) {
+      return text(constant);
+    }
+    return null;
+  }
+
+  /** Compares {@code (a, b)} with {@code (x, y)} by their fields, with three-valued logic. */
+  private static Expression compareRows(
+      Operator operator, List<Expression> left, List<Expression> right) {
+    if (left.size() != right.size() || left.isEmpty()) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "A row of %d values cannot be compared with a row of %d.", left.size(), right.size());
+    }
+    Expression first = compare(operator, left.get(0), right.get(0));
+    if (left.size() == 1) {
+      return first;
+    }
+    Expression rest =
+        compareRows(operator, left.subList(1, left.size()), right.subList(1, right.size()));
+    if (operator == Operator.EQUAL || operator == Operator.NULL_SAFE_EQUAL) {
+      return new And(first, rest);
+    }
+    // a >= x AND (a > x OR b > y): the first conjunct is a range of a key that starts with a.
+    boolean less = operator == Operator.LESS || operator == Operator.LESS_OR_EQUAL;
+    Operator weak = less ? Operator.LESS_OR_EQUAL : Operator.GREATER_OR_EQUAL;
+    Operator strict = less ? Operator.LESS : Operator.GREATER;
+    return new And(
+        compare(weak, left.get(0), right.get(0)),
+        new Or(compare(strict, left.get(0), right.get(0)), rest));
+  }
+
+  private static Expression compareJson(Operator operator, Expression left, Expression right) {
+    Expression order = invoke(MysqlJson.class, "compare", INT, left, right);
+    return operator == Operator.NULL_SAFE_EQUAL
+        ? new Or(new And(new IsNull(left), new IsNull(right)), operator.of(order, literal(0)))
+        : operator.of(order, literal(0));
+  }
+
+  private static Expression between(Expression value, Expression low, Expression high) {
+    if (!value.deterministic()) {
+      return spark("between", value, low, high);
+    }
+    return new And(
+        compare(Operator.GREATER_OR_EQUAL, value, low),
+        compare(Operator.LESS_OR_EQUAL, value, high));
+  }
+
+  private static Expression in(Expression value, List<Expression> candidates) {
+    boolean row = value instanceof CreateNamedStruct;
+    if (!row && !isJson(value)) {
+      List<Expression> converted = new ArrayList<>();
+      for (Expression candidate : candidates) {
+        converted.add(
+            needsNoConversion(value, candidate) && !isJson(candidate)
+                ? candidate
+                : isConstant(candidate) ? convertCandidate(value, candidate) : null);
+      }
+      if (!converted.contains(null)) {
+        return coerced(new In(value, seq(converted)));
+      }
+    }
+    return anyOf(candidates.stream().map(candidate -> equal(value, candidate)).toList());
+  }
+
+  private static Expression convertCandidate(Expression value, Expression candidate) {
+    if (isJson(candidate)) {
+      return null;
+    }
+    return isDate(value) && isString(candidate) && !isConstant(value)
+        ? invoke(MysqlDates.class, "exactDate", DATE, datetime(candidate))
+        : convertConstant(value, candidate);
+  }
+
+  /** Returns a balanced disjunction, because Catalyst recurses into trees. */
+  static Expression anyOf(List<Expression> conditions) {
+    int half = conditions.size() / 2;
+    return half == 0
+        ? conditions.get(0)
+        : new Or(
+            anyOf(conditions.subList(0, half)), anyOf(conditions.subList(half, conditions.size())));
+  }
+
+  private static Expression ifElse(Expression condition, List<Expression> branches) {
+    return coerced(new If(condition, branches.get(0), branches.get(1)));
+  }
+
+  /** Builds {@code CASE} from pairs of a condition and a value, followed by the default value. */
+  private static Expression caseWhen(List<Expression> parts) {
+    List<Expression> values = new ArrayList<>();
+    for (int i = 1; i < parts.size(); i += 2) {
+      values.add(parts.get(i));
+    }
+    values.add(parts.get(parts.size() - 1));
+    values = unify(values);
+    List<Tuple2<Expression, Expression>> branches = new ArrayList<>();
+    for (int i = 0; i < values.size() - 1; i++) {
+      branches.add(new Tuple2<>(truth(parts.get(2 * i)), values.get(i)));
+    }
+    return coerced(new CaseWhen(seq(branches), Option.apply(values.get(values.size() - 1))));
+  }
+
+  /** Spark's {@code greatest} and {@code least} skip NULL; MySQL's return it. */
+  private static Expression extreme(CallArguments call) {
+    List<Expression> typed = call.all().stream().filter(value -> !isUntyped(value)).toList();
+    if (typed.stream().anyMatch(value -> isString(value) || isBinary(value))
+        && !typed.stream().allMatch(value -> isString(value) || isBinary(value))) {
+      throw SqlError.UNSUPPORTED.exception(
+          "%s cannot compare strings with values of other types. Use CAST.", call.upperCaseName());
+    }
+    Expression result = coerced(spark(call.function(), unify(call.all())));
+    List<Expression> nulls =
+        call.all().stream().filter(Expression::nullable).<Expression>map(IsNull::new).toList();
+    return nulls.isEmpty() ? result : coerced(new If(anyOf(nulls), literal(null), result));
+  }
+
+  private static Expression field(Expression value, List<Expression> candidates) {
+    List<Expression> parts = new ArrayList<>();
+    for (Expression candidate : candidates) {
+      parts.add(equal(value, candidate));
+      parts.add(literal(parts.size() / 2 + 1));
+    }
+    parts.add(literal(0));
+    return caseWhen(parts);
+  }
+}

@@ -1,0 +1,280 @@
+package io.arrowraft.sql.dialect;
+
+import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.sql.dialect.Conversions.bytes;
+import static io.arrowraft.sql.dialect.Conversions.integer;
+import static io.arrowraft.sql.dialect.Conversions.number;
+import static io.arrowraft.sql.dialect.Conversions.text;
+import static io.arrowraft.sql.dialect.Conversions.textOrBytes;
+import static io.arrowraft.sql.dialect.FunctionTable.ANY;
+import static io.arrowraft.sql.dialect.FunctionTable.spark;
+import static io.arrowraft.sql.dialect.Terms.BIGINT;
+import static io.arrowraft.sql.dialect.Terms.BINARY;
+import static io.arrowraft.sql.dialect.Terms.INT;
+import static io.arrowraft.sql.dialect.Terms.INTERNAL_PREFIX;
+import static io.arrowraft.sql.dialect.Terms.STRING;
+import static io.arrowraft.sql.dialect.Terms.cast;
+import static io.arrowraft.sql.dialect.Terms.invoke;
+import static io.arrowraft.sql.dialect.Terms.isBinary;
+import static io.arrowraft.sql.dialect.Terms.isBoolean;
+import static io.arrowraft.sql.dialect.Terms.isFloating;
+import static io.arrowraft.sql.dialect.Terms.isNested;
+import static io.arrowraft.sql.dialect.Terms.isNumber;
+import static io.arrowraft.sql.dialect.Terms.literal;
+import static io.arrowraft.sql.dialect.Terms.nullOf;
+
+import io.arrowraft.sql.dialect.FunctionTable.CallArguments;
+import io.arrowraft.sql.dialect.runtime.MysqlNumbers;
+import io.arrowraft.sql.dialect.runtime.MysqlStrings;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import java.util.List;
+import org.apache.spark.sql.catalyst.expressions.Coalesce;
+import org.apache.spark.sql.catalyst.expressions.Concat;
+import org.apache.spark.sql.catalyst.expressions.ConcatWs;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.GetArrayItem;
+import org.apache.spark.sql.catalyst.expressions.Hex;
+import org.apache.spark.sql.catalyst.expressions.If;
+import org.apache.spark.sql.catalyst.expressions.Like;
+import org.apache.spark.sql.catalyst.expressions.OctetLength;
+import org.apache.spark.sql.catalyst.expressions.RLike;
+import org.apache.spark.sql.catalyst.expressions.RegExpExtract;
+import org.apache.spark.sql.catalyst.expressions.RegExpReplace;
+import org.apache.spark.sql.catalyst.expressions.Reverse;
+import org.apache.spark.sql.catalyst.expressions.Round;
+import org.apache.spark.sql.catalyst.expressions.Sha2;
+import org.apache.spark.sql.catalyst.expressions.Substring;
+import org.apache.spark.sql.catalyst.expressions.Subtract;
+import org.apache.spark.sql.catalyst.expressions.aggregate.ListAgg;
+import org.apache.spark.sql.types.DataType;
+
+/** String functions, pattern matching, and {@code GROUP_CONCAT}. */
+final class MysqlStringFunctions {
+  private MysqlStringFunctions() {}
+
+  static void define(FunctionTable table) {
+    defineConcatenation(table);
+    definePositions(table);
+    defineEncodings(table);
+    definePatterns(table);
+    table.define("length octet_length", value -> new OctetLength(textOrBytes(value)));
+    table.convertArguments("char_length character_length bit_length", 1, Conversions::textOrBytes);
+    table.define("upper ucase lower lcase", 1, 1, a -> spark(a.function(), a.characters(0)));
+    table.define("ltrim rtrim", 1, 1, a -> spark(a.function(), a.characters(0)));
+    table.define("trim", 1, 1, a -> spark("trim", a.characters(0)));
+    // Spark removes any of the characters; MySQL removes repetitions of the whole string.
+    table.defineInternal(
+        "trim",
+        4,
+        4,
+        a -> call("trim", STRING, a.characters(0), a.characters(1), a.get(2), a.get(3)));
+    table.define(
+        "reverse", 1, 1, a -> new Reverse(isNested(a.get(0)) ? a.get(0) : a.characters(0)));
+    table.define(
+        "replace", 3, 3, a -> spark("replace", a.characters(0), a.characters(1), a.characters(2)));
+    table.define("strcmp", 2, 2, a -> call("compare", INT, bytes(a.get(0)), bytes(a.get(1))));
+    table.reject("soundex aes_encrypt aes_decrypt collation st_asbinary st_geomfromwkb st_srid");
+  }
+
+  private static Expression call(String method, DataType type, Expression... arguments) {
+    return invoke(MysqlStrings.class, method, type, arguments);
+  }
+
+  private static void defineConcatenation(FunctionTable table) {
+    table.define("concat", 1, ANY, a -> concat(a.all()));
+    table.defineInternal("||", 2, 2, MysqlStringFunctions::pipes);
+    table.define(
+        "concat_ws",
+        2,
+        ANY,
+        a -> new ConcatWs(seq(a.from(0, value -> isNested(value) ? value : text(value)))));
+    table.define("elt", 2, ANY, MysqlStringFunctions::elt);
+    table.define("repeat", 2, 2, a -> call("repeat", STRING, a.characters(0), integer(a.get(1))));
+    table.define("space", count -> call("repeat", STRING, literal(" "), integer(count)));
+    table.define(
+        "lpad rpad",
+        3,
+        3,
+        a ->
+            call(
+                "pad",
+                STRING,
+                a.characters(0),
+                integer(a.get(1)),
+                a.characters(2),
+                literal(a.function().equals("lpad"))));
+    // The separator is the last argument.
+    table.defineInternal(
+        "group_concat",
+        2,
+        ANY,
+        a -> {
+          Expression value = concat(a.all().subList(0, a.size() - 1));
+          return new ListAgg(value, cast(a.get(a.size() - 1), value.dataType()));
+        });
+  }
+
+  private static Expression concat(List<Expression> parts) {
+    if (parts.stream().anyMatch(Terms::isNested)) {
+      return new Concat(seq(parts));
+    }
+    boolean binary = parts.stream().anyMatch(Terms::isBinary);
+    List<Expression> strings =
+        parts.stream().map(part -> binary ? bytes(part) : text(part)).toList();
+    return strings.size() == 1 ? strings.get(0) : new Concat(seq(strings));
+  }
+
+  private static Expression pipes(CallArguments call) {
+    if (call.all().stream().anyMatch(value -> isNumber(value) || isBoolean(value))) {
+      throw pipesAreNotOr();
+    }
+    return concat(call.all());
+  }
+
+  static SqlException pipesAreNotOr() {
+    return SqlError.UNSUPPORTED.exception(
+        "The operator || concatenates strings. Use OR for conditions, and CONCAT for numbers.");
+  }
+
+  private static Expression elt(CallArguments call) {
+    boolean binary = call.all().stream().skip(1).anyMatch(Terms::isBinary);
+    Expression values =
+        spark("array", call.from(1, binary ? Conversions::bytes : Conversions::text));
+    Expression index = new Subtract(call("toInt", INT, integer(call.get(0))), literal(1));
+    return new GetArrayItem(values, index, false);
+  }
+
+  private static void definePositions(FunctionTable table) {
+    table.define("substring substr mid", 2, 3, MysqlStringFunctions::substring);
+    table.define(
+        "left", 2, 2, a -> new Substring(textOrBytes(a.get(0)), literal(1), position(a.get(1))));
+    table.define("right", 2, 2, a -> spark("right", a.characters(0), position(a.get(1))));
+    table.define(
+        "substring_index",
+        3,
+        3,
+        a -> call("substringIndex", STRING, a.characters(0), a.characters(1), integer(a.get(2))));
+    table.define(
+        "locate position",
+        2,
+        3,
+        a -> call("locate", INT, a.characters(0), a.characters(1), integer(a.get(2, 1))));
+    table.define(
+        "instr", 2, 2, a -> call("locate", INT, a.characters(1), a.characters(0), literal(1L)));
+    table.define(
+        "find_in_set", 2, 2, a -> call("findInSet", INT, a.characters(0), a.characters(1)));
+    table.define(
+        "insert",
+        4,
+        4,
+        a ->
+            call(
+                "insert",
+                STRING,
+                a.characters(0),
+                integer(a.get(1)),
+                integer(a.get(2)),
+                a.characters(3)));
+  }
+
+  private static Expression position(Expression value) {
+    return value.dataType().equals(INT) ? value : call("toInt", INT, integer(value));
+  }
+
+  /** MySQL returns an empty string for position 0, and for a position before the start. */
+  private static Expression substring(CallArguments call) {
+    Expression string = textOrBytes(call.get(0));
+    Expression start = position(call.get(1));
+    Expression length = position(call.get(2, Integer.MAX_VALUE));
+    if (start.foldable() && start.eval(null) instanceof Integer known && known > 0) {
+      return new Substring(string, start, length);
+    }
+    return call("substring", isBinary(string) ? BINARY : STRING, string, start, length);
+  }
+
+  private static void defineEncodings(FunctionTable table) {
+    table.define("ascii", value -> call("firstByte", INT, bytes(value)));
+    table.define("ord", 1, 1, a -> call("firstCharacter", BIGINT, a.characters(0)));
+    table.define(
+        "char",
+        1,
+        ANY,
+        a -> call("fromCodes", BINARY, spark("array", a.from(0, Conversions::integer))));
+    table.define(
+        "hex",
+        value -> new Hex(isNumber(value) || isBoolean(value) ? bitsOf(value) : bytes(value)));
+    table.define("unhex", value -> spark("unhex", text(value)));
+    table.define("bin", value -> radix(value, literal(10), literal(2)));
+    table.define("oct", value -> radix(value, literal(10), literal(8)));
+    table.define("conv", 3, 3, a -> radix(a.get(0), a.get(1), a.get(2)));
+    table.define("to_base64", value -> call("toBase64", STRING, bytes(value)));
+    table.define("from_base64", value -> call("fromBase64", BINARY, text(value)));
+    table.convertArguments("md5 sha sha1 crc32", 1, Conversions::bytes);
+    table.define("sha2", 2, 2, a -> new Sha2(bytes(a.get(0)), position(a.get(1))));
+    table.define(
+        "quote",
+        1,
+        1,
+        a -> new Coalesce(seq(List.of(call("quote", STRING, a.characters(0)), literal("NULL")))));
+    table.define("format", 2, 2, MysqlStringFunctions::format);
+  }
+
+  private static Expression bitsOf(Expression number) {
+    return MysqlArithmetic.bits(isFloating(number) ? new Round(number) : number);
+  }
+
+  private static Expression radix(Expression value, Expression from, Expression to) {
+    Expression digits = isBinary(value) ? text(number(value)) : text(value);
+    return invoke(MysqlNumbers.class, "convertRadix", STRING, digits, integer(from), integer(to));
+  }
+
+  private static Expression format(CallArguments call) {
+    Expression number = number(call.get(0));
+    Expression digits = integer(call.get(1));
+    return isFloating(number)
+        ? invoke(MysqlNumbers.class, "formatDouble", STRING, number, digits)
+        : invoke(MysqlNumbers.class, "formatDecimal", STRING, text(number), digits);
+  }
+
+  private static void definePatterns(FunctionTable table) {
+    table.defineInternal("like", 3, 3, MysqlStringFunctions::like);
+    table.define(
+        "regexp_like " + INTERNAL_PREFIX + "regexp",
+        2,
+        3,
+        a -> new RLike(text(a.get(0)), regex(a.get(1), a.get(2, ""))));
+    table.define(
+        "regexp_replace",
+        3,
+        3,
+        a -> new RegExpReplace(a.characters(0), regex(a.get(1), literal("")), a.characters(2)));
+    table.define(
+        "regexp_instr",
+        2,
+        2,
+        a -> spark("regexp_instr", a.characters(0), regex(a.get(1), literal(""))));
+    table.define(
+        "regexp_substr",
+        2,
+        2,
+        a -> {
+          Expression pattern = regex(a.get(1), literal(""));
+          Expression match = new RegExpExtract(a.characters(0), pattern, literal(0));
+          return new If(new RLike(a.characters(0), pattern), match, nullOf(STRING));
+        });
+  }
+
+  private static Expression regex(Expression pattern, Expression flags) {
+    return call("javaRegex", STRING, text(pattern), text(flags));
+  }
+
+  private static Expression like(CallArguments call) {
+    Expression pattern = text(call.get(1));
+    char escape = String.valueOf(call.get(2).eval(null)).charAt(0);
+    if (escape == MysqlTokenRewrite.NO_ESCAPE) {
+      return new Like(text(call.get(0)), spark("replace", pattern, literal("\\"), literal("\\\\")));
+    }
+    return new Like(text(call.get(0)), pattern, escape);
+  }
+}

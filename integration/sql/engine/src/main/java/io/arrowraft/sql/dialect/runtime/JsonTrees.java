@@ -1,0 +1,152 @@
+package io.arrowraft.sql.dialect.runtime;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.JsonNodeType;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.time.ZoneOffset;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.spark.types.variant.Variant;
+import org.apache.spark.types.variant.VariantBuilder;
+import org.apache.spark.unsafe.types.UTF8String;
+import org.apache.spark.unsafe.types.VariantVal;
+
+/** Converts between variants, Jackson's trees and MySQL's JSON text, and compares trees. */
+final class JsonTrees {
+  static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+  /** MySQL orders the members of an object by the length of their names, then by bytes. */
+  private static final Comparator<String> NAME_ORDER =
+      Comparator.comparing(
+          UTF8String::fromString,
+          Comparator.comparingInt(UTF8String::numBytes).thenComparing(UTF8String::binaryCompare));
+
+  /** Values of different types compare in this order. */
+  private static final List<JsonNodeType> TYPE_ORDER =
+      List.of(
+          JsonNodeType.NULL,
+          JsonNodeType.NUMBER,
+          JsonNodeType.STRING,
+          JsonNodeType.OBJECT,
+          JsonNodeType.ARRAY,
+          JsonNodeType.BOOLEAN);
+
+  private static final JsonFactory PARSERS = new JsonFactory();
+
+  private JsonTrees() {}
+
+  /** Parses a document. If a name occurs twice in an object, its last value counts. */
+  static VariantVal parse(String text) throws IOException {
+    try (JsonParser parser = PARSERS.createParser(text)) {
+      parser.nextToken();
+      Variant variant = VariantBuilder.parseJson(parser, true);
+      if (parser.nextToken() != null) {
+        throw new JsonParseException(parser, "Text follows the end of the document");
+      }
+      return new VariantVal(variant.getValue(), variant.getMetadata());
+    }
+  }
+
+  static VariantVal variant(JsonNode node) {
+    return MysqlJson.parse(UTF8String.fromString(text(node)));
+  }
+
+  static JsonNode tree(VariantVal value) {
+    return tree(new Variant(value.getValue(), value.getMetadata()));
+  }
+
+  private static JsonNode tree(Variant value) {
+    return switch (value.getType()) {
+      case OBJECT -> {
+        ObjectNode object = NODES.objectNode();
+        for (int i = 0; i < value.objectSize(); i++) {
+          Variant.ObjectField field = value.getFieldAtIndex(i);
+          object.set(field.key, tree(field.value));
+        }
+        yield object;
+      }
+      case ARRAY -> {
+        ArrayNode array = NODES.arrayNode();
+        for (int i = 0; i < value.arraySize(); i++) {
+          array.add(tree(value.getElementAtIndex(i)));
+        }
+        yield array;
+      }
+      case NULL -> NODES.nullNode();
+      case BOOLEAN -> NODES.booleanNode(value.getBoolean());
+      case LONG -> NODES.numberNode(value.getLong());
+      case DECIMAL -> DecimalNode.valueOf(value.getDecimal());
+      case DOUBLE -> NODES.numberNode(MysqlNumbers.finite(value.getDouble()));
+      case FLOAT -> NODES.numberNode(MysqlNumbers.finite(value.getFloat()));
+      case STRING -> NODES.textNode(value.getString());
+      case DATE, TIMESTAMP, TIMESTAMP_NTZ, BINARY, UUID -> {
+        String quoted = value.toJson(ZoneOffset.UTC);
+        yield NODES.textNode(quoted.substring(1, quoted.length() - 1));
+      }
+    };
+  }
+
+  static List<String> names(JsonNode object) {
+    return object.properties().stream().map(Map.Entry::getKey).sorted(NAME_ORDER).toList();
+  }
+
+  static String text(JsonNode node) {
+    if (node.isObject()) {
+      return names(node).stream()
+          .map(name -> NODES.textNode(name) + ": " + text(node.get(name)))
+          .collect(Collectors.joining(", ", "{", "}"));
+    } else if (node.isArray()) {
+      return node.valueStream().map(JsonTrees::text).collect(Collectors.joining(", ", "[", "]"));
+    } else if (!node.isFloatingPointNumber()) {
+      return node.toString();
+    }
+    String number =
+        node.isDouble()
+            ? MysqlNumbers.doubleText(node.doubleValue()).toString()
+            : node.decimalValue().toPlainString();
+    return number.contains(".") || number.contains("e") ? number : number + ".0";
+  }
+
+  static int compare(JsonNode left, JsonNode right) {
+    if (left.getNodeType() != right.getNodeType()) {
+      return TYPE_ORDER.indexOf(left.getNodeType()) - TYPE_ORDER.indexOf(right.getNodeType());
+    }
+    return switch (left.getNodeType()) {
+      case NUMBER -> left.decimalValue().compareTo(right.decimalValue());
+      case STRING ->
+          UTF8String.fromString(left.asText()).binaryCompare(UTF8String.fromString(right.asText()));
+      case BOOLEAN -> Boolean.compare(left.asBoolean(), right.asBoolean());
+      case ARRAY -> compare(left.elements(), right.elements());
+      case OBJECT -> compare(members(left), members(right));
+      default -> 0;
+    };
+  }
+
+  private static Iterator<JsonNode> members(JsonNode object) {
+    return names(object).stream()
+        .flatMap(name -> Stream.of(NODES.textNode(name), object.get(name)))
+        .iterator();
+  }
+
+  private static int compare(Iterator<JsonNode> left, Iterator<JsonNode> right) {
+    while (left.hasNext() && right.hasNext()) {
+      int order = compare(left.next(), right.next());
+      if (order != 0) {
+        return order;
+      }
+    }
+    return Boolean.compare(left.hasNext(), right.hasNext());
+  }
+}

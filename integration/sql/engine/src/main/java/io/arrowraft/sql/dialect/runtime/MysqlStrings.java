@@ -1,0 +1,227 @@
+package io.arrowraft.sql.dialect.runtime;
+
+import io.arrowraft.sql.error.SqlError;
+import java.io.ByteArrayOutputStream;
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import org.apache.spark.sql.catalyst.util.ArrayData;
+import org.apache.spark.unsafe.types.ByteArray;
+import org.apache.spark.unsafe.types.UTF8String;
+
+/** MySQL's string functions. Positions start at 1, and count characters. */
+public final class MysqlStrings {
+  /** The longest string that a function builds from short arguments: MySQL's default packet. */
+  private static final long RESULT_BYTES_MAX = 64 << 20;
+
+  private static final int EXCERPT_LENGTH = 60;
+  private static final int BASE64_LINE_LENGTH = 76;
+  private static final List<String> POSIX_CLASSES =
+      List.of(
+          "Alnum", "Alpha", "Blank", "Cntrl", "Digit", "Graph", "Lower", "Print", "Punct", "Space",
+          "Upper", "XDigit");
+
+  private MysqlStrings() {}
+
+  /** Returns the start of a value, for an error message. */
+  static String excerpt(UTF8String value) {
+    return value.substring(0, EXCERPT_LENGTH) + (value.numChars() > EXCERPT_LENGTH ? "..." : "");
+  }
+
+  private static int checkLength(long count, long bytesEach) {
+    if (count > RESULT_BYTES_MAX / Math.max(1, bytesEach)) {
+      throw SqlError.VALUE_TOO_LONG.exception(
+          "A string of length %d would exceed the limit of %d bytes.", count, RESULT_BYTES_MAX);
+    }
+    return (int) count;
+  }
+
+  /** Clamps a position or length to a range in which negation and decrement do not overflow. */
+  public static int toInt(long value) {
+    return (int) Math.max(-Integer.MAX_VALUE, Math.min(Integer.MAX_VALUE, value));
+  }
+
+  public static UTF8String decode(byte[] bytes) {
+    UTF8String text = UTF8String.fromBytes(bytes);
+    if (!text.isValid()) {
+      throw SqlError.INVALID_VALUE.exception(
+          "The binary string 0x%s is not valid UTF-8. Use HEX to display it.",
+          HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, EXCERPT_LENGTH / 2)));
+    }
+    return text;
+  }
+
+  public static byte[] resize(byte[] bytes, long length) {
+    return Arrays.copyOf(bytes, checkLength(length, 1));
+  }
+
+  public static int compare(byte[] left, byte[] right) {
+    return Integer.signum(Arrays.compareUnsigned(left, right));
+  }
+
+  public static UTF8String repeat(UTF8String text, long count) {
+    return count <= 0 || text.numBytes() == 0
+        ? UTF8String.EMPTY_UTF8
+        : text.repeat(checkLength(count, text.numBytes()));
+  }
+
+  public static UTF8String pad(UTF8String text, long length, UTF8String filler, boolean left) {
+    if (length < 0) {
+      return null;
+    } else if (length > text.numChars() && filler.numBytes() == 0) {
+      return UTF8String.EMPTY_UTF8;
+    }
+    int checked = checkLength(length, 1);
+    return left ? text.lpad(checked, filler) : text.rpad(checked, filler);
+  }
+
+  public static UTF8String trim(
+      UTF8String text, UTF8String removed, boolean leading, boolean trailing) {
+    int step = removed.numBytes();
+    int start = 0;
+    int end = text.numBytes();
+    while (leading && step > 0 && text.matchAt(removed, start)) {
+      start += step;
+    }
+    while (trailing && step > 0 && end - step >= start && text.matchAt(removed, end - step)) {
+      end -= step;
+    }
+    return UTF8String.fromBytes(text.getBytes(), start, end - start).clone();
+  }
+
+  public static UTF8String substring(UTF8String text, int start, int length) {
+    return start == 0 || start < -text.numChars()
+        ? UTF8String.EMPTY_UTF8
+        : text.substringSQL(start, length);
+  }
+
+  public static byte[] substring(byte[] bytes, int start, int length) {
+    return start == 0 || start < -bytes.length
+        ? ByteArray.EMPTY_BYTE
+        : ByteArray.subStringSQL(bytes, start, length);
+  }
+
+  /** Unlike Spark's function, this does not count overlapping delimiters. */
+  public static UTF8String substringIndex(UTF8String value, UTF8String delimiter, long count) {
+    String text = value.toString();
+    String sought = delimiter.toString();
+    if (count == 0 || sought.isEmpty()) {
+      return UTF8String.EMPTY_UTF8;
+    }
+    int at = count > 0 ? -sought.length() : text.length();
+    for (long left = count; left != 0; left -= Long.signum(count)) {
+      at =
+          count > 0
+              ? text.indexOf(sought, at + sought.length())
+              : text.lastIndexOf(sought, at - sought.length());
+      if (at < 0) {
+        return value;
+      }
+    }
+    return UTF8String.fromString(
+        count > 0 ? text.substring(0, at) : text.substring(at + sought.length()));
+  }
+
+  public static int locate(UTF8String sought, UTF8String text, long start) {
+    if (start < 1 || start > text.numChars() + 1L) {
+      return 0;
+    }
+    return sought.numBytes() == 0 ? (int) start : text.indexOf(sought, (int) start - 1) + 1;
+  }
+
+  public static int findInSet(UTF8String sought, UTF8String set) {
+    return set.numBytes() == 0 ? 0 : set.findInSet(sought);
+  }
+
+  public static UTF8String insert(UTF8String text, long start, long length, UTF8String inserted) {
+    int size = text.numChars();
+    if (start < 1 || start > size) {
+      return text;
+    }
+    int end = length < 0 || length > size ? size : (int) (start - 1 + length);
+    return UTF8String.concat(
+        text.substring(0, (int) start - 1), inserted, text.substring(end, size));
+  }
+
+  public static int firstByte(byte[] bytes) {
+    return bytes.length == 0 ? 0 : Byte.toUnsignedInt(bytes[0]);
+  }
+
+  public static long firstCharacter(UTF8String text) {
+    return new BigInteger(1, text.substring(0, 1).getBytes()).longValue();
+  }
+
+  /** Implements {@code CHAR}: each code contributes its low 32 bits, without leading zeros. */
+  public static byte[] fromCodes(ArrayData codes) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    for (int i = 0; i < codes.numElements(); i++) {
+      for (int shift = 24; shift >= 0 && !codes.isNullAt(i); shift -= 8) {
+        int rest = (int) codes.getLong(i) >>> shift;
+        if (rest != 0 || shift == 0) {
+          out.write(rest);
+        }
+      }
+    }
+    return out.toByteArray();
+  }
+
+  public static UTF8String toBase64(byte[] bytes) {
+    return UTF8String.fromBytes(
+        Base64.getMimeEncoder(BASE64_LINE_LENGTH, new byte[] {'\n'}).encode(bytes));
+  }
+
+  public static byte[] fromBase64(UTF8String text) {
+    StringBuilder digits = new StringBuilder();
+    text.toString()
+        .chars()
+        .filter(c -> !Character.isWhitespace(c))
+        .forEach(digits::appendCodePoint);
+    try {
+      return digits.length() % 4 == 0 ? Base64.getDecoder().decode(digits.toString()) : null;
+    } catch (IllegalArgumentException invalid) {
+      return null;
+    }
+  }
+
+  public static UTF8String quote(UTF8String text) {
+    String escaped =
+        text.toString()
+            .replace("\\", "\\\\")
+            .replace("'", "\\'")
+            .replace("\0", "\\0")
+            .replace("\032", "\\Z");
+    return UTF8String.fromString("'" + escaped + "'");
+  }
+
+  /** Translates a regular expression, and the flags of {@code REGEXP_LIKE}, to Java's syntax. */
+  public static UTF8String javaRegex(UTF8String pattern, UTF8String flags) {
+    String regex = pattern.toString();
+    for (String name : POSIX_CLASSES) {
+      regex = regex.replace("[:" + name.toLowerCase(Locale.ROOT) + ":]", "\\p{" + name + "}");
+    }
+    if (regex.contains("[[:")) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "The regular expression '%s' has an unknown character class. For a word boundary, use"
+              + " \\\\b.",
+          excerpt(pattern));
+    }
+    StringBuilder prefix = new StringBuilder(regex.indexOf('\\') < 0 ? "" : "(?U)");
+    for (char flag : flags.toString().toCharArray()) {
+      prefix.append(
+          switch (flag) {
+            case 'c' -> "(?-i)";
+            case 'i' -> "(?iu)";
+            case 'm' -> "(?m)";
+            case 'n' -> "(?s)";
+            case 'u' -> "(?d)";
+            default ->
+                throw SqlError.INVALID_ARGUMENT.exception(
+                    "'%s' is not a flag of a regular expression. Use c, i, m, n or u.", flag);
+          });
+    }
+    return UTF8String.fromString(prefix + regex);
+  }
+}
