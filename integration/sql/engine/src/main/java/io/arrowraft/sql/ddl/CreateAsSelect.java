@@ -36,12 +36,9 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import scala.Option;
 
-/**
- * Runs {@code CREATE TABLE ... AS SELECT}. The rows are written to a staging table, which becomes
- * visible with all of them at once.
- */
+/** Runs {@code CREATE TABLE ... AS SELECT} atomically. */
 record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
-  private static final long BUFFER_BYTES = 8L << 20;
+  
   private static final Set<String> QUERY_STARTS =
       Set.of("SELECT", "WITH", "VALUES", "FROM", "TABLE");
 
@@ -79,19 +76,11 @@ record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
       throw SqlError.UNSUPPORTED.exception(
           "CREATE TABLE ... AS SELECT cannot declare a foreign key. Add it with ALTER TABLE.");
     }
-    TableStage stage = schemas.change(schemas.tables().stage(schemas.foreignKeys().prepare(table)));
-    try (RowStream rows = schemas.execute(bound)) {
-      long count = write(rows, fields, stage);
-      if (replaced.isPresent()) {
-        schemas.change(stage.replace());
-        schemas.foreignKeys().release(replaced.get());
-      } else {
-        schemas.change(stage.create(NameMatching.IGNORE_CASE));
-      }
-      return new UpdateResult(count, count, 0);
-    } finally {
-      schemas.context().engine().client().await(stage.release());
-    }
+    long count =
+        new TableCopy(schemas, schemas.foreignKeys().prepare(table))
+            .run(bound, stage -> schemas.change(replaced.isPresent() ? stage.replace() : stage.create(NameMatching.IGNORE_CASE)));
+    replaced.ifPresent(schemas.foreignKeys()::release);
+    return new UpdateResult(count, count, 0);
   }
 
   /** Returns the result columns of a query, with the lengths of CHAR and VARCHAR. */
@@ -112,46 +101,5 @@ record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
     return fields;
   }
 
-  private long write(RowStream rows, List<StructField> fields, TableStage stage) {
-    StatementContext context = schemas.context();
-    // One run is buffered while the previous one is being sent.
-    context.reserve(2 * BUFFER_BYTES);
-    StageWriter writer = schemas.tables().stageWriter(stage.state(), BUFFER_BYTES);
-    List<Function<InternalRow, Object>> values =
-        stage.schema().columns().stream()
-            .map(column -> valueOf(stage.schema(), column, fields))
-            .toList();
-    long count = 0;
-    for (InternalRow row; (row = rows.next()) != null; count++) {
-      context.checkCancelled();
-      Object[] converted = new Object[values.size()];
-      for (int i = 0; i < converted.length; i++) {
-        converted[i] = values.get(i).apply(row);
-      }
-      context.await(writer.add(converted));
-    }
-    context.await(stage.seal(context.await(writer.finish())));
-    return count;
-  }
-
-  private Function<InternalRow, Object> valueOf(
-      TableSchema table, Column column, List<StructField> fields) {
-    DataType type = SparkTypes.toSpark(column.type());
-    for (int i = 0; i < fields.size(); i++) {
-      if (fields.get(i).name().equalsIgnoreCase(column.name())) {
-        DataType given = CharVarcharUtils.replaceCharVarcharWithString(fields.get(i).dataType());
-        Cast cast =
-            new Cast(
-                new BoundReference(i, given, true),
-                type,
-                Option.apply(schemas.context().session().timeZone().getId()));
-        return row ->
-            SparkValues.value(
-                new GenericInternalRow(new Object[] {cast.eval(row)}), 0, type, column.name());
-      }
-    }
-    Object omitted =
-        column.isComputed() || table.identityOf(column).isPresent() ? null : ColumnValue.DEFAULT;
-    return row -> omitted;
-  }
+  
 }

@@ -183,20 +183,24 @@ final class ForeignKeyDefinitions {
   }
 
   /** Checks that the foreign keys of and to a table stay valid, and adds new back-references. */
-  void prepare(TableSchema before, TableSchema after) {
+  void prepare(TableSchema before, TableChanges changes) {
+    TableSchema after = changes.schema();
+    if (changes.requiresCopy() && !added(changes).isEmpty()) {
+      throw SqlError.UNSUPPORTED.exception("A statement that copies table %s cannot also add a foreign key. Use two statements.", after.tableName());
+    }
     for (ForeignKey key : ForeignKeyReferences.enforcedKeys(after)) {
       boolean isSelf = key.parent().equals(after.tableName());
       requireValid(
           after,
           TableKey.columnsOf(after, key),
-          isSelf ? following(key, before, after) : key,
+          isSelf ? following(key, after.tableName(), changes) : key,
           isSelf ? Optional.of(after) : schemas.catalog().table(key.parent()));
     }
     for (Referrer each : references().referrers(before)) {
       requireValid(
           each.child(),
           TableKey.columnsOf(each.child(), each.key()),
-          following(each.key(), before, after),
+          following(each.key(), after.tableName(), changes),
           Optional.of(after));
     }
     if (!backReferences(before).equals(backReferences(after))) {
@@ -204,41 +208,35 @@ final class ForeignKeyDefinitions {
           "The properties that list the foreign keys to table %s cannot be changed.",
           before.tableName());
     }
-    added(before, after).forEach(key -> references().add(key.parent(), after.tableName()));
+    added(changes).forEach(key -> references().add(key.parent(), after.tableName()));
   }
 
   private static List<String> backReferences(TableSchema table) {
     return table.properties().keySet().stream().filter(ForeignKeyReferences::isProperty).toList();
   }
 
-  private static List<ForeignKey> added(TableSchema before, TableSchema after) {
-    return ForeignKeyReferences.enforcedKeys(after).stream()
-        .filter(key -> !before.constraints().contains(key))
-        .toList();
+  /** Returns the new foreign keys, including those that replace one of the same name. */
+  private static List<ForeignKey> added(TableChanges changes) {
+    List<String> names =
+        changes.list().stream().filter(SchemaChange.AddConstraint.class::isInstance).map(add -> ((SchemaChange.AddConstraint) add).constraint().name()).toList();
+    return ForeignKeyReferences.enforcedKeys(changes.schema()).stream().filter(key -> names.contains(key.name())).toList();
   }
 
+  
+
   /** Returns a foreign key with the names that its parent and its parent's columns have now. */
-  private static ForeignKey following(ForeignKey key, TableSchema before, TableSchema after) {
-    List<String> columns =
-        key.parentColumns().stream()
-            .map(
-                name ->
-                    before
-                        .column(name)
-                        .flatMap(old -> after.columnById(old.id()))
-                        .map(Column::name)
-                        .orElse(name))
-            .toList();
-    return new ForeignKey(
-        key.name(), key.columns(), after.tableName(), columns, key.rely(), key.actions());
+  private static ForeignKey following(ForeignKey key, TableName parent, TableChanges changes) {
+    List<String> columns = key.parentColumns().stream().map(name -> changes.newNameOf(name).orElse(name)).toList();
+    return new ForeignKey(key.name(), key.columns(), parent, columns, key.rely(), key.actions());
   }
 
   /**
    * Checks the existing rows against the added foreign keys, which writers already enforce. If it
    * fails, {@code undo} drops all of these keys.
    */
-  void validateRows(TableSchema before, TableSchema after, Deque<SchemaChange> undo) {
-    List<ForeignKey> keys = added(before, after);
+  void validateRows(TableChanges changes, Deque<SchemaChange> undo) {
+ TableSchema after = changes.schema();
+    List<ForeignKey> keys = added(changes);
     if (keys.isEmpty() || !areChecked() || isEmpty(after)) {
       return;
     }
@@ -283,20 +281,21 @@ final class ForeignKeyDefinitions {
   }
 
   /** Follows renamed columns, and removes the back-references of dropped foreign keys. */
-  void complete(TableSchema before, TableSchema after) {
-    follow(before, after);
+  void complete(TableSchema before, TableChanges changes) {
+    TableSchema after = changes.schema();
+    follow(before, after, changes);
     ForeignKeyReferences.enforcedKeys(before).stream()
-        .filter(key -> !after.constraints().contains(key))
+        .filter(key -> ForeignKeyReferences.enforcedKeys(after).stream().noneMatch(kept -> kept.parent().equals(key.parent())))
         .forEach(key -> references().removeIfUnused(key.parent(), before.tableName()));
   }
 
-  private void follow(TableSchema before, TableSchema after) {
+  private void follow(TableSchema before, TableSchema after, TableChanges changes) {
     List<Referrer> referrers = new ArrayList<>(references().referrers(before));
     ForeignKeyReferences.enforcedKeys(after).stream()
         .filter(key -> key.parent().equals(before.tableName()))
         .forEach(key -> referrers.add(new Referrer(after, key)));
     for (Referrer each : referrers) {
-      ForeignKey key = following(each.key(), before, after);
+      ForeignKey key = following(each.key(), after.tableName(), changes);
       if (!key.equals(each.key())) {
         // The temporary key keeps the constraint enforced while its name is free.
         String temporary = key.name() + "_renaming";
@@ -328,7 +327,7 @@ final class ForeignKeyDefinitions {
         .filter(key -> !key.parent().equals(table.tableName()))
         .forEach(key -> references().add(key.parent(), to));
     rename.run();
-    follow(table, SchemaStep.renamed(table, to));
+    follow(table, SchemaStep.renamed(table, to), new TableChanges(table));
     references().propertiesOfNewTable(to).entrySet().stream()
         .filter(property -> !table.properties().containsKey(property.getKey()))
         .map(

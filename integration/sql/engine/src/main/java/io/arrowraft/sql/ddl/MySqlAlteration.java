@@ -1,5 +1,10 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.table.ColumnGenerator;
+import io.arrowraft.table.SchemaStep;
+import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
+import org.apache.spark.sql.types.DecimalType;
 import io.arrowraft.client.internal.table.change.SchemaChange;
 import io.arrowraft.spark.types.SparkTypes;
 import io.arrowraft.sql.ddl.TableElement.Attributes;
@@ -68,8 +73,11 @@ final class MySqlAlteration {
               null));
     } else if (element instanceof ForeignKeySpec key) {
       addForeignKey(key);
+    } else if (table().primaryKeyColumns().isEmpty()) {
+      List<String> key = ((TableElement.PrimaryKeySpec) element).columns().stream().map(name -> column(name).name()).toList();
+      changes.redefine(table -> CopyingChanges.withPrimaryKey(table, key));
     } else {
-      throw primaryKeyChange();
+      throw SqlError.INVALID_DEFINITION.exception("Table %s already has a primary key. Drop it first.", table().tableName());
     }
   }
 
@@ -115,10 +123,24 @@ final class MySqlAlteration {
     if (table().column(column.name()).isPresent()) {
       throw SqlError.DUPLICATE_COLUMN.exception("Duplicate column name '%s'", column.name());
     }
+    DataType type = collated(column, constrained, schemas);
     if (given.autoIncrement() || given.generatedAs().isPresent()) {
-      throw copyRequired(
-          "Generated or AUTO_INCREMENT column " + column.name() + " cannot be added");
+      redefine(column, type);
+      position.ifPresent(to -> apply(TableChange.updateColumnPosition(path(column.name()), to)));
+    } else {
+      addInPlace(column, type, position);
     }
+    column.properties().forEach((name, value) -> changes.edit(new SchemaEdit.Property(name, value)));
+    column.rangeCheck().ifPresent(this::addRangeCheck);
+  }
+
+  private void redefine(ColumnSpec column, DataType type) {
+    TableDefinition.ColumnDefinition translated = CopyingChanges.column(table(), column, type);
+    changes.redefine(table -> CopyingChanges.withColumn(table, translated));
+  }
+
+  private void addInPlace(ColumnSpec column, DataType type, Optional<ColumnPosition> position) {
+    Attributes given = column.attributes();
     // As in MySQL, existing rows get the type's zero if the column is NOT NULL and has no default.
     Optional<String> initial =
         given.nullable()
@@ -126,19 +148,14 @@ final class MySqlAlteration {
             : given.defaultValue().or(() -> Optional.of(zero(column)));
     apply(
         TableChange.addColumn(
-            path(column.name()),
-            collated(column, constrained, schemas),
+            path(column.name()), type,
             given.nullable(),
             given.comment().orElse(null),
             position.orElse(null),
             initial.map(MySqlAlteration::sparkDefault).orElse(null)));
     if (!initial.equals(given.defaultValue())) {
-      setDefault(column.name(), type -> Optional.empty());
+      setDefault(column.name(), any -> Optional.empty());
     }
-    column
-        .properties()
-        .forEach((name, value) -> changes.edit(new SchemaEdit.Property(name, value)));
-    column.rangeCheck().ifPresent(this::addRangeCheck);
   }
 
   private static String zero(ColumnSpec column) {
@@ -166,24 +183,13 @@ final class MySqlAlteration {
     renameColumn(name, wanted.name());
     Column old = column(wanted.name());
     boolean inKey = table().primaryKeyColumns().contains(old);
-    if (given.autoIncrement() != table().identityOf(old).isPresent()
-        || given.generatedAs().isPresent()
-        || old.isComputed()) {
-      throw copyRequired("The way in which column " + name + " is generated cannot be changed");
+    DataType type = collated(wanted, elements.size() > 1 || isConstrained(old), schemas);
+    if (given.autoIncrement() != table().identityOf(old).isPresent() || given.generatedAs().isPresent() || old.isComputed() || !isWidening(old, type)) {
+      changeByCopy(old, wanted, type);
+    } else {
+      changeInPlace(old, wanted, type);
     }
-    String[] path = path(old.name());
-    if (!given.nullable() && old.nullable()) {
-      apply(TableChange.updateColumnNullability(path, false));
-    }
-    changeType(old, wanted, collated(wanted, elements.size() > 1 || isConstrained(old), schemas));
-    if (given.nullable() && !inKey && !given.autoIncrement()) {
-      apply(TableChange.updateColumnNullability(path, true));
-    }
-    if (!given.autoIncrement()) {
-      setDefault(old.name(), type -> given.defaultValue());
-    }
-    apply(TableChange.updateColumnComment(path, given.comment().orElse("")));
-    position.ifPresent(to -> apply(TableChange.updateColumnPosition(path, to)));
+    position.ifPresent(to -> apply(TableChange.updateColumnPosition(path(old.name()), to)));
     wanted.properties().forEach((key, value) -> changes.edit(new SchemaEdit.Property(key, value)));
     elements.stream()
         .skip(1)
@@ -191,9 +197,49 @@ final class MySqlAlteration {
         .forEach(this::add);
   }
 
-  private void changeType(Column old, ColumnSpec wanted, DataType type) {
-    Optional<TableConstraint> oldCheck =
-        constraintsOn(old).stream().filter(DeclaredType::isRangeCheck).findFirst();
+  private boolean isWidening(Column old, DataType type) {
+    boolean isKeyed = TableKey.of(table()).stream().anyMatch(key -> key.columns().contains(old.name()));
+    // The encoding of a decimal in a key depends on its precision.
+    return SparkTypes.fromSpark(type)
+        .map(to -> to.equals(old.declared()) || (SchemaStep.isWider(old.declared(), to) && !(isKeyed && type instanceof DecimalType)))
+        .orElse(false);
+  }
+
+  private void changeByCopy(Column old, ColumnSpec wanted, DataType type) {
+    rangeCheckOf(old).ifPresent(check -> changes.edit(new SchemaEdit.DropConstraint(check.name())));
+    boolean isUsed =
+        !constraintsOn(old).isEmpty()
+            || table().columns().stream().flatMap(each -> each.generator().flatMap(ColumnGenerator::formula).stream()).anyMatch(formula -> uses(formula, old));
+    if (isUsed && !SparkTypes.toSpark(old.type()).equals(CharVarcharUtils.replaceCharVarcharWithString(type))) {
+      throw SqlError.INVALID_DEFINITION.exception(
+          "The type of column %s cannot be changed, because a constraint or a generated column uses it. Drop that first.", old.name());
+    }
+    redefine(wanted, type);
+    wanted.rangeCheck().ifPresent(this::addRangeCheck);
+  }
+
+  private void changeInPlace(Column old, ColumnSpec wanted, DataType type) {
+    Attributes given = wanted.attributes();
+    String[] path = path(old.name());
+    if (!given.nullable() && old.nullable()) {
+      apply(TableChange.updateColumnNullability(path, false));
+    }
+    widen(old, wanted, type);
+    if (!given.autoIncrement()) {
+      if (given.nullable() && table().primaryKeyColumns().stream().noneMatch(key -> key.id() == old.id())) {
+        apply(TableChange.updateColumnNullability(path, true));
+      }
+      setDefault(old.name(), any -> given.defaultValue());
+    }
+    apply(TableChange.updateColumnComment(path, given.comment().orElse("")));
+  }
+
+  private Optional<TableConstraint> rangeCheckOf(Column column) {
+    return constraintsOn(column).stream().filter(DeclaredType::isRangeCheck).findFirst();
+  }
+
+  private void widen(Column old, ColumnSpec wanted, DataType type) {
+    Optional<TableConstraint> oldCheck = rangeCheckOf(old);
     boolean sameType = SparkTypes.fromSpark(type).equals(Optional.of(old.declared()));
     if (sameType && wanted.declared().equals(Optional.of(DeclaredType.of(table(), old)))) {
       return;
@@ -238,6 +284,9 @@ final class MySqlAlteration {
   /** Drops a column and its checks, and removes it from its indexes. */
   void dropColumn(String name) {
     Column column = table().column(name).orElseThrow(() -> cannotDrop(name));
+    if (table().primaryKeyColumns().equals(List.of(column))) {
+      dropIndex(TableKey.PRIMARY, false);
+    }
     for (TableKey key : TableKey.of(table())) {
       if (!key.isPrimary() && key.columns().contains(column.name())) {
         List<String> rest =
@@ -259,8 +308,8 @@ final class MySqlAlteration {
   void dropIndex(String name, boolean ifExists) {
     if (table().index(name).isPresent()) {
       changes.add(new SchemaChange.DropIndex(name));
-    } else if (name.equalsIgnoreCase(TableKey.PRIMARY)) {
-      throw primaryKeyChange();
+    } else if (name.equalsIgnoreCase(TableKey.PRIMARY) && !table().primaryKeyColumns().isEmpty()) {
+ changes.redefine(table -> CopyingChanges.withPrimaryKey(table, List.of()));
     } else if (!ifExists) {
       throw cannotDrop(name);
     }
@@ -330,13 +379,11 @@ final class MySqlAlteration {
     return table().constraints().stream()
         .filter(
             constraint ->
-                constraint.expressions().stream()
-                    .flatMap(RowExpression::nodes)
-                    .anyMatch(
-                        node ->
-                            node instanceof RowExpression.Reference used
-                                && used.columnId() == column.id()))
-        .toList();
+                constraint.expressions().stream().anyMatch(each -> uses(each, column))).toList();
+  }
+
+  private static boolean uses(RowExpression expression, Column column) {
+    return expression.nodes().anyMatch(node -> node instanceof RowExpression.Reference used && used.columnId() == column.id());
   }
 
   private List<String> constraintNames() {
@@ -364,13 +411,5 @@ final class MySqlAlteration {
     return SqlError.CANNOT_DROP.exception("Can't DROP '%s'; check that column/key exists", name);
   }
 
-  private SqlException primaryKeyChange() {
-    return copyRequired("The primary key cannot be changed");
-  }
-
-  private SqlException copyRequired(String problem) {
-    return SqlError.UNSUPPORTED.exception(
-        "%s in the existing table %s. Create a new table, copy the rows with INSERT ... SELECT, and rename it.",
-        problem, table().tableName());
-  }
+  
 }

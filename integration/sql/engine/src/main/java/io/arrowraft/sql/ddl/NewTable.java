@@ -59,7 +59,7 @@ record NewTable(List<TableElement> elements, Optional<String> comment, long firs
         throw SqlError.DUPLICATE_COLUMN.exception("Duplicate column name '%s'", column.name());
       }
       columns.add(
-          column(column, MySqlAlteration.collated(column, isConstrained(column.name()), schemas)));
+          column(column, MySqlAlteration.collated(column, isConstrained(column.name()), schemas), firstId));
       column
           .properties()
           .forEach((key, value) -> value.ifPresent(text -> properties.put(key, text)));
@@ -88,7 +88,7 @@ record NewTable(List<TableElement> elements, Optional<String> comment, long firs
         .toList();
   }
 
-  private Column column(ColumnSpec column, DataType type) {
+  static Column column(ColumnSpec column, DataType type, long firstId) {
     Attributes given = column.attributes();
     String comment = given.comment().orElse(null);
     if (given.defaultValue().isPresent()

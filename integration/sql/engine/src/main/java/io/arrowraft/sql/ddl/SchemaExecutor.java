@@ -81,7 +81,7 @@ final class SchemaExecutor {
   }
 
   /** Waits for an operation that changes the catalog. */
-  <T> T change(CompletableFuture<T> operation) {
+  <T> T change(CompletableFuture<? extends T> operation) {
     catalog = null;
     return context.await(operation);
   }
@@ -204,27 +204,33 @@ final class SchemaExecutor {
     return table;
   }
 
-  /**
-   * Alters a table. If a change fails, the indexes, columns and constraints that were added
-   * directly before it are removed again.
-   */
+  
   void alter(List<String> parts, Consumer<TableChanges> actions) {
     TableSchema before = catalog().existingTable(resolve(parts, Privilege.ALTER));
     TableChanges changes = new TableChanges(before);
     actions.accept(changes);
-    foreignKeys.prepare(before, changes.schema());
+    foreignKeys.prepare(before, changes);
+    if (changes.requiresCopy()) {
+      TableCopy.rebuild(this, before, changes);
+    } else {
+      applyInPlace(before, changes);
+    }
+    foreignKeys.complete(before, changes);
+  }
+
+  /** If a change fails, what was added directly before it is removed again. */
+  private void applyInPlace(TableSchema before, TableChanges changes) {
     Deque<SchemaChange> undo = new ArrayDeque<>();
     try {
       for (SchemaChange change : changes.list()) {
         submit(before.tableName(), change);
         TableChanges.inverse(change).ifPresentOrElse(undo::push, undo::clear);
       }
-      foreignKeys.validateRows(before, changes.schema(), undo);
+      foreignKeys.validateRows(changes, undo);
     } catch (RuntimeException failure) {
       revert(before.tableName(), undo, failure);
       throw failure;
-    }
-    foreignKeys.complete(before, changes.schema());
+}
   }
 
   /** Does not use the statement to wait, because the failure may be its cancellation. */

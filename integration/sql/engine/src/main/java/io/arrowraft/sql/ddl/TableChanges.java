@@ -1,5 +1,12 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.sql.metadata.TableKey;
+import io.arrowraft.table.AutoId;
+import io.arrowraft.table.ColumnGenerator;
+import io.arrowraft.table.ExpressionBinder;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.IndexDefinition;
 import io.arrowraft.client.internal.table.change.SchemaChange;
@@ -29,8 +36,53 @@ final class TableChanges {
   private final List<SchemaChange> changes = new ArrayList<>();
   private TableSchema schema;
 
+  /** The original name of each column that the statement did not add, by its current id. */
+  private Map<Long, String> originalNames = new TreeMap<>();
+
+  private boolean requiresCopy;
+
   TableChanges(TableSchema schema) {
     this.schema = schema;
+    schema.columns().forEach(column -> originalNames.put(column.id(), column.name()));
+  }
+
+  /** Returns the name that a column has after the changes, or empty if they drop it. */
+  Optional<String> newNameOf(String original) {
+    return schema.columns().stream().filter(column -> original.equalsIgnoreCase(originalNames.get(column.id()))).map(Column::name).findFirst();
+  }
+
+  /** Returns whether the table must be copied to {@link #schema}, instead of applying the list. */
+  boolean requiresCopy() {
+    return requiresCopy;
+  }
+
+  /** Adds a change that requires a copy. It must not rename columns. */
+  void redefine(UnaryOperator<TableDefinition> change) {
+    TableSchema next = change.apply(definitionOf(schema)).toSchema(schema.tableId());
+    Map<Long, String> names = new TreeMap<>();
+    schema.columns().forEach(old -> names.put(next.column(old.name()).orElseThrow().id(), originalNames.get(old.id())));
+    originalNames = names;
+    schema = next;
+    requiresCopy = true;
+  }
+
+  static TableDefinition definitionOf(TableSchema table) {
+    ExpressionBinder binder = new ExpressionBinder(table.columns());
+    boolean isRandom = table.autoId() instanceof AutoId.Random;
+    List<TableDefinition.ColumnDefinition> columns = new ArrayList<>();
+    for (Column column : table.columns()) {
+      Optional<ColumnGenerator> generator =
+          column.generator().map(given -> given.map(binder::unbind)).or(() -> table.identityOf(column).filter(identity -> !isRandom));
+      columns.add(new TableDefinition.ColumnDefinition(column.name(), column.declared(), column.nullable(), column.defaultValue(), column.comment(), generator));
+    }
+    return new TableDefinition(
+        table.tableName(),
+        columns,
+        table.primaryKeyColumns().stream().map(Column::name).toList(),
+        TableKey.of(table).stream().filter(key -> !key.isPrimary()).map(key -> new IndexDefinition(key.name(), key.unique(), key.columns())).toList(),
+        isRandom ? table.autoId() : AutoId.NONE,
+        table.properties(),
+        table.publicConstraints().stream().map(constraint -> constraint.map(binder::unbind)).toList());
   }
 
   /** Returns the schema after the changes so far. */

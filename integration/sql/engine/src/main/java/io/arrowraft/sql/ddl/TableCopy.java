@@ -1,0 +1,105 @@
+package io.arrowraft.sql.ddl;
+
+import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.client.internal.table.StageWriter;
+import io.arrowraft.client.internal.table.TableStage;
+import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.types.SparkValues;
+import io.arrowraft.sql.dialect.DialectRules;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.metadata.SqlQuoting;
+import io.arrowraft.sql.plan.BoundStatement;
+import io.arrowraft.sql.plan.QueryPlan;
+import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.ColumnValue;
+import io.arrowraft.table.TableSchema;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.BoundReference;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.expressions.RuntimeReplaceable;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+/** Writes the result of a query to a staging table, which becomes visible with all rows at once. */
+record TableCopy(SchemaExecutor schemas, TableDefinition table) {
+  private static final long BUFFER_BYTES = 8L << 20;
+
+  /**
+   * Copies the rows, passes the sealed stage to {@code publish}, and returns the number of rows.
+   * The columns of the query are matched by name, and the other columns get their defaults.
+   */
+  long run(BoundStatement query, Consumer<TableStage> publish) {
+    TableStage stage = schemas.change(schemas.tables().stage(table));
+    try (RowStream rows = schemas.execute(query)) {
+      long count = write(rows, ((QueryPlan) query.plan()).columns(), stage);
+      publish.accept(stage);
+      return count;
+    } finally {
+      schemas.context().engine().client().await(stage.release());
+    }
+  }
+
+  /** Gives a table a schema that its rows cannot have in place. Fails if a row is written meanwhile. */
+  static void rebuild(SchemaExecutor schemas, TableSchema before, TableChanges changes) {
+    StringJoiner columns = new StringJoiner(", ").setEmptyValue("1 AS `.`");
+    for (Column column : before.columns()) {
+      changes.newNameOf(column.name())
+          .filter(name -> !changes.schema().column(name).orElseThrow().isComputed())
+          .ifPresent(name -> columns.add(SqlQuoting.identifier(column.name()) + " AS " + SqlQuoting.identifier(name)));
+    }
+    BoundStatement query = schemas.plan(SqlText.parse("SELECT " + columns + " FROM " + SqlQuoting.table(before.tableName()), Dialect.SPARK));
+    new TableCopy(schemas, TableChanges.definitionOf(changes.schema()))
+        .run(
+            query,
+            stage -> {
+              if (!schemas.catalog().existingTable(before.tableName()).equals(before)
+                  || !schemas.change(stage.replaceIfUnchanged(before.tableId(), schemas.context().reader().timestamp()))) {
+                throw SqlError.DEADLOCK.exception(
+                    "Table %s was not altered, because it was modified while its rows were copied. Pause its writers and retry.", before.tableName());
+              }
+            });
+  }
+
+  private long write(RowStream rows, List<ResultColumn> given, TableStage stage) {
+    StatementContext context = schemas.context();
+    // One run is buffered while the previous one is being sent.
+    context.reserve(2 * BUFFER_BYTES);
+    StageWriter writer = schemas.tables().stageWriter(stage.state(), BUFFER_BYTES);
+    List<Function<InternalRow, Object>> values =
+        stage.schema().columns().stream().map(column -> valueOf(stage.schema(), column, given)).toList();
+    long count = 0;
+    for (InternalRow row; (row = rows.next()) != null; count++) {
+      context.checkCancelled();
+      Object[] converted = new Object[values.size()];
+      for (int i = 0; i < converted.length; i++) {
+        converted[i] = values.get(i).apply(row);
+      }
+      context.await(writer.add(converted));
+    }
+    context.await(stage.seal(context.await(writer.finish())));
+    return count;
+  }
+
+  private static Function<InternalRow, Object> valueOf(TableSchema table, Column column, List<ResultColumn> given) {
+    DataType type = SparkTypes.toSpark(column.type());
+    for (int i = 0; i < given.size(); i++) {
+      if (given.get(i).name().equalsIgnoreCase(column.name())) {
+        Expression value =
+            DialectRules.assign(new BoundReference(i, given.get(i).type(), true), type)
+                .transformDown(Trees.everywhere(node -> node instanceof RuntimeReplaceable shorthand ? shorthand.replacement() : node));
+        return row -> SparkValues.value(new GenericInternalRow(new Object[] {value.eval(row)}), 0, type, column.name());
+      }
+    }
+    Object omitted = column.isComputed() || table.identityOf(column).isPresent() ? null : ColumnValue.DEFAULT;
+    return row -> omitted;
+  }
+}
