@@ -70,7 +70,7 @@ record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
     }
     Optional<TableSchema> replaced = schemas.replacedTable(name.get(), mode);
     BoundStatement bound = schemas.plan(query);
-    List<StructField> fields = fieldsOf((QueryPlan) bound.plan());
+    List<StructField> fields = fieldsOf(((QueryPlan) bound.plan()).columns(), List.of());
     TableDefinition table = define.apply(name.get(), fields);
     if (!ForeignKeyReferences.enforcedKeys(table.toSchema(1)).isEmpty()) {
       throw SqlError.UNSUPPORTED.exception(
@@ -83,12 +83,13 @@ record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
     return new UpdateResult(count, count, 0);
   }
 
-  /** Returns the result columns of a query, with the lengths of CHAR and VARCHAR. */
-  static List<StructField> fieldsOf(QueryPlan plan) {
+  /** Returns result columns with the lengths of CHAR and VARCHAR, and with other names if given. */
+  static List<StructField> fieldsOf(List<ResultColumn> columns, List<String> names) {
     List<StructField> fields = new ArrayList<>();
-    for (ResultColumn column : plan.columns()) {
-      if (fields.stream().anyMatch(other -> other.name().equalsIgnoreCase(column.name()))) {
-        throw SqlError.DUPLICATE_COLUMN.exception("Duplicate column name '%s'", column.name());
+    for (ResultColumn column : columns) {
+      String name = names.isEmpty() ? column.name() : names.get(fields.size());
+      if (fields.stream().anyMatch(other -> other.name().equalsIgnoreCase(name))) {
+        throw SqlError.DUPLICATE_COLUMN.exception("Duplicate column name '%s'", name);
       }
       DataType type =
           column
@@ -96,7 +97,7 @@ record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
               .flatMap(source -> source.table().column(source.column()))
               .map(stored -> SparkTypes.declared(stored.declared()))
               .orElse(column.type());
-      fields.add(DataTypes.createStructField(column.name(), type, true));
+      fields.add(DataTypes.createStructField(name, type, true));
     }
     return fields;
   }

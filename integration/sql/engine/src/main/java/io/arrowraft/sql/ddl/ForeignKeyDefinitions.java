@@ -1,5 +1,7 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.sql.plan.BoundStatement;
+import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.internal.table.change.SchemaChange;
 import io.arrowraft.client.internal.txn.SnapshotReader;
@@ -262,7 +264,8 @@ final class ForeignKeyDefinitions {
                   present,
                   SqlQuoting.table(key.parent()),
                   equal);
-      try (RowStream orphans = schemas.execute(schemas.plan(SqlText.parse(query, Dialect.SPARK)))) {
+      QueryPlan plan = schemas.planAsWritten(SqlText.parse(query, Dialect.SPARK));
+ try (RowStream orphans = schemas.execute(new BoundStatement(plan, new Object[0]))) {
         InternalRow orphan = orphans.next();
         if (orphan != null) {
           throw SqlError.NO_REFERENCED_ROW.exception(

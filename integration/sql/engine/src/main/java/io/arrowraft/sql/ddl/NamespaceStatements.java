@@ -136,13 +136,16 @@ final class NamespaceStatements {
       } else if (tokens.at("LOCATION") || tokens.at("SET", "LOCATION")) {
         throw DruidTrees.unsupported("LOCATION");
       } else {
-        properties(tokens.expectAny("WITH", "SET", "UNSET").equals("UNSET"));
+        boolean unset = tokens.expectAny("WITH", "SET", "UNSET").equals("UNSET");
+        tokens.expectAny("PROPERTIES", "DBPROPERTIES");
+        properties.putAll(properties(tokens, unset));
       }
     }
   }
 
-  private void properties(boolean unset) {
-    tokens.expectAny("PROPERTIES", "DBPROPERTIES");
+  /** Parses a list of properties in parentheses. If they are {@code unset}, they have no values. */
+  static Map<String, Optional<String>> properties(TokenCursor tokens, boolean unset) {
+    Map<String, Optional<String>> properties = new TreeMap<>();
     tokens.expect("(");
     do {
       String name =
@@ -153,6 +156,7 @@ final class NamespaceStatements {
           name, unset ? Optional.empty() : Optional.of(String.valueOf(tokens.literal().value())));
     } while (tokens.accept(","));
     tokens.expect(")");
+return properties;
   }
 
   private String value() {

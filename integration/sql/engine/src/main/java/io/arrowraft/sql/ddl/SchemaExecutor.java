@@ -92,10 +92,19 @@ final class SchemaExecutor {
 
   /** Plans a query, which checks the privileges for it. */
   BoundStatement plan(SqlText query) {
-    if (query.needsTransaction()) {
-      throw SqlError.SYNTAX.exception("Expected a query without locks, but found: %s", query);
+    return planner.plan(requireQuery(query), List.of(), context);
+  }
+
+  /** Like {@link #plan}, but in the dialect of the text and with constant literals. */
+  QueryPlan planAsWritten(SqlText query) {
+    return planner.planAsWritten(requireQuery(query), context);
+  }
+
+  private static SqlText requireQuery(SqlText text) {
+    if (text.needsTransaction()) {
+      throw SqlError.SYNTAX.exception("Expected a query without locks, but found: %s", text);
     }
-    return planner.plan(query, List.of(), context);
+    return text;
   }
 
   RowStream execute(BoundStatement query) {

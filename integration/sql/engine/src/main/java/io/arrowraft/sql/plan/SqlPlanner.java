@@ -76,6 +76,17 @@ public final class SqlPlanner {
     return new BoundStatement(first.plan(), first.parameters(), more);
   }
 
+  /**
+   * Plans a query for DDL: in the dialect of its text rather than the session's, with its literals
+   * as constants, and without the cache. It checks the privileges of the user.
+   */
+  public QueryPlan planAsWritten(SqlText query, StatementContext context) {
+    Planning planning = new Planning(query, new Relations(context, systemTables), new Parameters(List.of(), new BitSet(), context), context);
+    return SQLConf.withExistingConf(
+        CatalystSetup.settings(context.session().timeZone()),
+        () -> planning.query(planning.parseQuery(query.tokens())));
+  }
+
   /** Returns the result columns of a statement whose arguments are unknown; none for DML. */
   public List<ResultColumn> describe(SqlText text, StatementContext context) {
     SqlText statement = text.in(context.session().dialect());

@@ -1,0 +1,137 @@
+package io.arrowraft.sql.ddl;
+
+import io.arrowraft.client.error.ArrowraftException;
+import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.metadata.InformationSchema;
+import io.arrowraft.sql.metadata.SqlQuoting;
+import io.arrowraft.sql.plan.QueryPlan;
+import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.Token;
+import io.arrowraft.sql.text.TokenCursor;
+import io.arrowraft.table.TableName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
+import org.apache.spark.sql.catalyst.parser.CatalystSqlParser;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
+
+/**
+ * The query of a view as Spark SQL, which is how Spark and the SQL server both read it.
+ *
+ * <p>A query in MySQL's dialect is stored as written if that has the same plan in Spark's dialect.
+ * Otherwise its select list and its {@code WHERE} clause are replaced with the SQL of their
+ * resolved expressions, so that {@code length(s)} becomes {@code octet_length(s)}. If the plans
+ * still differ, the query is rejected.
+ *
+ * @param columns the result columns in the session's dialect
+ * @param sparkNames the names that Spark gives to the same columns
+ */
+record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames) {
+  /** The functions that the planner provides in both dialects, but that Spark does not have. */
+  private static final Set<String> SERVER_FUNCTIONS = Set.of("DATABASE", "SCHEMA", "SYSTEM_USER", "CONNECTION_ID", "LAST_INSERT_ID");
+
+  static ViewQuery of(SchemaExecutor schemas, TableName view, SqlText query) {
+    QueryPlan plan = schemas.planAsWritten(query);
+    requireReadableBySpark(view, query, plan.analyzed());
+    if (query.dialect() == Dialect.SPARK) {
+      new CatalystSqlParser().parseQuery(query.source());
+      return new ViewQuery(query.source(), plan.columns(), names(plan));
+    }
+    return equivalent(schemas, plan, withSparkLiterals(query))
+        .or(() -> equivalent(schemas, plan, withResolvedExpressions(query, plan)))
+        .orElseThrow(() -> SqlError.UNSUPPORTED.exception(
+            "View %s cannot be created, because Spark would not read its query with MySQL's meaning. Use functions and syntax that both dialects share, or create the view in Spark's dialect.", view));
+  }
+
+  private static Optional<ViewQuery> equivalent(SchemaExecutor schemas, QueryPlan plan, String sql) {
+    QueryPlan spark;
+    try {
+      new CatalystSqlParser().parseQuery(sql);
+      spark = schemas.planAsWritten(SqlText.parse(sql, Dialect.SPARK));
+    } catch (Exception rejected) { // Catalyst's exceptions are checked, but not declared.
+      if (rejected instanceof ArrowraftException failure) {
+        throw failure;
+      }
+      schemas.context().checkCancelled();
+      return Optional.empty();
+    }
+    return Optional.of(new ViewQuery(sql, plan.columns(), names(spark))).filter(same -> spark.optimized().sameResult(plan.optimized()));
+  }
+
+  private static List<String> names(QueryPlan plan) {
+    return Trees.list(plan.analyzed().output()).stream().map(Attribute::name).toList();
+  }
+
+  private static void requireReadableBySpark(TableName view, SqlText query, LogicalPlan plan) {
+    for (int at = 0; at < query.tokens().size(); at++) {
+      Token token = query.token(at);
+      boolean quantifies = Set.of("ALL", "ANY", "SOME").contains(token.keyword()) && query.token(at + 2).is("SELECT") && query.token(at - 1).kind() == Token.Kind.SYMBOL;
+      if (token.kind() == Token.Kind.VARIABLE || (query.token(at + 1).is("(") && (quantifies || SERVER_FUNCTIONS.contains(token.keyword())))) {
+        throw SqlError.UNSUPPORTED.exception("A view cannot use %s, which Spark does not have.", token.text());
+      }
+    }
+    List<LogicalPlan> parts = new ArrayList<>(Trees.list(plan.subqueriesAll()));
+    parts.add(plan);
+    for (SubqueryAlias relation : parts.stream().flatMap(part -> Trees.nodes(part, SubqueryAlias.class).stream()).toList()) {
+      List<String> qualifier = Trees.list(relation.identifier().qualifier());
+      String namespace = qualifier.isEmpty() ? "" : qualifier.get(qualifier.size() - 1);
+      if (InformationSchema.isNamed(namespace) || view.toString().equalsIgnoreCase(namespace + "." + relation.alias())) {
+        throw SqlError.UNSUPPORTED.exception("View %s cannot read %s.", view, InformationSchema.isNamed(namespace) ? InformationSchema.NAME : "itself");
+      }
+    }
+  }
+
+  /** Returns the text with its own spacing, but without comments and with standard literals. */
+  private static String withSparkLiterals(SqlText query) {
+    StringBuilder sql = new StringBuilder();
+    int end = 0;
+    for (Token token : query.tokens()) {
+      sql.append(token.start() > end ? " " : "").append(token.sql());
+      end = token.end();
+    }
+    return sql.toString();
+  }
+
+  /** The result need not be correct, because the caller compares its plan with the original. */
+  private static String withResolvedExpressions(SqlText query, QueryPlan plan) {
+    TokenCursor tokens = query.cursor();
+    if (!tokens.accept("SELECT")) {
+      return withSparkLiterals(query);
+    }
+    String start = "SELECT " + (tokens.accept("DISTINCT") ? "DISTINCT " : "");
+    List<LogicalPlan> nodes = Trees.nodes(plan.analyzed(), LogicalPlan.class);
+    StringJoiner columns = new StringJoiner(", ");
+    for (Attribute column : Trees.list(plan.analyzed().output())) {
+      Expression value =
+          nodes.stream().flatMap(node -> Trees.list(node.expressions()).stream())
+              .filter(each -> each instanceof Alias alias && alias.exprId().equals(column.exprId()))
+              .map(alias -> alias.children().head()).findFirst().orElse(column);
+      columns.add(value.sql() + " AS " + SqlQuoting.identifier(column.name()));
+    }
+    tokens.until("FROM");
+    String from = SqlText.join(tokens.until("WHERE"));
+    if (tokens.accept("WHERE")) {
+      String written = SqlText.join(tokens.until("GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT"));
+      // A filter above an aggregate is the HAVING clause.
+      from += " WHERE " + nodes.stream()
+              .filter(node -> node instanceof Filter filter && !(filter.child() instanceof Aggregate))
+              .map(node -> ((Filter) node).condition())
+              .findFirst()
+              .filter(condition -> !SubqueryExpression.hasSubquery(condition))
+              .map(Expression::sql).orElse(written);
+    }
+    return (start + columns + " " + from + " " + SqlText.join(tokens.rest())).strip();
+  }
+}
