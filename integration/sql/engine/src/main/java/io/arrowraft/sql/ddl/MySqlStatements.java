@@ -264,34 +264,34 @@ final class MySqlStatements {
       List<TableElement> all =
           add.getColumns().stream().flatMap(each -> elements.of(each).stream()).toList();
       Optional<ColumnPosition> position = position(add.isFirst(), add.getAfterColumn());
-      return table -> table.addColumns(all, position);
+      return table -> table.columns().addColumns(all, position);
     }
     if (item instanceof MySqlAlterTableModifyColumn modify) {
       List<TableElement> all = elements.of(modify.getNewColumnDefinition());
       Optional<ColumnPosition> position = position(modify.isFirst(), modify.getAfterColumn());
-      return table -> table.changeColumn(((ColumnSpec) all.get(0)).name(), all, position);
+      return table -> table.columns().changeColumn(((ColumnSpec) all.get(0)).name(), all, position);
     }
     if (item instanceof MySqlAlterTableChangeColumn change) {
       String name = text(change.getColumnName());
       List<TableElement> all = elements.of(change.getNewColumnDefinition());
       Optional<ColumnPosition> position = position(change.isFirst(), change.getAfterColumn());
-      return table -> table.changeColumn(name, all, position);
+      return table -> table.columns().changeColumn(name, all, position);
     }
     if (item instanceof SQLAlterTableDropColumnItem drop) {
       requireOnly(drop, "columns", "cascade");
       List<String> names = DruidTrees.texts(drop.getColumns());
-      return table -> names.forEach(table::dropColumn);
+      return table -> names.forEach(table.columns()::dropColumn);
     }
     if (item instanceof SQLAlterTableRenameColumn rename) {
       String from = text(rename.getColumn());
       String to = text(rename.getTo());
-      return table -> table.renameColumn(from, to);
+      return table -> table.columns().renameColumn(from, to);
     }
     if (item instanceof MySqlAlterTableAlterColumn alter) {
       requireOnly(alter, "column", "dropDefault", "defaultExpr");
       String name = text(alter.getColumn());
       return table ->
-          table.setDefault(
+          table.columns().setDefault(
               name, type -> MySqlExpressions.defaultValue(alter.getDefaultExpr(), type));
     }
     throw unsupported(item);

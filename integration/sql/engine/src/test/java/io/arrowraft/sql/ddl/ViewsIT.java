@@ -1,0 +1,74 @@
+package io.arrowraft.sql.ddl;
+
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.sql.text.Dialect;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ViewsIT {
+  private final TestSession sql = SqlFixture.session();
+
+  @AfterEach
+  void close() {
+    sql.close();
+  }
+
+  @BeforeEach
+  void createTable() {
+    sql.run("CREATE TABLE t (id INT PRIMARY KEY, s VARCHAR(9), active BOOL)", "INSERT INTO t VALUES (100000, 'é', TRUE), (2, 'b', FALSE)");
+  }
+
+  @Test
+  void storesMySqlsMeaningAsSparkSql() {
+    sql.run("CREATE VIEW v AS SELECT length(s), id * id AS square FROM t WHERE active = 1");
+
+    assertThat(sql.rows("SELECT `length(s)`, square FROM v")).containsExactly("2|10000000000");
+    assertThat(sql.rows("SELECT view_definition FROM information_schema.views WHERE table_schema = database()"))
+        .singleElement().asString().contains("octet_length");
+    assertThat(sql.rows("SHOW FULL TABLES")).containsExactly("t|BASE TABLE", "v|VIEW");
+  }
+
+  @Test
+  void rejectsAQueryThatSparkCannotRead() {
+    for (String query : List.of("SELECT json_keys(s) AS k FROM t", "SELECT database() AS d", "SELECT table_name FROM information_schema.tables")) {
+      sql.fails(SqlError.UNSUPPORTED, "CREATE VIEW v AS " + query);
+    }
+  }
+
+  @Test
+  void showCreateViewRecreatesAViewOfSparksDialectWithItsMeaning() {
+    try (TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {
+      spark.run("CREATE VIEW v (n COMMENT 'Characters') COMMENT 'c' AS SELECT length(s) FROM t WHERE active");
+      assertThat(spark.rows("SHOW CREATE TABLE v").get(0)).contains("n COMMENT 'Characters'", "COMMENT 'c'");
+    }
+    String shown = sql.rows("SHOW CREATE VIEW v").get(0).split("\\|", -1)[1];
+    sql.run("DROP VIEW v", shown);
+
+    assertThat(sql.rows("SELECT n FROM v")).containsExactly("1");
+  }
+
+  @Test
+  void replacesAltersRenamesAndDropsViews() {
+    sql.run(
+        "CREATE ALGORITHM=UNDEFINED DEFINER=`root`@`localhost` SQL SECURITY INVOKER VIEW v AS SELECT id FROM t WITH CHECK OPTION",
+        "CREATE OR REPLACE VIEW v AS SELECT s, count(*) AS n FROM t GROUP BY s",
+        "ALTER VIEW v (top) AS SELECT max(id) FROM t WHERE s <> \"it's\"",
+        "ALTER VIEW v SET TBLPROPERTIES ('team' = 'a')",
+        "RENAME TABLE v TO w");
+
+    assertThat(sql.rows("SELECT top FROM w")).containsExactly("100000");
+    assertThat(sql.rows("SHOW TBLPROPERTIES w")).containsExactly("team|a");
+    sql.fails(SqlError.UNSUPPORTED, "CREATE OR REPLACE VIEW w AS SELECT * FROM w");
+    sql.fails(SqlError.TABLE_EXISTS, "CREATE OR REPLACE VIEW t AS SELECT 1");
+    sql.fails(SqlError.WRONG_OBJECT, "DROP TABLE w");
+    sql.fails(SqlError.WRONG_OBJECT, "DROP VIEW w, t");
+    sql.run("DROP VIEW w");
+    assertThat(sql.rows("SHOW VIEWS")).isEmpty();
+  }
+}
