@@ -52,7 +52,7 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
     return equivalent(schemas, plan, withSparkLiterals(query))
         .or(() -> equivalent(schemas, plan, withResolvedExpressions(query, plan)))
         .orElseThrow(() -> SqlError.UNSUPPORTED.exception(
-            "View %s cannot be created, because Spark would not read its query with MySQL's meaning. Use functions and syntax that both dialects share, or create the view in Spark's dialect.", view));
+            "View %s cannot be created, because Spark would not read its query with MySQL's meaning. Use functions and syntax that both dialects share, or write the query in Spark SQL after LANGUAGE SPARK AS.", view));
   }
 
   private static Optional<ViewQuery> equivalent(SchemaExecutor schemas, QueryPlan plan, String sql) {

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.client.internal.table.ViewDefinition;
 import io.arrowraft.client.internal.table.schema.NameMatching;
 import io.arrowraft.sql.error.SqlError;
@@ -31,6 +32,7 @@ final class ViewStatements {
   private final Map<String, Optional<String>> properties = new TreeMap<>();
   private Optional<String> schemaMode = Optional.empty();
   private boolean asDefiner;
+  private boolean inSparkDialect;
 
   /** The cursor is located after {@code CREATE [OR REPLACE]} or {@code ALTER}. */
   ViewStatements(SqlText text, TokenCursor tokens) {
@@ -80,7 +82,9 @@ final class ViewStatements {
     while (!tokens.atEnd() && !tokens.at("AS")) {
       if (tokens.accept("COMMENT")) {
         properties.put(TableSchema.COMMENT, Optional.of(tokens.string()));
-      } else if (tokens.accept("WITH", "SCHEMA")) {
+      } else if (tokens.accept("LANGUAGE", "SPARK")) {
+ inSparkDialect = true;
+} else if (tokens.accept("WITH", "SCHEMA")) {
         schemaMode = Optional.of(tokens.accept("TYPE", "EVOLUTION") ? "TYPE EVOLUTION" : tokens.expectAny("BINDING", DEFAULT_SCHEMA_MODE, "EVOLUTION"));
       } else {
         boolean unset = tokens.acceptAny("SET", "UNSET").equals("UNSET");
@@ -98,7 +102,7 @@ final class ViewStatements {
     if (text.token(end - 2).is("CHECK") && text.token(end - 1).is("OPTION")) {
       end -= text.token(end - 3).is("WITH") ? 3 : 4;
     }
-    return text.range(tokens.position(), end);
+    return text.range(tokens.position(), end).in(inSparkDialect ? Dialect.SPARK : text.dialect());
   }
 
   private void create(SchemaExecutor schemas, List<String> parts, CreateMode mode, SqlText query) {

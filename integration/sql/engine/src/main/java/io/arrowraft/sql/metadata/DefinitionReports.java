@@ -100,7 +100,7 @@ final class DefinitionReports {
     }
     if (view.isPresent()) {
       String text =
-          "CREATE ALGORITHM=UNDEFINED SQL SECURITY INVOKER VIEW %s (%s) AS %s"
+          "CREATE ALGORITHM=UNDEFINED SQL SECURITY INVOKER VIEW %s (%s) LANGUAGE SPARK AS %s"
               .formatted(
                   SqlQuoting.identifier(name.name()),
                   SqlQuoting.identifiers(List.of(columnsOf(view.get()).fieldNames())),
