@@ -1,41 +1,35 @@
 package io.arrowraft.sql.ddl;
 
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.table.ColumnGenerator;
-import io.arrowraft.table.SchemaStep;
-import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
-import org.apache.spark.sql.types.DecimalType;
 import io.arrowraft.client.internal.table.change.SchemaChange;
 import io.arrowraft.spark.types.SparkTypes;
 import io.arrowraft.sql.ddl.TableElement.Attributes;
 import io.arrowraft.sql.ddl.TableElement.CheckSpec;
 import io.arrowraft.sql.ddl.TableElement.ColumnSpec;
-import io.arrowraft.sql.ddl.TableElement.ForeignKeySpec;
-import io.arrowraft.sql.ddl.TableElement.IndexSpec;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.metadata.DeclaredType;
 import io.arrowraft.sql.metadata.TableKey;
 import io.arrowraft.table.Column;
-import io.arrowraft.table.IndexSchema;
+import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.SchemaEdit;
+import io.arrowraft.table.SchemaStep;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableSchema;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
 import org.apache.spark.sql.connector.catalog.ColumnDefaultValue;
 import org.apache.spark.sql.connector.catalog.DefaultValue;
 import org.apache.spark.sql.connector.catalog.TableChange;
 import org.apache.spark.sql.connector.catalog.TableChange.ColumnPosition;
-import org.apache.spark.sql.connector.catalog.constraints.Constraint;
 import org.apache.spark.sql.connector.expressions.LiteralValue;
 import org.apache.spark.sql.types.BinaryType;
 import org.apache.spark.sql.types.BooleanType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.VarcharType;
@@ -64,11 +58,14 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
     DataType type = collated(column, constrained, schemas);
     if (given.autoIncrement() || given.generatedAs().isPresent()) {
       redefine(column, type);
-      position.ifPresent(to -> changes.apply(TableChange.updateColumnPosition(path(column.name()), to)));
+      position.ifPresent(
+          to -> changes.apply(TableChange.updateColumnPosition(path(column.name()), to)));
     } else {
       addInPlace(column, type, position);
     }
-    column.properties().forEach((name, value) -> changes.edit(new SchemaEdit.Property(name, value)));
+    column
+        .properties()
+        .forEach((name, value) -> changes.edit(new SchemaEdit.Property(name, value)));
     column.rangeCheck().ifPresent(this::addRangeCheck);
   }
 
@@ -86,7 +83,8 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
             : given.defaultValue().or(() -> Optional.of(zero(column)));
     changes.apply(
         TableChange.addColumn(
-            path(column.name()), type,
+            path(column.name()),
+            type,
             given.nullable(),
             given.comment().orElse(null),
             position.orElse(null),
@@ -122,7 +120,10 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
     Column old = keys.column(wanted.name());
     boolean inKey = table().primaryKeyColumns().contains(old);
     DataType type = collated(wanted, elements.size() > 1 || isConstrained(old), schemas);
-    if (given.autoIncrement() != table().identityOf(old).isPresent() || given.generatedAs().isPresent() || old.isComputed() || !isWidening(old, type)) {
+    if (given.autoIncrement() != table().identityOf(old).isPresent()
+        || given.generatedAs().isPresent()
+        || old.isComputed()
+        || !isWidening(old, type)) {
       changeByCopy(old, wanted, type);
     } else {
       changeInPlace(old, wanted, type);
@@ -136,10 +137,15 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
   }
 
   private boolean isWidening(Column old, DataType type) {
-    boolean isKeyed = TableKey.of(table()).stream().anyMatch(key -> key.columns().contains(old.name()));
+    boolean isKeyed =
+        TableKey.of(table()).stream().anyMatch(key -> key.columns().contains(old.name()));
     // The encoding of a decimal in a key depends on its precision.
     return SparkTypes.fromSpark(type)
-        .map(to -> to.equals(old.declared()) || (SchemaStep.isWider(old.declared(), to) && !(isKeyed && type instanceof DecimalType)))
+        .map(
+            to ->
+                to.equals(old.declared())
+                    || (SchemaStep.isWider(old.declared(), to)
+                        && !(isKeyed && type instanceof DecimalType)))
         .orElse(false);
   }
 
@@ -147,10 +153,15 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
     rangeCheckOf(old).ifPresent(check -> changes.edit(new SchemaEdit.DropConstraint(check.name())));
     boolean isUsed =
         !constraintsOn(old).isEmpty()
-            || table().columns().stream().flatMap(each -> each.generator().flatMap(ColumnGenerator::formula).stream()).anyMatch(formula -> uses(formula, old));
-    if (isUsed && !SparkTypes.toSpark(old.type()).equals(CharVarcharUtils.replaceCharVarcharWithString(type))) {
+            || table().columns().stream()
+                .flatMap(each -> each.generator().flatMap(ColumnGenerator::formula).stream())
+                .anyMatch(formula -> uses(formula, old));
+    if (isUsed
+        && !SparkTypes.toSpark(old.type())
+            .equals(CharVarcharUtils.replaceCharVarcharWithString(type))) {
       throw SqlError.INVALID_DEFINITION.exception(
-          "The type of column %s cannot be changed, because a constraint or a generated column uses it. Drop that first.", old.name());
+          "The type of column %s cannot be changed, because a constraint or a generated column uses it. Drop that first.",
+          old.name());
     }
     redefine(wanted, type);
     wanted.rangeCheck().ifPresent(this::addRangeCheck);
@@ -164,7 +175,8 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
     }
     widen(old, wanted, type);
     if (!given.autoIncrement()) {
-      if (given.nullable() && table().primaryKeyColumns().stream().noneMatch(key -> key.id() == old.id())) {
+      if (given.nullable()
+          && table().primaryKeyColumns().stream().noneMatch(key -> key.id() == old.id())) {
         changes.apply(TableChange.updateColumnNullability(path, true));
       }
       setDefault(old.name(), any -> given.defaultValue());
@@ -277,12 +289,15 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
   private List<TableConstraint> constraintsOn(Column column) {
     return table().constraints().stream()
         .filter(
-            constraint ->
-                constraint.expressions().stream().anyMatch(each -> uses(each, column))).toList();
+            constraint -> constraint.expressions().stream().anyMatch(each -> uses(each, column)))
+        .toList();
   }
 
   private static boolean uses(RowExpression expression, Column column) {
-    return expression.nodes().anyMatch(node -> node instanceof RowExpression.Reference used && used.columnId() == column.id());
+    return expression
+        .nodes()
+        .anyMatch(
+            node -> node instanceof RowExpression.Reference used && used.columnId() == column.id());
   }
 
   private TableSchema table() {

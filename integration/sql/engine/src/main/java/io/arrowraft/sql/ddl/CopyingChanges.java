@@ -1,6 +1,7 @@
 package io.arrowraft.sql.ddl;
 
 import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 import io.arrowraft.spark.catalog.ddl.ColumnDefaults;
 import io.arrowraft.spark.catalog.ddl.CreateTableTranslator;
 import io.arrowraft.spark.options.TableProperty;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.spark.sql.types.DataType;
-import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 
 /** The changes of a definition that cannot be applied in place, so that the rows must be copied. */
 final class CopyingChanges {
@@ -20,9 +20,17 @@ final class CopyingChanges {
   static TableDefinition withPrimaryKey(TableDefinition table, List<String> key) {
     List<ColumnDefinition> columns =
         table.columns().stream()
-            .map(each -> ElementNames.contains(key, each.name())
-                ? new ColumnDefinition(each.name(), each.type(), false, each.defaultValue(), each.comment(), each.generator())
-                : each)
+            .map(
+                each ->
+                    ElementNames.contains(key, each.name())
+                        ? new ColumnDefinition(
+                            each.name(),
+                            each.type(),
+                            false,
+                            each.defaultValue(),
+                            each.comment(),
+                            each.generator())
+                        : each)
             .toList();
     return with(table, columns, key);
   }
@@ -37,18 +45,31 @@ final class CopyingChanges {
     return withPrimaryKey(with(table, columns, table.primaryKey()), table.primaryKey());
   }
 
-  private static TableDefinition with(TableDefinition table, List<ColumnDefinition> columns, List<String> key) {
-    return new TableDefinition(table.name(), columns, key, table.indexes(), table.autoId(), table.properties(), table.constraints());
+  private static TableDefinition with(
+      TableDefinition table, List<ColumnDefinition> columns, List<String> key) {
+    return new TableDefinition(
+        table.name(),
+        columns,
+        key,
+        table.indexes(),
+        table.autoId(),
+        table.properties(),
+        table.constraints());
   }
 
   /** Translates a column whose expression may use the columns of a table. */
   static ColumnDefinition column(TableSchema table, TableElement.ColumnSpec column, DataType type) {
     var columns =
         Stream.concat(
-            Stream.of(ColumnDefaults.columns(table)).filter(each -> !each.name().equalsIgnoreCase(column.name())),
+            Stream.of(ColumnDefaults.columns(table))
+                .filter(each -> !each.name().equalsIgnoreCase(column.name())),
             Stream.of(NewTable.column(column, type, 1)));
     List<ColumnDefinition> all =
-        CreateTableTranslator.definition(table.tableName(), columns.toArray(org.apache.spark.sql.connector.catalog.Column[]::new), List.of(), Map.of(TableProperty.PRIMARY_KEY.key(), ""))
+        CreateTableTranslator.definition(
+                table.tableName(),
+                columns.toArray(org.apache.spark.sql.connector.catalog.Column[]::new),
+                List.of(),
+                Map.of(TableProperty.PRIMARY_KEY.key(), ""))
             .columns();
     return all.get(all.size() - 1);
   }

@@ -1,23 +1,16 @@
 package io.arrowraft.sql.ddl;
 
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.table.StageWriter;
-import io.arrowraft.client.internal.table.TableStage;
 import io.arrowraft.client.internal.table.schema.NameMatching;
 import io.arrowraft.spark.types.SparkTypes;
-import io.arrowraft.spark.types.SparkValues;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.BoundStatement;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.ResultColumn;
-import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.result.UpdateResult;
-import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.Token;
 import io.arrowraft.sql.write.ForeignKeyReferences;
-import io.arrowraft.table.Column;
-import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -25,20 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.Function;
-import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.catalyst.expressions.BoundReference;
-import org.apache.spark.sql.catalyst.expressions.Cast;
-import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
-import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
-import scala.Option;
 
 /** Runs {@code CREATE TABLE ... AS SELECT} atomically. */
 record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
-  
+
   private static final Set<String> QUERY_STARTS =
       Set.of("SELECT", "WITH", "VALUES", "FROM", "TABLE");
 
@@ -78,7 +64,13 @@ record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
     }
     long count =
         new TableCopy(schemas, schemas.foreignKeys().prepare(table))
-            .run(bound, stage -> schemas.change(replaced.isPresent() ? stage.replace() : stage.create(NameMatching.IGNORE_CASE)));
+            .run(
+                bound,
+                stage ->
+                    schemas.change(
+                        replaced.isPresent()
+                            ? stage.replace()
+                            : stage.create(NameMatching.IGNORE_CASE)));
     replaced.ifPresent(schemas.foreignKeys()::release);
     return new UpdateResult(count, count, 0);
   }
@@ -101,6 +93,4 @@ record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
     }
     return fields;
   }
-
-  
 }

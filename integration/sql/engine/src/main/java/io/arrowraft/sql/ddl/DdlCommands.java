@@ -75,7 +75,8 @@ public final class DdlCommands {
     TokenCursor tokens = text.cursor();
     String verb = tokens.next().keyword();
     tokens.accept(verb.equals("COMMENT") ? new String[] {"ON"} : new String[] {"OR", "REPLACE"});
-    if (!verb.equals("TRUNCATE") && (tokens.at("TEMPORARY") || tokens.at("TEMP") || tokens.at("GLOBAL"))) {
+    if (!verb.equals("TRUNCATE")
+        && (tokens.at("TEMPORARY") || tokens.at("TEMP") || tokens.at("GLOBAL"))) {
       throw SqlError.UNSUPPORTED.exception(
           "Temporary tables and views are not supported. Use a WITH clause, or create an ordinary table and drop it afterwards.");
     }
@@ -167,7 +168,10 @@ public final class DdlCommands {
     // None of these has an effect in MySQL or in the connector.
     tokens.acceptAny("CASCADE", "RESTRICT", "PURGE");
     tokens.expectEnd();
-    return SchemaStatement.of(kind.equals("VIEW") ? schemas -> ViewStatements.drop(schemas, names, ifExists) : schemas -> schemas.drop(names, ifExists));
+    return SchemaStatement.of(
+        kind.equals("VIEW")
+            ? schemas -> ViewStatements.drop(schemas, names, ifExists)
+            : schemas -> schemas.drop(names, ifExists));
   }
 
   private static SchemaStatement rename(TokenCursor tokens) {

@@ -127,7 +127,7 @@ final class DruidTrees {
 
   static SqlException unsupported(String subject) {
     return SqlError.UNSUPPORTED.exception(
-        "%s is not supported. The manual lists the supported clauses under \"Define tables\".",
+        "%s is not supported. The manual lists the supported clauses under \"Tables and indexes\".",
         subject);
   }
 

@@ -1,7 +1,5 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.sql.plan.BoundStatement;
-import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.internal.table.change.SchemaChange;
 import io.arrowraft.client.internal.txn.SnapshotReader;
@@ -11,6 +9,8 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.metadata.SqlQuoting;
 import io.arrowraft.sql.metadata.TableKey;
+import io.arrowraft.sql.plan.BoundStatement;
+import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
@@ -188,7 +188,9 @@ final class ForeignKeyDefinitions {
   void prepare(TableSchema before, TableChanges changes) {
     TableSchema after = changes.schema();
     if (changes.requiresCopy() && !added(changes).isEmpty()) {
-      throw SqlError.UNSUPPORTED.exception("A statement that copies table %s cannot also add a foreign key. Use two statements.", after.tableName());
+      throw SqlError.UNSUPPORTED.exception(
+          "A statement that copies table %s cannot also add a foreign key. Use two statements.",
+          after.tableName());
     }
     for (ForeignKey key : ForeignKeyReferences.enforcedKeys(after)) {
       boolean isSelf = key.parent().equals(after.tableName());
@@ -220,15 +222,19 @@ final class ForeignKeyDefinitions {
   /** Returns the new foreign keys, including those that replace one of the same name. */
   private static List<ForeignKey> added(TableChanges changes) {
     List<String> names =
-        changes.list().stream().filter(SchemaChange.AddConstraint.class::isInstance).map(add -> ((SchemaChange.AddConstraint) add).constraint().name()).toList();
-    return ForeignKeyReferences.enforcedKeys(changes.schema()).stream().filter(key -> names.contains(key.name())).toList();
+        changes.list().stream()
+            .filter(SchemaChange.AddConstraint.class::isInstance)
+            .map(add -> ((SchemaChange.AddConstraint) add).constraint().name())
+            .toList();
+    return ForeignKeyReferences.enforcedKeys(changes.schema()).stream()
+        .filter(key -> names.contains(key.name()))
+        .toList();
   }
-
-  
 
   /** Returns a foreign key with the names that its parent and its parent's columns have now. */
   private static ForeignKey following(ForeignKey key, TableName parent, TableChanges changes) {
-    List<String> columns = key.parentColumns().stream().map(name -> changes.newNameOf(name).orElse(name)).toList();
+    List<String> columns =
+        key.parentColumns().stream().map(name -> changes.newNameOf(name).orElse(name)).toList();
     return new ForeignKey(key.name(), key.columns(), parent, columns, key.rely(), key.actions());
   }
 
@@ -237,7 +243,7 @@ final class ForeignKeyDefinitions {
    * fails, {@code undo} drops all of these keys.
    */
   void validateRows(TableChanges changes, Deque<SchemaChange> undo) {
- TableSchema after = changes.schema();
+    TableSchema after = changes.schema();
     List<ForeignKey> keys = added(changes);
     if (keys.isEmpty() || !areChecked() || isEmpty(after)) {
       return;
@@ -265,7 +271,7 @@ final class ForeignKeyDefinitions {
                   SqlQuoting.table(key.parent()),
                   equal);
       QueryPlan plan = schemas.planAsWritten(SqlText.parse(query, Dialect.SPARK));
- try (RowStream orphans = schemas.execute(new BoundStatement(plan, new Object[0]))) {
+      try (RowStream orphans = schemas.execute(new BoundStatement(plan, new Object[0]))) {
         InternalRow orphan = orphans.next();
         if (orphan != null) {
           throw SqlError.NO_REFERENCED_ROW.exception(
@@ -288,7 +294,10 @@ final class ForeignKeyDefinitions {
     TableSchema after = changes.schema();
     follow(before, after, changes);
     ForeignKeyReferences.enforcedKeys(before).stream()
-        .filter(key -> ForeignKeyReferences.enforcedKeys(after).stream().noneMatch(kept -> kept.parent().equals(key.parent())))
+        .filter(
+            key ->
+                ForeignKeyReferences.enforcedKeys(after).stream()
+                    .noneMatch(kept -> kept.parent().equals(key.parent())))
         .forEach(key -> references().removeIfUnused(key.parent(), before.tableName()));
   }
 

@@ -1,47 +1,26 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.table.ColumnGenerator;
-import io.arrowraft.table.SchemaStep;
-import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
-import org.apache.spark.sql.types.DecimalType;
 import io.arrowraft.client.internal.table.change.SchemaChange;
-import io.arrowraft.spark.types.SparkTypes;
-import io.arrowraft.sql.ddl.TableElement.Attributes;
 import io.arrowraft.sql.ddl.TableElement.CheckSpec;
-import io.arrowraft.sql.ddl.TableElement.ColumnSpec;
 import io.arrowraft.sql.ddl.TableElement.ForeignKeySpec;
 import io.arrowraft.sql.ddl.TableElement.IndexSpec;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.metadata.DeclaredType;
 import io.arrowraft.sql.metadata.TableKey;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.IndexSchema;
-import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import org.apache.spark.sql.connector.catalog.ColumnDefaultValue;
-import org.apache.spark.sql.connector.catalog.DefaultValue;
 import org.apache.spark.sql.connector.catalog.TableChange;
-import org.apache.spark.sql.connector.catalog.TableChange.ColumnPosition;
 import org.apache.spark.sql.connector.catalog.constraints.Constraint;
-import org.apache.spark.sql.connector.expressions.LiteralValue;
-import org.apache.spark.sql.types.BinaryType;
-import org.apache.spark.sql.types.BooleanType;
-import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.NumericType;
-import org.apache.spark.sql.types.StringType;
-import org.apache.spark.sql.types.VarcharType;
-import org.apache.spark.sql.types.VariantType;
 
-/** Translates the actions of MySQL's {@code ALTER TABLE} on keys and constraints to schema changes. */
+/**
+ * Translates the actions of MySQL's {@code ALTER TABLE} on keys and constraints to schema changes.
+ */
 final class MySqlAlteration {
   private final TableChanges changes;
   private final SchemaExecutor schemas;
@@ -74,10 +53,13 @@ final class MySqlAlteration {
     } else if (element instanceof ForeignKeySpec key) {
       addForeignKey(key);
     } else if (table().primaryKeyColumns().isEmpty()) {
-      List<String> key = ((TableElement.PrimaryKeySpec) element).columns().stream().map(name -> column(name).name()).toList();
+      List<String> key =
+          ((TableElement.PrimaryKeySpec) element)
+              .columns().stream().map(name -> column(name).name()).toList();
       changes.redefine(table -> CopyingChanges.withPrimaryKey(table, key));
     } else {
-      throw SqlError.INVALID_DEFINITION.exception("Table %s already has a primary key. Drop it first.", table().tableName());
+      throw SqlError.INVALID_DEFINITION.exception(
+          "Table %s already has a primary key. Drop it first.", table().tableName());
     }
   }
 
@@ -114,7 +96,7 @@ final class MySqlAlteration {
     if (table().index(name).isPresent()) {
       changes.add(new SchemaChange.DropIndex(name));
     } else if (name.equalsIgnoreCase(TableKey.PRIMARY) && !table().primaryKeyColumns().isEmpty()) {
- changes.redefine(table -> CopyingChanges.withPrimaryKey(table, List.of()));
+      changes.redefine(table -> CopyingChanges.withPrimaryKey(table, List.of()));
     } else if (!ifExists) {
       throw cannotDrop(name);
     }
@@ -166,10 +148,7 @@ final class MySqlAlteration {
                     "Unknown column '%s' in '%s'", name, table().name()));
   }
 
-
   static SqlException cannotDrop(String name) {
     return SqlError.CANNOT_DROP.exception("Can't DROP '%s'; check that column/key exists", name);
   }
-
-  
 }

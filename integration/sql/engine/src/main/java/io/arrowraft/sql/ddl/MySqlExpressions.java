@@ -125,7 +125,7 @@ final class MySqlExpressions {
   static void requireSameMeaning(String function) {
     if (!COMMON_FUNCTIONS.contains(function) && !SPARK_FUNCTIONS.contains(function)) {
       throw SqlError.UNSUPPORTED.exception(
-          "A table cannot store the function %s with MySQL's meaning. Use the functions that the manual lists under \"Define tables\", such as char_length instead of length.",
+          "A table cannot store the function %s with MySQL's meaning. Use the functions that the manual lists under \"Tables and indexes\", such as char_length instead of length.",
           function);
     }
   }

@@ -291,8 +291,10 @@ final class MySqlStatements {
       requireOnly(alter, "column", "dropDefault", "defaultExpr");
       String name = text(alter.getColumn());
       return table ->
-          table.columns().setDefault(
-              name, type -> MySqlExpressions.defaultValue(alter.getDefaultExpr(), type));
+          table
+              .columns()
+              .setDefault(
+                  name, type -> MySqlExpressions.defaultValue(alter.getDefaultExpr(), type));
     }
     throw unsupported(item);
   }

@@ -129,7 +129,7 @@ final class MySqlTypes {
     } catch (Exception unknown) { // Spark's ParseException is checked, but not declared.
       throw new SqlException(
           SqlError.UNSUPPORTED,
-          "The type %s is not supported. The manual lists the types under \"Define tables\"."
+          "The type %s is not supported. The manual lists the types under \"Tables and indexes\"."
               .formatted(name),
           unknown);
     }

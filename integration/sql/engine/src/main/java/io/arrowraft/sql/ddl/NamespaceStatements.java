@@ -156,7 +156,7 @@ final class NamespaceStatements {
           name, unset ? Optional.empty() : Optional.of(String.valueOf(tokens.literal().value())));
     } while (tokens.accept(","));
     tokens.expect(")");
-return properties;
+    return properties;
   }
 
   private String value() {

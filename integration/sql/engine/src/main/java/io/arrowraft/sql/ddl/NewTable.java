@@ -59,7 +59,10 @@ record NewTable(List<TableElement> elements, Optional<String> comment, long firs
         throw SqlError.DUPLICATE_COLUMN.exception("Duplicate column name '%s'", column.name());
       }
       columns.add(
-          column(column, ColumnAlteration.collated(column, isConstrained(column.name()), schemas), firstId));
+          column(
+              column,
+              ColumnAlteration.collated(column, isConstrained(column.name()), schemas),
+              firstId));
       column
           .properties()
           .forEach((key, value) -> value.ifPresent(text -> properties.put(key, text)));

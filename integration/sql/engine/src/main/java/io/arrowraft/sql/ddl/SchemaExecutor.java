@@ -213,7 +213,6 @@ final class SchemaExecutor {
     return table;
   }
 
-  
   void alter(List<String> parts, Consumer<TableChanges> actions) {
     TableSchema before = catalog().existingTable(resolve(parts, Privilege.ALTER));
     TableChanges changes = new TableChanges(before);
@@ -239,7 +238,7 @@ final class SchemaExecutor {
     } catch (RuntimeException failure) {
       revert(before.tableName(), undo, failure);
       throw failure;
-}
+    }
   }
 
   /** Does not use the statement to wait, because the failure may be its cancellation. */

@@ -1,20 +1,17 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.sql.metadata.TableKey;
-import io.arrowraft.table.AutoId;
-import io.arrowraft.table.ColumnGenerator;
-import io.arrowraft.table.ExpressionBinder;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.IndexDefinition;
 import io.arrowraft.client.internal.table.change.SchemaChange;
 import io.arrowraft.spark.catalog.ddl.AlterTableTranslator;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.metadata.TableKey;
+import io.arrowraft.table.AutoId;
 import io.arrowraft.table.Column;
+import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ConstraintSteps;
+import io.arrowraft.table.ExpressionBinder;
 import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.SchemaException;
 import io.arrowraft.table.SchemaState;
@@ -24,7 +21,10 @@ import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.ValueException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.spark.sql.connector.catalog.TableChange;
 
@@ -48,7 +48,10 @@ final class TableChanges {
 
   /** Returns the name that a column has after the changes, or empty if they drop it. */
   Optional<String> newNameOf(String original) {
-    return schema.columns().stream().filter(column -> original.equalsIgnoreCase(originalNames.get(column.id()))).map(Column::name).findFirst();
+    return schema.columns().stream()
+        .filter(column -> original.equalsIgnoreCase(originalNames.get(column.id())))
+        .map(Column::name)
+        .findFirst();
   }
 
   /** Returns whether the table must be copied to {@link #schema}, instead of applying the list. */
@@ -60,7 +63,11 @@ final class TableChanges {
   void redefine(UnaryOperator<TableDefinition> change) {
     TableSchema next = change.apply(definitionOf(schema)).toSchema(schema.tableId());
     Map<Long, String> names = new TreeMap<>();
-    schema.columns().forEach(old -> names.put(next.column(old.name()).orElseThrow().id(), originalNames.get(old.id())));
+    schema
+        .columns()
+        .forEach(
+            old ->
+                names.put(next.column(old.name()).orElseThrow().id(), originalNames.get(old.id())));
     originalNames = names;
     schema = next;
     requiresCopy = true;
@@ -72,17 +79,32 @@ final class TableChanges {
     List<TableDefinition.ColumnDefinition> columns = new ArrayList<>();
     for (Column column : table.columns()) {
       Optional<ColumnGenerator> generator =
-          column.generator().map(given -> given.map(binder::unbind)).or(() -> table.identityOf(column).filter(identity -> !isRandom));
-      columns.add(new TableDefinition.ColumnDefinition(column.name(), column.declared(), column.nullable(), column.defaultValue(), column.comment(), generator));
+          column
+              .generator()
+              .map(given -> given.map(binder::unbind))
+              .or(() -> table.identityOf(column).filter(identity -> !isRandom));
+      columns.add(
+          new TableDefinition.ColumnDefinition(
+              column.name(),
+              column.declared(),
+              column.nullable(),
+              column.defaultValue(),
+              column.comment(),
+              generator));
     }
     return new TableDefinition(
         table.tableName(),
         columns,
         table.primaryKeyColumns().stream().map(Column::name).toList(),
-        TableKey.of(table).stream().filter(key -> !key.isPrimary()).map(key -> new IndexDefinition(key.name(), key.unique(), key.columns())).toList(),
+        TableKey.of(table).stream()
+            .filter(key -> !key.isPrimary())
+            .map(key -> new IndexDefinition(key.name(), key.unique(), key.columns()))
+            .toList(),
         isRandom ? table.autoId() : AutoId.NONE,
         table.properties(),
-        table.publicConstraints().stream().map(constraint -> constraint.map(binder::unbind)).toList());
+        table.publicConstraints().stream()
+            .map(constraint -> constraint.map(binder::unbind))
+            .toList());
   }
 
   /** Returns the schema after the changes so far. */

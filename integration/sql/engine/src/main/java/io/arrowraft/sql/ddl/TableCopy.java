@@ -25,10 +25,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.BoundReference;
+import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.RuntimeReplaceable;
 import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.catalyst.expressions.Expression;
+
 /** Writes the result of a query to a staging table, which becomes visible with all rows at once. */
 record TableCopy(SchemaExecutor schemas, TableDefinition table) {
   private static final long BUFFER_BYTES = 8L << 20;
@@ -48,23 +49,36 @@ record TableCopy(SchemaExecutor schemas, TableDefinition table) {
     }
   }
 
-  /** Gives a table a schema that its rows cannot have in place. Fails if a row is written meanwhile. */
+  /**
+   * Gives a table a schema that its rows cannot have in place. Fails if a row is written meanwhile.
+   */
   static void rebuild(SchemaExecutor schemas, TableSchema before, TableChanges changes) {
     StringJoiner columns = new StringJoiner(", ").setEmptyValue("1 AS `.`");
     for (Column column : before.columns()) {
-      changes.newNameOf(column.name())
+      changes
+          .newNameOf(column.name())
           .filter(name -> !changes.schema().column(name).orElseThrow().isComputed())
-          .ifPresent(name -> columns.add(SqlQuoting.identifier(column.name()) + " AS " + SqlQuoting.identifier(name)));
+          .ifPresent(
+              name ->
+                  columns.add(
+                      SqlQuoting.identifier(column.name()) + " AS " + SqlQuoting.identifier(name)));
     }
-    BoundStatement query = schemas.plan(SqlText.parse("SELECT " + columns + " FROM " + SqlQuoting.table(before.tableName()), Dialect.SPARK));
+    BoundStatement query =
+        schemas.plan(
+            SqlText.parse(
+                "SELECT " + columns + " FROM " + SqlQuoting.table(before.tableName()),
+                Dialect.SPARK));
     new TableCopy(schemas, TableChanges.definitionOf(changes.schema()))
         .run(
             query,
             stage -> {
               if (!schemas.catalog().existingTable(before.tableName()).equals(before)
-                  || !schemas.change(stage.replaceIfUnchanged(before.tableId(), schemas.context().reader().timestamp()))) {
+                  || !schemas.change(
+                      stage.replaceIfUnchanged(
+                          before.tableId(), schemas.context().reader().timestamp()))) {
                 throw SqlError.DEADLOCK.exception(
-                    "Table %s was not altered, because it was modified while its rows were copied. Pause its writers and retry.", before.tableName());
+                    "Table %s was not altered, because it was modified while its rows were copied. Pause its writers and retry.",
+                    before.tableName());
               }
             });
   }
@@ -75,7 +89,9 @@ record TableCopy(SchemaExecutor schemas, TableDefinition table) {
     context.reserve(2 * BUFFER_BYTES);
     StageWriter writer = schemas.tables().stageWriter(stage.state(), BUFFER_BYTES);
     List<Function<InternalRow, Object>> values =
-        stage.schema().columns().stream().map(column -> valueOf(stage.schema(), column, given)).toList();
+        stage.schema().columns().stream()
+            .map(column -> valueOf(stage.schema(), column, given))
+            .toList();
     long count = 0;
     for (InternalRow row; (row = rows.next()) != null; count++) {
       context.checkCancelled();
@@ -89,17 +105,26 @@ record TableCopy(SchemaExecutor schemas, TableDefinition table) {
     return count;
   }
 
-  private static Function<InternalRow, Object> valueOf(TableSchema table, Column column, List<ResultColumn> given) {
+  private static Function<InternalRow, Object> valueOf(
+      TableSchema table, Column column, List<ResultColumn> given) {
     DataType type = SparkTypes.toSpark(column.type());
     for (int i = 0; i < given.size(); i++) {
       if (given.get(i).name().equalsIgnoreCase(column.name())) {
         Expression value =
             DialectRules.assign(new BoundReference(i, given.get(i).type(), true), type)
-                .transformDown(Trees.everywhere(node -> node instanceof RuntimeReplaceable shorthand ? shorthand.replacement() : node));
-        return row -> SparkValues.value(new GenericInternalRow(new Object[] {value.eval(row)}), 0, type, column.name());
+                .transformDown(
+                    Trees.everywhere(
+                        node ->
+                            node instanceof RuntimeReplaceable shorthand
+                                ? shorthand.replacement()
+                                : node));
+        return row ->
+            SparkValues.value(
+                new GenericInternalRow(new Object[] {value.eval(row)}), 0, type, column.name());
       }
     }
-    Object omitted = column.isComputed() || table.identityOf(column).isPresent() ? null : ColumnValue.DEFAULT;
+    Object omitted =
+        column.isComputed() || table.identityOf(column).isPresent() ? null : ColumnValue.DEFAULT;
     return row -> omitted;
   }
 }

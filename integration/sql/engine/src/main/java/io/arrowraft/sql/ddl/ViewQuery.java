@@ -19,13 +19,13 @@ import java.util.Set;
 import java.util.StringJoiner;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.parser.CatalystSqlParser;
-import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
-import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
 
 /**
  * The query of a view as Spark SQL, which is how Spark and the SQL server both read it.
@@ -40,7 +40,8 @@ import org.apache.spark.sql.catalyst.plans.logical.Filter;
  */
 record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames) {
   /** The functions that the planner provides in both dialects, but that Spark does not have. */
-  private static final Set<String> SERVER_FUNCTIONS = Set.of("DATABASE", "SCHEMA", "SYSTEM_USER", "CONNECTION_ID", "LAST_INSERT_ID");
+  private static final Set<String> SERVER_FUNCTIONS =
+      Set.of("DATABASE", "SCHEMA", "SYSTEM_USER", "CONNECTION_ID", "LAST_INSERT_ID");
 
   static ViewQuery of(SchemaExecutor schemas, TableName view, SqlText query) {
     QueryPlan plan = schemas.planAsWritten(query);
@@ -51,11 +52,15 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
     }
     return equivalent(schemas, plan, withSparkLiterals(query))
         .or(() -> equivalent(schemas, plan, withResolvedExpressions(query, plan)))
-        .orElseThrow(() -> SqlError.UNSUPPORTED.exception(
-            "View %s cannot be created, because Spark would not read its query with MySQL's meaning. Use functions and syntax that both dialects share, or write the query in Spark SQL after LANGUAGE SPARK AS.", view));
+        .orElseThrow(
+            () ->
+                SqlError.UNSUPPORTED.exception(
+                    "View %s cannot be created, because Spark would not read its query with MySQL's meaning. Use functions and syntax that both dialects share, or write the query in Spark SQL after LANGUAGE SPARK AS.",
+                    view));
   }
 
-  private static Optional<ViewQuery> equivalent(SchemaExecutor schemas, QueryPlan plan, String sql) {
+  private static Optional<ViewQuery> equivalent(
+      SchemaExecutor schemas, QueryPlan plan, String sql) {
     QueryPlan spark;
     try {
       new CatalystSqlParser().parseQuery(sql);
@@ -67,7 +72,8 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
       schemas.context().checkCancelled();
       return Optional.empty();
     }
-    return Optional.of(new ViewQuery(sql, plan.columns(), names(spark))).filter(same -> spark.optimized().sameResult(plan.optimized()));
+    return Optional.of(new ViewQuery(sql, plan.columns(), names(spark)))
+        .filter(same -> spark.optimized().sameResult(plan.optimized()));
   }
 
   private static List<String> names(QueryPlan plan) {
@@ -77,18 +83,28 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
   private static void requireReadableBySpark(TableName view, SqlText query, LogicalPlan plan) {
     for (int at = 0; at < query.tokens().size(); at++) {
       Token token = query.token(at);
-      boolean quantifies = Set.of("ALL", "ANY", "SOME").contains(token.keyword()) && query.token(at + 2).is("SELECT") && query.token(at - 1).kind() == Token.Kind.SYMBOL;
-      if (token.kind() == Token.Kind.VARIABLE || (query.token(at + 1).is("(") && (quantifies || SERVER_FUNCTIONS.contains(token.keyword())))) {
-        throw SqlError.UNSUPPORTED.exception("A view cannot use %s, which Spark does not have.", token.text());
+      boolean quantifies =
+          Set.of("ALL", "ANY", "SOME").contains(token.keyword())
+              && query.token(at + 2).is("SELECT")
+              && query.token(at - 1).kind() == Token.Kind.SYMBOL;
+      if (token.kind() == Token.Kind.VARIABLE
+          || (query.token(at + 1).is("(")
+              && (quantifies || SERVER_FUNCTIONS.contains(token.keyword())))) {
+        throw SqlError.UNSUPPORTED.exception(
+            "A view cannot use %s, which Spark does not have.", token.text());
       }
     }
     List<LogicalPlan> parts = new ArrayList<>(Trees.list(plan.subqueriesAll()));
     parts.add(plan);
-    for (SubqueryAlias relation : parts.stream().flatMap(part -> Trees.nodes(part, SubqueryAlias.class).stream()).toList()) {
+    for (SubqueryAlias relation :
+        parts.stream().flatMap(part -> Trees.nodes(part, SubqueryAlias.class).stream()).toList()) {
       List<String> qualifier = Trees.list(relation.identifier().qualifier());
       String namespace = qualifier.isEmpty() ? "" : qualifier.get(qualifier.size() - 1);
-      if (InformationSchema.isNamed(namespace) || view.toString().equalsIgnoreCase(namespace + "." + relation.alias())) {
-        throw SqlError.UNSUPPORTED.exception("View %s cannot read %s.", view, InformationSchema.isNamed(namespace) ? InformationSchema.NAME : "itself");
+      if (InformationSchema.isNamed(namespace)
+          || view.toString().equalsIgnoreCase(namespace + "." + relation.alias())) {
+        throw SqlError.UNSUPPORTED.exception(
+            "View %s cannot read %s.",
+            view, InformationSchema.isNamed(namespace) ? InformationSchema.NAME : "itself");
       }
     }
   }
@@ -115,9 +131,12 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
     StringJoiner columns = new StringJoiner(", ");
     for (Attribute column : Trees.list(plan.analyzed().output())) {
       Expression value =
-          nodes.stream().flatMap(node -> Trees.list(node.expressions()).stream())
+          nodes.stream()
+              .flatMap(node -> Trees.list(node.expressions()).stream())
               .filter(each -> each instanceof Alias alias && alias.exprId().equals(column.exprId()))
-              .map(alias -> alias.children().head()).findFirst().orElse(column);
+              .map(alias -> alias.children().head())
+              .findFirst()
+              .orElse(column);
       columns.add(value.sql() + " AS " + SqlQuoting.identifier(column.name()));
     }
     tokens.until("FROM");
@@ -125,12 +144,17 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
     if (tokens.accept("WHERE")) {
       String written = SqlText.join(tokens.until("GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT"));
       // A filter above an aggregate is the HAVING clause.
-      from += " WHERE " + nodes.stream()
-              .filter(node -> node instanceof Filter filter && !(filter.child() instanceof Aggregate))
-              .map(node -> ((Filter) node).condition())
-              .findFirst()
-              .filter(condition -> !SubqueryExpression.hasSubquery(condition))
-              .map(Expression::sql).orElse(written);
+      from +=
+          " WHERE "
+              + nodes.stream()
+                  .filter(
+                      node ->
+                          node instanceof Filter filter && !(filter.child() instanceof Aggregate))
+                  .map(node -> ((Filter) node).condition())
+                  .findFirst()
+                  .filter(condition -> !SubqueryExpression.hasSubquery(condition))
+                  .map(Expression::sql)
+                  .orElse(written);
     }
     return (start + columns + " " + from + " " + SqlText.join(tokens.rest())).strip();
   }

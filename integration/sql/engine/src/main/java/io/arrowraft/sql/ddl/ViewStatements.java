@@ -1,12 +1,12 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.client.internal.table.ViewDefinition;
 import io.arrowraft.client.internal.table.schema.NameMatching;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.TokenCursor;
 import io.arrowraft.table.TableName;
@@ -21,6 +21,7 @@ import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
+
 /** Parses the statements about views, with the clauses of both syntaxes. */
 final class ViewStatements {
   private static final String DEFAULT_SCHEMA_MODE = "COMPENSATION";
@@ -47,7 +48,9 @@ final class ViewStatements {
   SchemaStatement parse() {
     // The algorithm is only a hint, and the definer matters only for SQL SECURITY DEFINER.
     tokens.until("SQL", "VIEW", "TRIGGER", "PROCEDURE", "FUNCTION", "EVENT");
-    asDefiner = tokens.accept("SQL", "SECURITY") && tokens.expectAny("DEFINER", "INVOKER").equals("DEFINER");
+    asDefiner =
+        tokens.accept("SQL", "SECURITY")
+            && tokens.expectAny("DEFINER", "INVOKER").equals("DEFINER");
     if (!tokens.accept("VIEW")) {
       throw DruidTrees.unsupported("CREATE " + tokens.next().keyword());
     }
@@ -68,14 +71,18 @@ final class ViewStatements {
     clauses();
     Optional<SqlText> query = alters && tokens.atEnd() ? Optional.empty() : Optional.of(query());
     CreateMode mode = orReplace ? CreateMode.CREATE_OR_REPLACE : CreateMode.creating(ifNotExists);
-    return SchemaStatement.of(alters ? schemas -> alter(schemas, name, query) : schemas -> create(schemas, name, mode, query.orElseThrow()));
+    return SchemaStatement.of(
+        alters
+            ? schemas -> alter(schemas, name, query)
+            : schemas -> create(schemas, name, mode, query.orElseThrow()));
   }
 
   private void clauses() {
     if (tokens.accept("(")) {
       do {
         columnNames.add(tokens.identifier());
-        columnComments.add(tokens.accept("COMMENT") ? Optional.of(tokens.string()) : Optional.empty());
+        columnComments.add(
+            tokens.accept("COMMENT") ? Optional.of(tokens.string()) : Optional.empty());
       } while (tokens.accept(","));
       tokens.expect(")");
     }
@@ -83,9 +90,13 @@ final class ViewStatements {
       if (tokens.accept("COMMENT")) {
         properties.put(TableSchema.COMMENT, Optional.of(tokens.string()));
       } else if (tokens.accept("LANGUAGE", "SPARK")) {
- inSparkDialect = true;
-} else if (tokens.accept("WITH", "SCHEMA")) {
-        schemaMode = Optional.of(tokens.accept("TYPE", "EVOLUTION") ? "TYPE EVOLUTION" : tokens.expectAny("BINDING", DEFAULT_SCHEMA_MODE, "EVOLUTION"));
+        inSparkDialect = true;
+      } else if (tokens.accept("WITH", "SCHEMA")) {
+        schemaMode =
+            Optional.of(
+                tokens.accept("TYPE", "EVOLUTION")
+                    ? "TYPE EVOLUTION"
+                    : tokens.expectAny("BINDING", DEFAULT_SCHEMA_MODE, "EVOLUTION"));
       } else {
         boolean unset = tokens.acceptAny("SET", "UNSET").equals("UNSET");
         tokens.expect("TBLPROPERTIES");
@@ -106,12 +117,21 @@ final class ViewStatements {
   }
 
   private void create(SchemaExecutor schemas, List<String> parts, CreateMode mode, SqlText query) {
-    schemas.newName(parts, mode)
+    schemas
+        .newName(parts, mode)
         .ifPresent(
             name -> {
-              ViewDefinition view = define(schemas, name, query, Map.of(TableCatalog.PROP_OWNER, schemas.context().session().user().name()), Optional.empty());
-              if (!mode.replaces() || !schemas.change(schemas.tables().views().replace(name, view))) {
-                schemas.change(schemas.tables().views().create(name, view, NameMatching.IGNORE_CASE));
+              ViewDefinition view =
+                  define(
+                      schemas,
+                      name,
+                      query,
+                      Map.of(TableCatalog.PROP_OWNER, schemas.context().session().user().name()),
+                      Optional.empty());
+              if (!mode.replaces()
+                  || !schemas.change(schemas.tables().views().replace(name, view))) {
+                schemas.change(
+                    schemas.tables().views().create(name, view, NameMatching.IGNORE_CASE));
               }
             });
   }
@@ -120,25 +140,44 @@ final class ViewStatements {
     TableName name = schemas.resolve(parts, Privilege.ALTER);
     ViewDefinition old = existing(schemas, name);
     ViewDefinition view =
-        query.map(given -> define(schemas, name, given, old.properties(), old.schemaMode()))
-            .orElseGet(() -> new ViewDefinition(old.query(), old.columns(), old.queryColumns(), schemaMode.or(old::schemaMode), old.catalog(), old.namespace(), old.settings(), edited(old.properties())));
+        query
+            .map(given -> define(schemas, name, given, old.properties(), old.schemaMode()))
+            .orElseGet(
+                () ->
+                    new ViewDefinition(
+                        old.query(),
+                        old.columns(),
+                        old.queryColumns(),
+                        schemaMode.or(old::schemaMode),
+                        old.catalog(),
+                        old.namespace(),
+                        old.settings(),
+                        edited(old.properties())));
     if (!schemas.change(schemas.tables().views().replace(name, view))) {
       throw SqlError.UNKNOWN_TABLE.exception("View '%s' was dropped by another session.", name);
     }
   }
 
-  private ViewDefinition define(SchemaExecutor schemas, TableName name, SqlText query, Map<String, String> oldProperties, Optional<String> oldMode) {
+  private ViewDefinition define(
+      SchemaExecutor schemas,
+      TableName name,
+      SqlText query,
+      Map<String, String> oldProperties,
+      Optional<String> oldMode) {
     ViewQuery translated = ViewQuery.of(schemas, name, query);
     List<ResultColumn> columns = translated.columns();
     if (!columnNames.isEmpty() && columnNames.size() != columns.size()) {
-      throw SqlError.COLUMN_COUNT_MISMATCH.exception("View %s lists %d columns, but its query returns %d.", name, columnNames.size(), columns.size());
+      throw SqlError.COLUMN_COUNT_MISMATCH.exception(
+          "View %s lists %d columns, but its query returns %d.",
+          name, columnNames.size(), columns.size());
     }
     List<StructField> fields = CreateAsSelect.fieldsOf(columns, columnNames);
     for (int i = 0; i < columnComments.size(); i++) {
       fields.set(i, columnComments.get(i).map(fields.get(i)::withComment).orElse(fields.get(i)));
     }
     if (asDefiner) {
-      schemas.warn("SQL SECURITY DEFINER is ignored: a view uses the privileges of the user who reads it.");
+      schemas.warn(
+          "SQL SECURITY DEFINER is ignored: a view uses the privileges of the user who reads it.");
     }
     return new ViewDefinition(
         translated.sql(),
@@ -153,26 +192,33 @@ final class ViewStatements {
 
   private Map<String, String> edited(Map<String, String> old) {
     Map<String, String> result = new TreeMap<>(old);
-    properties.forEach((name, value) -> result.compute(name, (key, previous) -> value.orElse(null)));
+    properties.forEach(
+        (name, value) -> result.compute(name, (key, previous) -> value.orElse(null)));
     return result;
   }
 
   private static ViewDefinition existing(SchemaExecutor schemas, TableName name) {
-    return schemas.catalog().view(name).orElseThrow(() -> notAView(schemas, name, SqlError.UNKNOWN_TABLE));
+    return schemas
+        .catalog()
+        .view(name)
+        .orElseThrow(() -> notAView(schemas, name, SqlError.UNKNOWN_TABLE));
   }
 
   private static SqlException notAView(SchemaExecutor schemas, TableName name, SqlError ifMissing) {
     return schemas.catalog().table(name).isPresent()
-        ? SqlError.WRONG_OBJECT.exception("'%s' is a table, but the statement requires a view.", name)
+        ? SqlError.WRONG_OBJECT.exception(
+            "'%s' is a table, but the statement requires a view.", name)
         : ifMissing.exception("Unknown view '%s'", name);
   }
 
   /** Drops views. If one of them cannot be dropped, none is. */
   static void drop(SchemaExecutor schemas, List<List<String>> names, boolean ifExists) {
-    List<TableName> views = names.stream().map(parts -> schemas.resolve(parts, Privilege.DROP)).toList();
+    List<TableName> views =
+        names.stream().map(parts -> schemas.resolve(parts, Privilege.DROP)).toList();
     views.stream()
         .filter(name -> schemas.catalog().view(name).isEmpty())
-        .forEach(name -> schemas.report(notAView(schemas, name, SqlError.CANNOT_DROP_TABLE), ifExists));
+        .forEach(
+            name -> schemas.report(notAView(schemas, name, SqlError.CANNOT_DROP_TABLE), ifExists));
     views.forEach(name -> schemas.change(schemas.tables().views().drop(name)));
   }
 }

@@ -81,7 +81,12 @@ public final class SqlPlanner {
    * as constants, and without the cache. It checks the privileges of the user.
    */
   public QueryPlan planAsWritten(SqlText query, StatementContext context) {
-    Planning planning = new Planning(query, new Relations(context), new Parameters(List.of(), new BitSet(), context), context);
+    Planning planning =
+        new Planning(
+            query,
+            new Relations(context),
+            new Parameters(List.of(), new BitSet(), context),
+            context);
     return SQLConf.withExistingConf(
         CatalystSetup.settings(context.session().timeZone()),
         () -> planning.query(planning.parseQuery(query.tokens())));

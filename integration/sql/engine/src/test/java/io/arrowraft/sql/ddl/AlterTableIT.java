@@ -1,12 +1,12 @@
 package io.arrowraft.sql.ddl;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
 import java.util.List;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +29,8 @@ class AlterTableIT {
           ALTER d DROP DEFAULT, RENAME INDEX d TO by_d, COMMENT 'c', ALGORITHM = INPLACE""",
         "INSERT INTO t (c, id, e) VALUES (7, 2, 'y')");
 
-    assertThat(sql.rows("SELECT * FROM t ORDER BY id")).containsExactly("0|1|d|b|x", "7|2|NULL|q|y");
+    assertThat(sql.rows("SELECT * FROM t ORDER BY id"))
+        .containsExactly("0|1|d|b|x", "7|2|NULL|q|y");
     assertThat(sql.rows("SHOW CREATE TABLE t"))
         .containsExactly(
             """
@@ -47,7 +48,9 @@ class AlterTableIT {
 
   @Test
   void leavesTheTableUnchangedIfAnActionFails() {
-    sql.run("CREATE TABLE t (a INT, e ENUM('x', 'y'), s VARCHAR(5))", "INSERT INTO t VALUES (1, 'y', 'long'), (1, NULL, NULL)");
+    sql.run(
+        "CREATE TABLE t (a INT, e ENUM('x', 'y'), s VARCHAR(5))",
+        "INSERT INTO t VALUES (1, 'y', 'long'), (1, NULL, NULL)");
     List<String> before = sql.rows("SHOW CREATE TABLE t");
 
     sql.fails(SqlError.CANNOT_DROP, "ALTER TABLE t DROP a, DROP INDEX missing");
@@ -67,7 +70,11 @@ class AlterTableIT {
         "ALTER TABLE t RENAME COLUMN b TO c, DROP a",
         "ALTER TABLE t ADD COLUMNS (a STRING)");
 
-    assertThat(sql.rows("DESCRIBE t")).containsExactly("id|int|YES||NULL|", "c|datetime|YES||NULL|on update CURRENT_TIMESTAMP", "a|longtext|YES||NULL|");
+    assertThat(sql.rows("DESCRIBE t"))
+        .containsExactly(
+            "id|int|YES||NULL|",
+            "c|datetime|YES||NULL|on update CURRENT_TIMESTAMP",
+            "a|longtext|YES||NULL|");
   }
 
   @Test
@@ -78,7 +85,8 @@ class AlterTableIT {
         "ALTER TABLE t DROP old, ADD PRIMARY KEY (id), MODIFY id INT AUTO_INCREMENT, CHANGE n number INT, ADD twice INT AS (number * 2)");
 
     assertThat(sql.run("INSERT INTO t (number) VALUES (5)").generatedKey()).isGreaterThan(7);
-    assertThat(sql.rows("SELECT number, u, twice FROM t ORDER BY id")).containsExactly("NULL|2|NULL", "12|1|24", "5|NULL|10");
+    assertThat(sql.rows("SELECT number, u, twice FROM t ORDER BY id"))
+        .containsExactly("NULL|2|NULL", "12|1|24", "5|NULL|10");
     assertThat(sql.rows("SELECT id FROM t WHERE number = 12")).containsExactly("7");
     sql.fails(SqlError.DUPLICATE_KEY, "INSERT INTO t (id) VALUES (3)");
     sql.fails(SqlError.CHECK_VIOLATED, "INSERT INTO t (u) VALUES (9)");
@@ -87,7 +95,10 @@ class AlterTableIT {
 
   @Test
   void addingAForeignKeyValidatesTheExistingRows() {
-    sql.run("CREATE TABLE p (id INT PRIMARY KEY, n INT)", "CREATE TABLE c (p INT)", "INSERT INTO c VALUES (NULL), (42)");
+    sql.run(
+        "CREATE TABLE p (id INT PRIMARY KEY, n INT)",
+        "CREATE TABLE c (p INT)",
+        "INSERT INTO c VALUES (NULL), (42)");
     String add = "ALTER TABLE c ADD CONSTRAINT up FOREIGN KEY (p) REFERENCES p (id)";
 
     assertThat(sql.fails(SqlError.NO_REFERENCED_ROW, add)).contains("42");
@@ -126,7 +137,11 @@ class AlterTableIT {
     sql.run("CREATE TABLE s (a INT, b VARCHAR(3))", "INSERT INTO s VALUES (1, 'x'), (1, 'y')");
 
     sql.fails(SqlError.DUPLICATE_KEY, "CREATE TABLE t (PRIMARY KEY (a)) SELECT * FROM s");
-    assertThat(sql.run("CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, a BIGINT) AS SELECT * FROM s ORDER BY b").affectedRows()).isEqualTo(2);
+    assertThat(
+            sql.run(
+                    "CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, a BIGINT) AS SELECT * FROM s ORDER BY b")
+                .affectedRows())
+        .isEqualTo(2);
     sql.run("CREATE OR REPLACE TABLE s TBLPROPERTIES ('primary-key' = 'b') AS SELECT b FROM s");
 
     assertThat(sql.rows("SELECT * FROM t ORDER BY id")).containsExactly("1|1|x", "2|1|y");
@@ -155,8 +170,18 @@ class AlterTableIT {
       spark.run("DROP TABLE t", shown);
 
       assertThat(spark.rows("SHOW CREATE TABLE t").get(0))
-          .contains("price DECIMAL(10,2) NOT NULL", "GENERATED ALWAYS AS (price * 2)", "STRUCT<x: INT, y: INT>", "CHECK (length(city) < 9)", "UNIQUE (token)", "cluster_by(city)", "COMMENT 'sales'", "'team' = 'a'");
-      spark.fails(SqlError.UNSUPPORTED, "CREATE TABLE u (a STRING DEFAULT reflect('java.lang.System', 'getenv', 'HOME'))");
+          .contains(
+              "price DECIMAL(10,2) NOT NULL",
+              "GENERATED ALWAYS AS (price * 2)",
+              "STRUCT<x: INT, y: INT>",
+              "CHECK (length(city) < 9)",
+              "UNIQUE (token)",
+              "cluster_by(city)",
+              "COMMENT 'sales'",
+              "'team' = 'a'");
+      spark.fails(
+          SqlError.UNSUPPORTED,
+          "CREATE TABLE u (a STRING DEFAULT reflect('java.lang.System', 'getenv', 'HOME'))");
       spark.fails(SqlError.UNKNOWN_COLUMN, "ALTER TABLE t ALTER COLUMN missing TYPE BIGINT");
     }
   }

@@ -1,13 +1,13 @@
 package io.arrowraft.sql.ddl;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.testing.RestrictedUser;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
 import java.util.List;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,7 +72,25 @@ class CreateTableTest {
 
     try (TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {
       assertThat(spark.rows("DESCRIBE t").stream().map(row -> row.split("\\|", -1)[1]))
-          .containsExactly("boolean", "smallint", "bigint", "bigint", "decimal(10,0)", "double", "double", "boolean", "varchar(3)", "string", "binary", "timestamp_ntz", "timestamp", "interval hour to second", "smallint", "string", "variant", "string");
+          .containsExactly(
+              "boolean",
+              "smallint",
+              "bigint",
+              "bigint",
+              "decimal(10,0)",
+              "double",
+              "double",
+              "boolean",
+              "varchar(3)",
+              "string",
+              "binary",
+              "timestamp_ntz",
+              "timestamp",
+              "interval hour to second",
+              "smallint",
+              "string",
+              "variant",
+              "string");
     }
   }
 
@@ -88,15 +106,23 @@ class CreateTableTest {
 
   @Test
   void namesKeysAndConstraintsAsMySqlDoes() {
-    sql.run("CREATE TABLE t (a INT UNIQUE, b INT REFERENCES t (a), KEY (a, b), CHECK (a > 0), CHECK (b > 0))");
+    sql.run(
+        "CREATE TABLE t (a INT UNIQUE, b INT REFERENCES t (a), KEY (a, b), CHECK (a > 0), CHECK (b > 0))");
 
     assertThat(sql.rows("SHOW CREATE TABLE t").get(0))
-        .contains("UNIQUE KEY `a` (`a`)", "KEY `a_2` (`a`,`b`)", "KEY `b` (`b`)", "`t_ibfk_1`", "`t_chk_1`", "`t_chk_2`");
+        .contains(
+            "UNIQUE KEY `a` (`a`)",
+            "KEY `a_2` (`a`,`b`)",
+            "KEY `b` (`b`)",
+            "`t_ibfk_1`",
+            "`t_chk_1`",
+            "`t_chk_2`");
   }
 
   @Test
   void appliesACollationUnlessAKeyUsesTheColumn() {
-    sql.run("CREATE TABLE t (k VARCHAR(5) COLLATE utf8mb4_general_ci PRIMARY KEY, v VARCHAR(5) COLLATE utf8mb4_general_ci)");
+    sql.run(
+        "CREATE TABLE t (k VARCHAR(5) COLLATE utf8mb4_general_ci PRIMARY KEY, v VARCHAR(5) COLLATE utf8mb4_general_ci)");
     assertThat(sql.rows("SHOW WARNINGS")).singleElement().asString().contains("Column k");
     sql.run("INSERT INTO t VALUES ('a', 'a')");
 
@@ -148,7 +174,12 @@ class CreateTableTest {
 
   @Test
   void commitsTheOpenTransaction() {
-    sql.run("CREATE TABLE t (a INT)", "BEGIN", "INSERT INTO t VALUES (1)", "CREATE TABLE u LIKE t", "ROLLBACK");
+    sql.run(
+        "CREATE TABLE t (a INT)",
+        "BEGIN",
+        "INSERT INTO t VALUES (1)",
+        "CREATE TABLE u LIKE t",
+        "ROLLBACK");
 
     assertThat(sql.rows("SELECT a FROM t")).containsExactly("1");
   }
@@ -156,7 +187,8 @@ class CreateTableTest {
   @Test
   void requiresPrivilegesOnTheTargetAndOnWhatItReads() {
     sql.run("CREATE TABLE secret (a INT PRIMARY KEY)");
-    try (TestSession user = RestrictedUser.session(sql, (privilege, table) -> "own".equals(table))) {
+    try (TestSession user =
+        RestrictedUser.session(sql, (privilege, table) -> "own".equals(table))) {
       for (String statement :
           List.of(
               "CREATE TABLE other (a INT)",

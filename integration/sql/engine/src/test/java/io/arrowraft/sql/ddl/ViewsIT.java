@@ -1,14 +1,14 @@
 package io.arrowraft.sql.ddl;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ViewsIT {
@@ -21,7 +21,9 @@ class ViewsIT {
 
   @BeforeEach
   void createTable() {
-    sql.run("CREATE TABLE t (id INT PRIMARY KEY, s VARCHAR(9), active BOOL)", "INSERT INTO t VALUES (100000, 'é', TRUE), (2, 'b', FALSE)");
+    sql.run(
+        "CREATE TABLE t (id INT PRIMARY KEY, s VARCHAR(9), active BOOL)",
+        "INSERT INTO t VALUES (100000, 'é', TRUE), (2, 'b', FALSE)");
   }
 
   @Test
@@ -29,14 +31,22 @@ class ViewsIT {
     sql.run("CREATE VIEW v AS SELECT length(s), id * id AS square FROM t WHERE active = 1");
 
     assertThat(sql.rows("SELECT `length(s)`, square FROM v")).containsExactly("2|10000000000");
-    assertThat(sql.rows("SELECT view_definition FROM information_schema.views WHERE table_schema = database()"))
-        .singleElement().asString().contains("octet_length");
+    assertThat(
+            sql.rows(
+                "SELECT view_definition FROM information_schema.views WHERE table_schema = database()"))
+        .singleElement()
+        .asString()
+        .contains("octet_length");
     assertThat(sql.rows("SHOW FULL TABLES")).containsExactly("t|BASE TABLE", "v|VIEW");
   }
 
   @Test
   void rejectsAQueryThatSparkCannotRead() {
-    for (String query : List.of("SELECT json_keys(s) AS k FROM t", "SELECT database() AS d", "SELECT table_name FROM information_schema.tables")) {
+    for (String query :
+        List.of(
+            "SELECT json_keys(s) AS k FROM t",
+            "SELECT database() AS d",
+            "SELECT table_name FROM information_schema.tables")) {
       sql.fails(SqlError.UNSUPPORTED, "CREATE VIEW v AS " + query);
     }
   }
@@ -44,8 +54,10 @@ class ViewsIT {
   @Test
   void showCreateViewRecreatesAViewOfSparksDialectWithItsMeaning() {
     try (TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {
-      spark.run("CREATE VIEW v (n COMMENT 'Characters') COMMENT 'c' AS SELECT length(s) FROM t WHERE active");
-      assertThat(spark.rows("SHOW CREATE TABLE v").get(0)).contains("n COMMENT 'Characters'", "COMMENT 'c'");
+      spark.run(
+          "CREATE VIEW v (n COMMENT 'Characters') COMMENT 'c' AS SELECT length(s) FROM t WHERE active");
+      assertThat(spark.rows("SHOW CREATE TABLE v").get(0))
+          .contains("n COMMENT 'Characters'", "COMMENT 'c'");
     }
     String shown = sql.rows("SHOW CREATE VIEW v").get(0).split("\\|", -1)[1];
     sql.run("DROP VIEW v", shown);

@@ -1,5 +1,7 @@
 package io.arrowraft.sql.metadata;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.testing.RestrictedUser;
 import io.arrowraft.sql.testing.SqlFixture;
@@ -9,7 +11,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class SchemaReflectionTest {
   private static TestSession sql;
@@ -31,14 +32,20 @@ class SchemaReflectionTest {
   }
 
   private static List<String> select(String columns, String table, String schemaColumn) {
-    return sql.rows("SELECT %s FROM information_schema.%s WHERE %s = database()".formatted(columns, table, schemaColumn));
+    return sql.rows(
+        "SELECT %s FROM information_schema.%s WHERE %s = database()"
+            .formatted(columns, table, schemaColumn));
   }
 
   @Test
   void describesTablesAndColumns() {
     assertThat(select("table_name, table_type, engine, table_comment", "tables", "table_schema"))
         .containsExactly("author|BASE TABLE|InnoDB|People", "book|BASE TABLE|InnoDB|");
-    assertThat(select("column_name, data_type, column_type, character_maximum_length, numeric_precision, numeric_scale, datetime_precision, column_default, column_key, extra", "COLUMNS", "table_schema"))
+    assertThat(
+            select(
+                "column_name, data_type, column_type, character_maximum_length, numeric_precision, numeric_scale, datetime_precision, column_default, column_key, extra",
+                "COLUMNS",
+                "table_schema"))
         .containsExactly(
             "id|int|int unsigned|NULL|10|0|NULL|NULL|PRI|auto_increment",
             "name|varchar|varchar(20)|20|NULL|NULL|NULL|NULL|UNI|",
@@ -50,35 +57,76 @@ class SchemaReflectionTest {
 
   @Test
   void describesConstraintsWithoutTheChecksOfTypes() {
-    assertThat(select("table_name, constraint_name, constraint_type", "table_constraints", "table_schema"))
-        .containsExactly("author|PRIMARY|PRIMARY KEY", "author|name|UNIQUE", "book|PRIMARY|PRIMARY KEY", "book|written|FOREIGN KEY", "book|paid|CHECK");
-    assertThat(select("constraint_name, column_name, ordinal_position, referenced_table_name, referenced_column_name", "key_column_usage", "table_schema"))
+    assertThat(
+            select(
+                "table_name, constraint_name, constraint_type",
+                "table_constraints",
+                "table_schema"))
+        .containsExactly(
+            "author|PRIMARY|PRIMARY KEY",
+            "author|name|UNIQUE",
+            "book|PRIMARY|PRIMARY KEY",
+            "book|written|FOREIGN KEY",
+            "book|paid|CHECK");
+    assertThat(
+            select(
+                "constraint_name, column_name, ordinal_position, referenced_table_name, referenced_column_name",
+                "key_column_usage",
+                "table_schema"))
         .contains("PRIMARY|number|2|NULL|NULL", "written|author|1|author|id");
-    assertThat(select("constraint_name, unique_constraint_name, update_rule, delete_rule", "referential_constraints", "constraint_schema"))
+    assertThat(
+            select(
+                "constraint_name, unique_constraint_name, update_rule, delete_rule",
+                "referential_constraints",
+                "constraint_schema"))
         .containsExactly("written|PRIMARY|NO ACTION|CASCADE");
-    assertThat(select("check_clause", "check_constraints", "constraint_schema")).containsExactly("(`price` >= 0)");
+    assertThat(select("check_clause", "check_constraints", "constraint_schema"))
+        .containsExactly("(`price` >= 0)");
   }
 
   @Test
   void filtersListingsByPatternOrCondition() {
-    assertThat(sql.rows("SHOW DATABASES LIKE '" + sql.namespace() + "'")).containsExactly(sql.namespace());
-    assertThat(sql.rows("SHOW TABLES FROM " + sql.namespace() + " LIKE 'B%'")).containsExactly("book");
-    assertThat(sql.rows("SHOW FULL TABLES WHERE Tables_in_" + sql.namespace() + " < 'b'")).containsExactly("author|BASE TABLE");
-    assertThat(sql.rows("SHOW COLUMNS FROM BOOK WHERE `Key` = 'MUL'")).containsExactly("price|decimal(6,2)|YES|MUL|0.00|");
-    assertThat(sql.rows("SHOW FULL FIELDS IN author LIKE 'n%'")).singleElement().asString().endsWith("|Full name");
-    assertThat(sql.rows("SHOW INDEX FROM book WHERE Non_unique = 1")).containsExactly("book|1|by_price|1|price|A|NULL|NULL|NULL|YES|BTREE|||YES|NULL");
-    assertThat(sql.rows("SHOW TABLE STATUS LIKE 'author'")).singleElement().asString().startsWith("author|InnoDB");
+    assertThat(sql.rows("SHOW DATABASES LIKE '" + sql.namespace() + "'"))
+        .containsExactly(sql.namespace());
+    assertThat(sql.rows("SHOW TABLES FROM " + sql.namespace() + " LIKE 'B%'"))
+        .containsExactly("book");
+    assertThat(sql.rows("SHOW FULL TABLES WHERE Tables_in_" + sql.namespace() + " < 'b'"))
+        .containsExactly("author|BASE TABLE");
+    assertThat(sql.rows("SHOW COLUMNS FROM BOOK WHERE `Key` = 'MUL'"))
+        .containsExactly("price|decimal(6,2)|YES|MUL|0.00|");
+    assertThat(sql.rows("SHOW FULL FIELDS IN author LIKE 'n%'"))
+        .singleElement()
+        .asString()
+        .endsWith("|Full name");
+    assertThat(sql.rows("SHOW INDEX FROM book WHERE Non_unique = 1"))
+        .containsExactly("book|1|by_price|1|price|A|NULL|NULL|NULL|YES|BTREE|||YES|NULL");
+    assertThat(sql.rows("SHOW TABLE STATUS LIKE 'author'"))
+        .singleElement()
+        .asString()
+        .startsWith("author|InnoDB");
     try (TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {
-      assertThat(spark.rows("SHOW TABLES LIKE 'x|bo*'")).containsExactly(sql.namespace() + "|book|false");
+      assertThat(spark.rows("SHOW TABLES LIKE 'x|bo*'"))
+          .containsExactly(sql.namespace() + "|book|false");
     }
   }
 
   @Test
   void listsWhatTheServerOffers() {
-    for (String subject : List.of("ENGINES", "COLLATION", "CHARACTER SET", "TABLES FROM information_schema", "COLUMNS FROM information_schema.keywords")) {
+    for (String subject :
+        List.of(
+            "ENGINES",
+            "COLLATION",
+            "CHARACTER SET",
+            "TABLES FROM information_schema",
+            "COLUMNS FROM information_schema.keywords")) {
       assertThat(sql.rows("SHOW " + subject)).as(subject).isNotEmpty();
     }
-    for (String subject : List.of("TRIGGERS LIKE 'book'", "EVENTS", "FUNCTION STATUS WHERE Db = 'x'", "PROCEDURE STATUS")) {
+    for (String subject :
+        List.of(
+            "TRIGGERS LIKE 'book'",
+            "EVENTS",
+            "FUNCTION STATUS WHERE Db = 'x'",
+            "PROCEDURE STATUS")) {
       assertThat(sql.rows("SHOW " + subject)).as(subject).isEmpty();
     }
   }
@@ -92,9 +140,12 @@ class SchemaReflectionTest {
 
   @Test
   void showsOnlyWhatTheUserCanSee() {
-    try (TestSession user = RestrictedUser.session(sql, (privilege, table) -> "book".equals(table))) {
-      assertThat(user.rows("SHOW DATABASES")).containsExactly("information_schema", sql.namespace());
-      assertThat(user.rows("SELECT DISTINCT table_name FROM information_schema.statistics")).containsExactly("book");
+    try (TestSession user =
+        RestrictedUser.session(sql, (privilege, table) -> "book".equals(table))) {
+      assertThat(user.rows("SHOW DATABASES"))
+          .containsExactly("information_schema", sql.namespace());
+      assertThat(user.rows("SELECT DISTINCT table_name FROM information_schema.statistics"))
+          .containsExactly("book");
       user.fails(SqlError.TABLE_ACCESS_DENIED, "SHOW CREATE TABLE author");
       user.fails(SqlError.TABLE_ACCESS_DENIED, "DESCRIBE missing");
     }

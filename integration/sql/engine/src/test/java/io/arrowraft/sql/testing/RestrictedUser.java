@@ -6,11 +6,13 @@ import io.arrowraft.sql.text.Dialect;
 import java.util.function.BiPredicate;
 
 /** A user who has the privileges on the tables of one namespace that a predicate accepts. */
-public record RestrictedUser(String namespace, BiPredicate<Privilege, String> grants) implements SqlUser {
+public record RestrictedUser(String namespace, BiPredicate<Privilege, String> grants)
+    implements SqlUser {
   /** Opens a session of such a user in the namespace of another session. */
   public static TestSession session(TestSession owner, BiPredicate<Privilege, String> grants) {
     SqlUser user = new RestrictedUser(owner.namespace(), grants);
-    TestSession session = new TestSession(owner.engine(), owner.engine().open(user, Dialect.MYSQL, "test", () -> {}));
+    TestSession session =
+        new TestSession(owner.engine(), owner.engine().open(user, Dialect.MYSQL, "test", () -> {}));
     session.session().use(owner.namespace());
     return session;
   }
