@@ -1,4 +1,5 @@
 package io.arrowraft.sql;
+import io.arrowraft.sql.plan.dml.DmlPlanner;
 
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.config.Configuration;
@@ -40,9 +41,9 @@ public final class SqlEngine implements AutoCloseable {
   private SqlEngine(EngineContext context) {
     this.context = context;
     this.accounts = new SqlAccounts(context);
-    SqlPlanner planner = new SqlPlanner(context);
+    SqlPlanner planner = new SqlPlanner(context, new DmlPlanner());
     QueryRouter queries = new QueryRouter(context, new LocalExecutor(context));
-    this.planned = new PlannedStatements(planner, queries, new WriteExecutor(context, queries));
+    this.planned = new PlannedStatements(planner, queries, new WriteExecutor(queries));
     this.ddl = new DdlCommands(planner, queries);
     this.show =
         new ShowCommands((query, statement) -> planned.execute(query, List.of(), statement));

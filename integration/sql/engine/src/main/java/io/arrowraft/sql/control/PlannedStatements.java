@@ -3,7 +3,6 @@ package io.arrowraft.sql.control;
 import io.arrowraft.sql.plan.BoundStatement;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.plan.SqlPlanner;
-import io.arrowraft.sql.plan.WritePlan;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.result.StatementResult;
@@ -35,7 +34,7 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
     if (bound.plan() instanceof QueryPlan query) {
       return new QueryResult(query.columns(), queries.execute(query, bound.parameters(), context));
     }
-    return writes.execute((WritePlan) bound.plan(), bound.parameters(), context);
+    return writes.execute(bound, context);
   }
 
   /** Returns the lines of {@code EXPLAIN}. */
@@ -43,7 +42,7 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
     BoundStatement bound = planner.plan(text, arguments, context);
     return bound.plan() instanceof QueryPlan query
         ? queries.explain(query, bound.parameters(), context)
-        : writes.explain((WritePlan) bound.plan(), bound.parameters(), context);
+        : writes.explain(bound, context);
   }
 
   /** Returns the value of an expression. */

@@ -100,7 +100,8 @@ public final class SqlErrors {
           case UNKNOWN_COLUMN -> SqlError.UNKNOWN_COLUMN;
           case UNKNOWN_INDEX -> SqlError.CANNOT_DROP;
           case TABLE_EXISTS -> SqlError.TABLE_EXISTS;
-          case INVALID_VALUE -> SqlError.INVALID_VALUE;
+          case INVALID_VALUE ->
+ failure.getCause() instanceof ValueException value ? ofValue(value) : SqlError.INVALID_VALUE;
           case KEY_TOO_LONG, VALUE_TOO_LARGE -> SqlError.VALUE_TOO_LONG;
           case TRANSACTION_TOO_LARGE -> SqlError.TRANSACTION_TOO_LARGE;
           case RESPONSE_TOO_LARGE -> SqlError.MEMORY_LIMIT;
@@ -119,6 +120,16 @@ public final class SqlErrors {
         error,
         message + (message.endsWith(".") ? "" : ".") + (addRemedy ? " " + failure.remedy() : ""),
         failure);
+  }
+
+  private static SqlError ofValue(ValueException failure) {
+    return switch (failure.reason()) {
+      case NULL_NOT_ALLOWED -> SqlError.NULL_NOT_ALLOWED;
+      case OUT_OF_RANGE -> SqlError.OUT_OF_RANGE;
+      case TOO_LONG -> SqlError.VALUE_TOO_LONG;
+      case CHECK_VIOLATED -> SqlError.CHECK_VIOLATED;
+      case OTHER -> SqlError.INVALID_VALUE;
+    };
   }
 
   private static Optional<SqlException> ofSpark(SparkThrowable spark, Throwable failure) {

@@ -96,6 +96,10 @@ final class Parameters {
     return ParameterSlot.bind(plan, values(lifted, sessionValues, context));
   }
 
+  int slotCount() {
+    return lifted.size() + SessionValue.values().length;
+  }
+
   List<SessionValue> sessionValues() {
     return List.copyOf(sessionValues);
   }

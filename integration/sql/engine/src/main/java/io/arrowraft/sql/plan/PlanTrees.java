@@ -20,7 +20,7 @@ import scala.Option;
 import scala.Tuple3;
 
 /** Traverses whole plans. Catalyst's own traversals skip the {@code WITH} of a parsed plan. */
-final class PlanTrees {
+public final class PlanTrees {
   private PlanTrees() {}
 
   /** Transforms all operators bottom-up, including those of subqueries and {@code WITH}. */
@@ -60,7 +60,8 @@ final class PlanTrees {
     return expression.exists(kind::isInstance);
   }
 
-  static Alias alias(Expression value, String name) {
+  /** Names an expression. */
+  public static Alias alias(Expression value, String name) {
     return new Alias(
         value, name, NamedExpression.newExprId(), seq(List.of()), Option.empty(), seq(List.of()));
   }

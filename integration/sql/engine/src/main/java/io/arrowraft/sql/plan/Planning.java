@@ -105,6 +105,11 @@ public final class Planning {
     return new QueryPlan(analyzed, optimized, ResultColumns.of(analyzed), relations.tables());
   }
 
+  /** Returns a bound on the slots of the statement's parameters. A plan may use later ones. */
+  public int slotCount() {
+    return parameters.slotCount();
+  }
+
   int expressionCount() {
     return expressionCount;
   }

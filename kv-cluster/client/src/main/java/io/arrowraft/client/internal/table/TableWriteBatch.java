@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
  * each future must complete before the next call.
  */
 public final class TableWriteBatch {
+  private static final long CHANGE_OVERHEAD_BYTES = 200;
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
   private final TableView view;
@@ -286,6 +287,15 @@ public final class TableWriteBatch {
   /** Deletes a locked row. */
   public void delete(KeyedRow row) {
     pending.delete(row.key(), row.values());
+  }
+
+  /** Estimates the heap that the pending changes will occupy in the transaction. */
+  public long pendingBytes() {
+    long bytes = 0;
+    for (KeyChange change : pending.changes()) {
+      bytes += CHANGE_OVERHEAD_BYTES + change.key().length() + change.value().length();
+    }
+    return bytes;
   }
 
   /**

@@ -1,0 +1,27 @@
+package io.arrowraft.sql.plan.dml;
+
+import io.arrowraft.sql.plan.Planning;
+import io.arrowraft.sql.plan.WritePlan;
+import io.arrowraft.sql.plan.WritePlanner;
+import io.arrowraft.sql.text.Token;
+import io.arrowraft.sql.text.TokenCursor;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Plans {@code INSERT}, {@code REPLACE}, {@code UPDATE} and {@code DELETE}. Thread-safe. */
+public final class DmlPlanner implements WritePlanner {
+  private static final String[] VERBS = {"INSERT", "REPLACE", "UPDATE", "DELETE"};
+
+  @Override
+  public WritePlan plan(TokenCursor tokens, Planning planning) {
+    List<Token> with = new ArrayList<>(tokens.until(VERBS));
+    // A WITH query may be named like a verb.
+    while (!with.isEmpty() && !tokens.peek(-1).is(")")) {
+      with.add(tokens.next());
+      with.addAll(tokens.until(VERBS));
+    }
+    return tokens.at("UPDATE") || tokens.at("DELETE")
+        ? new ChangePlanning(planning, with, ChangeSyntax.parse(tokens)).plan()
+        : new InsertPlanning(planning, new InsertSyntax(tokens, with)).plan();
+  }
+}

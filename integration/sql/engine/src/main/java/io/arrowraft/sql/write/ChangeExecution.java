@@ -1,0 +1,147 @@
+package io.arrowraft.sql.write;
+
+import io.arrowraft.client.internal.table.KeyedRow;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.plan.WritePlan.Change;
+import io.arrowraft.sql.plan.WritePlan.Target;
+import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.result.UpdateResult;
+import io.arrowraft.sql.route.QueryRouter;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.table.Column;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.spark.sql.catalyst.InternalRow;
+
+/**
+ * One execution of an {@code UPDATE} or {@code DELETE}. It reads the whole source before it writes,
+ * so the statement never sees its own changes.
+ */
+final class ChangeExecution {
+  private static final long KEY_ENTRY_BYTES = 100;
+
+  private final StatementContext context;
+  private final Change plan;
+  private final List<TargetRows> targets = new ArrayList<>();
+  private long affected;
+  private long matched;
+
+  /** The new values for each row of a target, by row key, in the order of the source. */
+  private record TargetRows(Target target, TableWriter writer, Map<Bytes, Object[]> rows) {}
+
+  ChangeExecution(StatementContext context, Change plan) {
+    this.context = context;
+    this.plan = plan;
+    StatementWriters writers = new StatementWriters(context);
+    for (Target target : plan.targets()) {
+      targets.add(new TargetRows(target, writers.of(target.table()), new LinkedHashMap<>()));
+    }
+  }
+
+  UpdateResult run(QueryRouter queries, Object[] parameters) {
+    try (RowStream rows = queries.execute(plan.source(), parameters, context)) {
+      for (InternalRow row = rows.next(); row != null; row = rows.next()) {
+        for (TargetRows target : targets) {
+          collect(target, row);
+        }
+      }
+    }
+    // Children come first, so that a statement can delete rows together with their parents.
+    targets.sort((a, b) -> Integer.compare(parentsAmongTargets(b), parentsAmongTargets(a)));
+    targets.forEach(this::write);
+    return new UpdateResult(affected, matched, 0);
+  }
+
+  /** Returns the length of the longest chain of foreign keys from a target through the others. */
+  private int parentsAmongTargets(TargetRows start) {
+    List<Target> level = List.of(start.target());
+    int length = 0;
+    for (; !level.isEmpty() && length < plan.targets().size(); length++) {
+      List<Target> children = level;
+      level =
+          plan.targets().stream()
+              .filter(parent -> children.stream().anyMatch(child -> refersTo(child, parent)))
+              .toList();
+    }
+    return length;
+  }
+
+  private static boolean refersTo(Target child, Target parent) {
+    return ForeignKeyReferences.children(parent.table()).contains(child.table().tableName());
+  }
+
+  /** A row that a join returns several times is changed once, with its first values. */
+  private void collect(TargetRows into, InternalRow row) {
+    Target target = into.target();
+    if (row.isNullAt(target.firstKeyOrdinal())) {
+      return;
+    }
+    List<Column> columns = target.table().primaryKeyColumns();
+    Object[] id = new Object[Math.max(1, columns.size())];
+    Arrays.setAll(id, i -> QueryValues.get(plan.source(), row, target.firstKeyOrdinal() + i, "key"));
+    Bytes key =
+        columns.isEmpty()
+            ? context.table(target.table().tableName()).rowKey(id)
+            : into.writer().batch().uniqueKey(Optional.empty(), Arrays.asList(id));
+    if (!into.rows().containsKey(key)) {
+      Object[] values = QueryValues.of(target.table(), target.inputs(), plan.source(), row);
+      context.reserve(KEY_ENTRY_BYTES + key.length() + BufferedValues.sizeOf(values));
+      into.rows().put(key, values);
+    }
+  }
+
+  private void write(TargetRows target) {
+    TableWriter writer = target.writer();
+    RowUpdater updater =
+        target.target().inputs().isEmpty() ? null : new RowUpdater(context, writer, target.target().inputs());
+    List<Bytes> keys = List.copyOf(target.rows().keySet());
+    for (int from = 0; from < keys.size(); from += TableWriter.BATCH_ROWS) {
+      List<Bytes> batch = keys.subList(from, Math.min(keys.size(), from + TableWriter.BATCH_ROWS));
+      writer.lock(batch);
+      for (Bytes key : batch) {
+        Optional<KeyedRow> row = writer.find(key);
+        if (updater != null) {
+          update(writer, updater, row.orElseThrow(() -> moved(writer)), target.rows().get(key));
+        } else if (row.isPresent()) {
+          // Otherwise a cascade or another alias of the table has deleted the row.
+          writer.delete(row.get());
+          affected++;
+          matched++;
+        }
+      }
+      writer.flush();
+    }
+  }
+
+  private void update(TableWriter writer, RowUpdater updater, KeyedRow before, Object[] values) {
+    matched++;
+    Optional<KeyedRow> after = updater.changed(before, values);
+    if (after.isPresent() && !(plan.ignoresDuplicates() && warnIfDuplicate(writer, before, after.get()))) {
+      writer.update(before, after.get());
+      affected++;
+    }
+  }
+
+  private boolean warnIfDuplicate(TableWriter writer, KeyedRow before, KeyedRow after) {
+    List<Bytes> gained = new ArrayList<>(writer.batch().uniqueKeys(after));
+    gained.removeAll(writer.batch().uniqueKeys(before));
+    for (Bytes key : gained) {
+      if (writer.find(key).isPresent()) {
+        context.session().warn(SqlError.DUPLICATE_KEY, writer.duplicateEntry(after, key));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static RuntimeException moved(TableWriter writer) {
+    return SqlError.UNSUPPORTED.exception(
+        "The statement updates a row of table %s whose primary key it has already changed through a cascade or another alias. Use separate statements.",
+        writer.schema().tableName());
+  }
+}

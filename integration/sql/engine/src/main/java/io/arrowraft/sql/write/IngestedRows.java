@@ -1,0 +1,134 @@
+package io.arrowraft.sql.write;
+
+import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.types.SparkValues;
+import io.arrowraft.sql.dialect.DialectRules;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.ColumnValue;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.function.Consumer;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.BoundReference;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+
+/** The input of an ingestion, converted to the columns of its table. */
+final class IngestedRows {
+  private final StatementContext context;
+  private final TableSchema table;
+  private final RowStream source;
+  private final int[] positions;
+  private final DataType[] types;
+  private final Expression[] conversions;
+  private final Deque<Object[]> readAhead = new ArrayDeque<>();
+  private boolean exhausted;
+  private long rowsRead;
+  private long rowsPassed;
+
+  IngestedRows(StatementContext context, TableSchema table, StructType schema, RowStream source) {
+    this.context = context;
+    this.table = table;
+    this.source = source;
+    this.positions = new int[schema.size()];
+    this.types = new DataType[schema.size()];
+    this.conversions = new Expression[schema.size()];
+    boolean[] given = new boolean[table.columns().size()];
+    for (int i = 0; i < positions.length; i++) {
+      StructField field = schema.fields()[i];
+      Column column = table.column(field.name()).orElseThrow(() -> unknownColumn(field.name()));
+      positions[i] = table.indexOf(column.id());
+      if (given[positions[i]]) {
+        throw SqlError.DUPLICATE_COLUMN.exception(
+            "The input has two columns named %s. Rename or omit one.", field.name());
+      }
+      given[positions[i]] = true;
+      types[i] = SparkTypes.toSpark(column.type());
+      conversions[i] = DialectRules.assign(new BoundReference(i, field.dataType(), true), types[i]);
+      if (conversions[i].exists(part -> !part.resolved())) {
+        throw SqlError.INVALID_VALUE.exception(
+            "Column %s has type %s, to which the input's type %s cannot be converted. Convert the input first.",
+            column.name(), column.declared().sql(), field.dataType().sql());
+      }
+    }
+  }
+
+  private RuntimeException unknownColumn(String name) {
+    return SqlError.UNKNOWN_COLUMN.exception(
+        "Table %s has no column %s. Its columns are %s.",
+        table.tableName(), name, table.columns().stream().map(Column::name).toList());
+  }
+
+  /** Reads ahead, and returns whether the whole input occupies at most about this much heap. */
+  boolean fitsIn(long bytesMax) {
+    for (long bytes = 0; bytes <= bytesMax; ) {
+      Object[] row = read();
+      if (row == null) {
+        return true;
+      }
+      long size = BufferedValues.sizeOf(row);
+      context.reserve(size);
+      bytes += size;
+      readAhead.add(row);
+    }
+    return false;
+  }
+
+  /** Returns the next row, with {@link ColumnValue#DEFAULT} for omitted columns, or null. */
+  private Object[] next() {
+    return readAhead.isEmpty() ? read() : readAhead.remove();
+  }
+
+  /** Passes on up to {@code limit} rows, and returns whether more may follow. */
+  boolean forEach(long limit, Consumer<Object[]> sink) {
+    for (long i = 0; i < limit; i++) {
+      Object[] row = next();
+      if (row == null) {
+        return false;
+      }
+      rowsPassed++;
+      try {
+        sink.accept(row);
+      } catch (RuntimeException failure) {
+        throw WriteErrors.atRow(rowsPassed, failure);
+      }
+    }
+    return true;
+  }
+
+  long count() {
+    return rowsPassed;
+  }
+
+  private Object[] read() {
+    context.checkCancelled();
+    InternalRow row = exhausted ? null : source.next();
+    if (row == null) {
+      exhausted = true;
+      return null;
+    }
+    rowsRead++;
+    Object[] values = new Object[table.columns().size()];
+    Arrays.fill(values, ColumnValue.DEFAULT);
+    InternalRow converted = new GenericInternalRow(1);
+    try {
+      for (int i = 0; i < positions.length; i++) {
+        converted.update(0, conversions[i].eval(row));
+        String name = table.columns().get(positions[i]).name();
+        values[positions[i]] = SparkValues.value(converted, 0, types[i], name);
+      }
+      RowInserter.requireDefaults(table, values);
+    } catch (RuntimeException failure) {
+      throw WriteErrors.atRow(rowsRead, failure);
+    }
+    return values;
+  }
+}

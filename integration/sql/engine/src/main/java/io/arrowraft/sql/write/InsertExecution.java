@@ -1,0 +1,153 @@
+package io.arrowraft.sql.write;
+
+import io.arrowraft.client.internal.table.KeyedRow;
+import io.arrowraft.spark.types.CatalystValues;
+import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.sql.plan.BoundStatement;
+import io.arrowraft.sql.plan.WritePlan.ColumnInput;
+import io.arrowraft.sql.plan.WritePlan.Insert;
+import io.arrowraft.sql.plan.WritePlan.Upsert;
+import io.arrowraft.sql.plan.WritePlan.UpsertArgument;
+import io.arrowraft.sql.plan.WritePlan.Values;
+import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.result.UpdateResult;
+import io.arrowraft.sql.route.QueryRouter;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.table.ColumnValue;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.catalyst.InternalRow;
+
+/** One execution of an {@code INSERT} or {@code REPLACE}. */
+final class InsertExecution {
+  /** A streaming insert writes its rows when they occupy this much heap, if not sooner. */
+  private static final long STREAMING_BUFFER_BYTES = 8L << 20;
+
+  private final QueryRouter queries;
+  private final StatementContext context;
+  private final TableSchema table;
+  private final TableWriter writer;
+  private final RowInserter inserter;
+
+  /** For an upsert, the origin of each buffered row. */
+  private final List<Proposal> proposals = new ArrayList<>();
+
+  private RowUpdater updater;
+  private long bufferedBytes;
+
+  private record Proposal(BoundStatement statement, Values source, InternalRow row) {}
+
+  InsertExecution(QueryRouter queries, StatementContext context, Insert plan) {
+    this.queries = queries;
+    this.context = context;
+    this.table = plan.table();
+    this.writer = new StatementWriters(context).of(table);
+    this.inserter = new RowInserter(context, writer, plan.onDuplicate(), this::update);
+  }
+
+  UpdateResult run(BoundStatement statement) {
+    read(statement);
+    statement.moreRows().forEach(this::read);
+    inserter.flush();
+    return inserter.result();
+  }
+
+  private void read(BoundStatement statement) {
+    Insert plan = (Insert) statement.plan();
+    for (Values source : plan.sources()) {
+      try (RowStream rows = queries.execute(source.query(), statement.parameters(), context)) {
+        while (readRow(statement, source, rows)) {
+          if (plan.streaming()
+              && (inserter.buffered() == TableWriter.BATCH_ROWS || bufferedBytes > STREAMING_BUFFER_BYTES)) {
+            inserter.flush();
+            context.release(bufferedBytes);
+            bufferedBytes = 0;
+          }
+        }
+      }
+    }
+  }
+
+  private boolean readRow(BoundStatement statement, Values source, RowStream rows) {
+    try {
+      InternalRow row = rows.next();
+      if (row == null) {
+        return false;
+      }
+      Object[] values = tableRow(source, row);
+      long bytes = BufferedValues.sizeOf(values);
+      if (((Insert) statement.plan()).upsert().isPresent()) {
+        proposals.add(new Proposal(statement, source, row.copy()));
+        bytes *= 2;
+      }
+      context.reserve(bytes);
+      bufferedBytes += bytes;
+      inserter.add(values);
+      return true;
+    } catch (RuntimeException failure) {
+      throw WriteErrors.atRow(inserter.nextNumber(), failure);
+    }
+  }
+
+  private Object[] tableRow(Values source, InternalRow row) {
+    Object[] values = new Object[table.columns().size()];
+    Arrays.fill(values, ColumnValue.DEFAULT);
+    List<ColumnInput> inputs = source.inputs();
+    Object[] given = QueryValues.of(table, inputs, source.query(), row);
+    for (int i = 0; i < given.length; i++) {
+      values[inputs.get(i).column()] = given[i];
+    }
+    int identity = inserter.identity();
+    if (identity >= 0 && values[identity] instanceof Number key && key.longValue() == 0 && zeroGeneratesKey()) {
+      values[identity] = null;
+    }
+    return values;
+  }
+
+  private boolean zeroGeneratesKey() {
+    return context.session().dialect() == Dialect.MYSQL
+        && !context.session().variable("@@sql_mode").value().toString().contains("NO_AUTO_VALUE_ON_ZERO");
+  }
+
+  /** Runs the assignments of {@code ON DUPLICATE KEY UPDATE}. */
+  private boolean update(KeyedRow existing, KeyedRow proposed, int index) {
+    Proposal proposal = proposals.get(index);
+    Upsert upsert = ((Insert) proposal.statement().plan()).upsert().orElseThrow();
+    Object[] parameters =
+        Arrays.copyOf(proposal.statement().parameters(), upsert.firstSlot() + upsert.arguments().size());
+    int slot = upsert.firstSlot();
+    for (UpsertArgument argument : upsert.arguments()) {
+      int at = argument.position();
+      parameters[slot++] =
+          switch (argument.origin()) {
+            case EXISTING -> catalystValue(existing, at);
+            case PROPOSED -> catalystValue(proposed, at);
+            case SOURCE ->
+                proposal.row().isNullAt(at)
+                    ? null
+                    : proposal.row().get(at, proposal.source().query().columns().get(at).type());
+          };
+    }
+    Values assignments = upsert.values();
+    if (updater == null) {
+      updater = new RowUpdater(context, writer, assignments.inputs());
+    }
+    Optional<KeyedRow> changed;
+    try (RowStream rows = queries.execute(assignments.query(), parameters, context)) {
+      changed = updater.changed(existing, QueryValues.of(table, assignments.inputs(), assignments.query(), rows.next()));
+    } catch (RuntimeException failure) {
+      throw WriteErrors.atRow(index + 1L, failure);
+    }
+    changed.ifPresent(after -> writer.update(existing, after));
+    return changed.isPresent();
+  }
+
+  private Object catalystValue(KeyedRow row, int position) {
+    return CatalystValues.converter(SparkTypes.toSpark(table.columns().get(position).type()))
+        .apply(row.values()[position]);
+  }
+}

@@ -1,0 +1,226 @@
+package io.arrowraft.sql.write;
+
+import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.client.internal.table.KeyedRow;
+import io.arrowraft.client.internal.table.TableWriteBatch;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.plan.WritePlan.OnDuplicate;
+import io.arrowraft.sql.result.UpdateResult;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.ColumnValue;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Inserts the rows of one statement in order, and resolves duplicates as the statement specifies.
+ * It counts rows as MySQL does.
+ */
+final class RowInserter {
+  /** How often a batch gets new keys because explicit values have taken its generated ones. */
+  private static final int RENUMBERINGS_MAX = 16;
+
+  /** The assignments of {@code ON DUPLICATE KEY UPDATE}. */
+  interface Upsert {
+    /**
+     * Updates an existing row, and returns whether it changed.
+     *
+     * @param index the position of the proposed row among those since the last flush
+     */
+    boolean update(KeyedRow existing, KeyedRow proposed, int index);
+  }
+
+  private final StatementContext context;
+  private final TableWriter writer;
+  private final TableWriteBatch batch;
+  private final TableSchema table;
+  private final OnDuplicate onDuplicate;
+  private final Upsert upsert;
+
+  /** The position of the first identity column, or -1. */
+  private final int identity;
+
+  private final List<Object[]> drafts = new ArrayList<>();
+  private long rowsFlushed;
+  private long affected;
+  private long matched;
+  private long generatedKey;
+
+  /** Creates an inserter. {@code upsert} is null unless duplicates are updated. */
+  RowInserter(StatementContext context, TableWriter writer, OnDuplicate onDuplicate, Upsert upsert) {
+    this.context = context;
+    this.writer = writer;
+    this.batch = writer.batch();
+    this.table = writer.schema();
+    this.onDuplicate = onDuplicate;
+    this.upsert = upsert;
+    this.identity = identityPosition(table);
+  }
+
+  private static int identityPosition(TableSchema table) {
+    for (int i = 0; i < table.columns().size(); i++) {
+      if (table.identityOf(table.columns().get(i)).isPresent()) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  /** Returns the position of the column whose generated values are reported, or -1. */
+  int identity() {
+    return identity;
+  }
+
+  int buffered() {
+    return drafts.size();
+  }
+
+  /** Returns the number of the row that is added next, from 1. */
+  long nextNumber() {
+    return rowsFlushed + drafts.size() + 1;
+  }
+
+  /** Validates and buffers a row, which has {@link ColumnValue#DEFAULT} for omitted columns. */
+  void add(Object[] values) {
+    context.checkCancelled();
+    requireDefaults(table, values);
+    drafts.add(batch.draft(values));
+  }
+
+  /** Fails if a row omits a column that must have a value. */
+  static void requireDefaults(TableSchema table, Object[] values) {
+    for (int i = 0; i < values.length; i++) {
+      Column column = table.columns().get(i);
+      if (ColumnValue.DEFAULT.equals(values[i])
+          && !column.nullable()
+          && column.defaultValue().isEmpty()
+          && column.generator().isEmpty()
+          && table.identityOf(column).isEmpty()) {
+        throw SqlError.NO_DEFAULT.exception(
+            "Field '%s' doesn't have a default value. Specify a value for it.", column.name());
+      }
+    }
+  }
+
+  /** Writes the buffered rows. Their generated keys are consecutive. */
+  void flush() {
+    for (int attempt = 1; !drafts.isEmpty(); attempt++) {
+      long[] numbers = context.await(batch.numbers(drafts));
+      List<KeyedRow> rows = new ArrayList<>(numbers.length);
+      for (int i = 0; i < numbers.length; i++) {
+        try {
+          rows.add(batch.complete(drafts.get(i), numbers[i]));
+        } catch (InvalidRequestException invalid) {
+          throw WriteErrors.atRow(rowsFlushed + i + 1, invalid);
+        }
+      }
+      int collided = onDuplicate == OnDuplicate.FAIL ? insertAll(rows) : resolveAll(rows);
+      if (collided < 0) {
+        rowsFlushed += drafts.size();
+        drafts.clear();
+      } else if (attempt < RENUMBERINGS_MAX) {
+        batch.abandonNumbers(numbers[collided]);
+      } else {
+        throw SqlError.DUPLICATE_KEY.exception(
+            "Each of %d attempts to generate keys for table %s produced a key that exists. Retry the statement.",
+            attempt, table.tableName());
+      }
+    }
+  }
+
+  UpdateResult result() {
+    return new UpdateResult(affected, matched, generatedKey);
+  }
+
+  /**
+   * Returns whether a unique key of a row contains a generated value. Such a key can exist only if
+   * another client wrote an explicit value from the range that this server had already reserved.
+   */
+  private boolean isGenerated(int row, Bytes uniqueKey) {
+    return identity >= 0 && drafts.get(row)[identity] == null && batch.includesIdentity(uniqueKey);
+  }
+
+  /** Returns -1, or the index of a row whose generated key exists; then nothing was written. */
+  private int insertAll(List<KeyedRow> rows) {
+    for (int i = 0; i < rows.size(); i++) {
+      writer.insert(rows.get(i), rowsFlushed + i + 1);
+    }
+    try {
+      writer.flush();
+    } catch (SqlException failure) {
+      if (failure.getCause() instanceof InvalidRequestException rejected && rejected.key().isPresent()) {
+        Bytes key = rejected.key().get();
+        for (int i = 0; i < rows.size(); i++) {
+          if (batch.uniqueKeys(rows.get(i)).contains(key) && isGenerated(i, key)) {
+            return i;
+          }
+        }
+      }
+      throw failure;
+    }
+    for (int i = 0; i < rows.size(); i++) {
+      countInsert(rows.get(i), i);
+    }
+    return -1;
+  }
+
+  /** Like {@link #insertAll}, but locks all unique keys first and handles the duplicates. */
+  private int resolveAll(List<KeyedRow> rows) {
+    List<List<Bytes>> keys = rows.stream().map(batch::uniqueKeys).toList();
+    writer.lock(keys.stream().flatMap(List::stream).toList());
+    for (int i = 0; i < rows.size(); i++) {
+      for (Bytes key : keys.get(i)) {
+        if (isGenerated(i, key) && writer.find(key).isPresent()) {
+          return i;
+        }
+      }
+    }
+    for (int i = 0; i < rows.size(); i++) {
+      if (resolveDuplicates(rows.get(i), keys.get(i), i)) {
+        writer.insert(rows.get(i), rowsFlushed + i + 1);
+        countInsert(rows.get(i), i);
+      }
+    }
+    writer.flush();
+    return -1;
+  }
+
+  /** Returns whether the row must still be inserted. */
+  private boolean resolveDuplicates(KeyedRow row, List<Bytes> keys, int index) {
+    for (Bytes key : keys) {
+      Optional<KeyedRow> existing = writer.find(key);
+      if (existing.isEmpty()) {
+        continue;
+      }
+      if (onDuplicate == OnDuplicate.IGNORE) {
+        context.session().warn(SqlError.DUPLICATE_KEY, writer.duplicateEntry(row, key));
+        return false;
+      }
+      if (onDuplicate == OnDuplicate.UPDATE) {
+        boolean changed = upsert.update(existing.get(), row, index);
+        affected += changed ? 2 : 0;
+        matched += changed ? 2 : 1;
+        return false;
+      }
+      writer.deleteForReplacement(existing.get());
+      // MySQL overwrites a row that has only one unique key, and does not count an identical one.
+      if (keys.size() > 1 || !RowUpdater.isSame(existing.get(), row)) {
+        affected++;
+        matched++;
+      }
+    }
+    return true;
+  }
+
+  private void countInsert(KeyedRow row, int index) {
+    affected++;
+    matched++;
+    if (generatedKey == 0 && identity >= 0 && drafts.get(index)[identity] == null) {
+      generatedKey = ((Number) row.values()[identity]).longValue();
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package io.arrowraft.sql.write;
+
+import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.client.internal.table.KeyedRow;
+import io.arrowraft.client.internal.table.TableWriteBatch;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.table.IndexSchema;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Changes the rows of one table for one statement. Changes take effect in order. They are sent to
+ * the transaction, and their foreign keys are enforced, when they are flushed.
+ */
+final class TableWriter {
+  /** The number of rows that a statement locks and writes at a time. */
+  static final int BATCH_ROWS = 1024;
+
+  /**
+   * The change of one row.
+   *
+   * @param before null for an insert
+   * @param after null for a delete
+   * @param number the position of an inserted row in its statement, from 1; otherwise 0
+   */
+  record Change(KeyedRow before, KeyedRow after, long number) {}
+
+  private final StatementWriters writers;
+  private final StatementContext context;
+  private final TableWriteBatch batch;
+  private List<Change> pending = new ArrayList<>();
+
+  TableWriter(StatementWriters writers, TableWriteBatch batch) {
+    this.writers = writers;
+    this.context = writers.context();
+    this.batch = batch;
+  }
+
+  TableSchema schema() {
+    return batch.schema();
+  }
+
+  /** Returns the batch, for computing rows and keys. Only this class may change rows through it. */
+  TableWriteBatch batch() {
+    return batch;
+  }
+
+  /** Locks unique keys and their rows together, so that {@link #find} needs no round trip. */
+  void lock(Collection<Bytes> uniqueKeys) {
+    context.await(batch.lock(uniqueKeys));
+  }
+
+  /** Locks and returns the row that occupies a unique key. */
+  Optional<KeyedRow> find(Bytes uniqueKey) {
+    context.checkCancelled();
+    lock(List.of(uniqueKey));
+    return batch.find(uniqueKey);
+  }
+
+  void insert(KeyedRow row, long number) {
+    batch.insert(row);
+    pending.add(new Change(null, row, number));
+  }
+
+  void update(KeyedRow before, KeyedRow after) {
+    // Cascades of key changes do not commute with other changes, so they are not batched.
+    boolean alone = writers.foreignKeys().mayAffectChildren(schema(), before, after);
+    if (alone) {
+      flush();
+    }
+    batch.update(before, after);
+    pending.add(new Change(before, after, 0));
+    if (alone) {
+      flush();
+    }
+  }
+
+  void delete(KeyedRow row) {
+    batch.delete(row);
+    pending.add(new Change(row, null, 0));
+  }
+
+  /** Deletes a row whose keys a later change may reuse. */
+  void deleteForReplacement(KeyedRow row) {
+    boolean alone = writers.foreignKeys().mayAffectChildren(schema(), row, null);
+    if (alone) {
+      flush();
+    }
+    delete(row);
+    if (alone) {
+      flush();
+    }
+  }
+
+  /** Writes the pending changes, and enforces the foreign keys from and to their rows. */
+  void flush() {
+    List<Change> changes = pending;
+    pending = new ArrayList<>();
+    if (!changes.isEmpty()) {
+      context.markWritten(schema().tableName());
+      context.reserve(batch.pendingBytes());
+    }
+    try {
+      context.await(batch.flush());
+    } catch (InvalidRequestException rejected) {
+      throw rejected.code() == ErrorCode.KEY_EXISTS ? duplicate(changes, rejected) : rejected;
+    }
+    if (!changes.isEmpty()) {
+      writers.foreignKeys().enforce(this, changes);
+    }
+  }
+
+  private RuntimeException duplicate(List<Change> changes, InvalidRequestException rejected) {
+    Bytes key = rejected.key().orElse(Bytes.EMPTY);
+    for (int i = changes.size() - 1; i >= 0; i--) {
+      Change change = changes.get(i);
+      if (change.after() != null && batch.uniqueKeys(change.after()).contains(key)) {
+        String message = WriteErrors.atRow(change.number(), duplicateEntry(change.after(), key));
+        return new SqlException(SqlError.DUPLICATE_KEY, message, rejected);
+      }
+    }
+    return rejected;
+  }
+
+  /** Returns MySQL's message for a duplicate, from which ORMs extract the name of the key. */
+  String duplicateEntry(KeyedRow row, Bytes key) {
+    List<String> values =
+        batch.positionsOf(key).stream().map(at -> WriteErrors.text(row.values()[at])).toList();
+    return "Duplicate entry '%s' for key '%s.%s'"
+        .formatted(
+            String.join("-", values),
+            schema().name(),
+            batch.indexOf(key).map(IndexSchema::name).orElse("PRIMARY"));
+  }
+}
