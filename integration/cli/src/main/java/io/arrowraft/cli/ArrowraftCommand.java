@@ -8,6 +8,8 @@ import io.arrowraft.cli.process.FatalExit;
 import io.arrowraft.cli.sql.SqlShellCommand;
 import io.arrowraft.cli.sqlserver.SqlServerCommand;
 import io.arrowraft.cli.store.StoreCommand;
+import io.arrowraft.cli.transfer.ExportCommand;
+import io.arrowraft.cli.transfer.ImportCommand;
 import io.arrowraft.runtime.files.LocalFiles;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -38,6 +40,8 @@ public final class ArrowraftCommand {
           SqlServerCommand.class,
           CtlCommand.class,
           ConfigCommand.class,
+          ImportCommand.class,
+          ExportCommand.class,
           BackupCommand.class,
           RestoreCommand.class,
           TrainingCommand.class,

@@ -141,6 +141,11 @@ public final class SqlConnection implements AutoCloseable {
     return client;
   }
 
+  /** Returns the underlying client, for uploads that must be able to stop early. */
+  public FlightClient flight() {
+    return flight;
+  }
+
   /** Returns the allocator for the batches that the caller sends. */
   public BufferAllocator allocator() {
     return allocator;

@@ -1,5 +1,4 @@
 package io.arrowraft.sql;
-import io.arrowraft.sql.plan.dml.DmlPlanner;
 
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.config.Configuration;
@@ -15,6 +14,7 @@ import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.execute.LocalExecutor;
 import io.arrowraft.sql.metadata.ShowCommands;
 import io.arrowraft.sql.plan.SqlPlanner;
+import io.arrowraft.sql.plan.dml.DmlPlanner;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.route.QueryRouter;
 import io.arrowraft.sql.session.EngineContext;

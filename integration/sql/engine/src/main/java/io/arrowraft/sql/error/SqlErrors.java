@@ -101,7 +101,9 @@ public final class SqlErrors {
           case UNKNOWN_INDEX -> SqlError.CANNOT_DROP;
           case TABLE_EXISTS -> SqlError.TABLE_EXISTS;
           case INVALID_VALUE ->
- failure.getCause() instanceof ValueException value ? ofValue(value) : SqlError.INVALID_VALUE;
+              failure.getCause() instanceof ValueException value
+                  ? ofValue(value)
+                  : SqlError.INVALID_VALUE;
           case KEY_TOO_LONG, VALUE_TOO_LARGE -> SqlError.VALUE_TOO_LONG;
           case TRANSACTION_TOO_LARGE -> SqlError.TRANSACTION_TOO_LARGE;
           case RESPONSE_TOO_LARGE -> SqlError.MEMORY_LIMIT;

@@ -83,7 +83,8 @@ final class ChangeExecution {
     }
     List<Column> columns = target.table().primaryKeyColumns();
     Object[] id = new Object[Math.max(1, columns.size())];
-    Arrays.setAll(id, i -> QueryValues.get(plan.source(), row, target.firstKeyOrdinal() + i, "key"));
+    Arrays.setAll(
+        id, i -> QueryValues.get(plan.source(), row, target.firstKeyOrdinal() + i, "key"));
     Bytes key =
         columns.isEmpty()
             ? context.table(target.table().tableName()).rowKey(id)
@@ -98,7 +99,9 @@ final class ChangeExecution {
   private void write(TargetRows target) {
     TableWriter writer = target.writer();
     RowUpdater updater =
-        target.target().inputs().isEmpty() ? null : new RowUpdater(context, writer, target.target().inputs());
+        target.target().inputs().isEmpty()
+            ? null
+            : new RowUpdater(context, writer, target.target().inputs());
     List<Bytes> keys = List.copyOf(target.rows().keySet());
     for (int from = 0; from < keys.size(); from += TableWriter.BATCH_ROWS) {
       List<Bytes> batch = keys.subList(from, Math.min(keys.size(), from + TableWriter.BATCH_ROWS));
@@ -121,7 +124,8 @@ final class ChangeExecution {
   private void update(TableWriter writer, RowUpdater updater, KeyedRow before, Object[] values) {
     matched++;
     Optional<KeyedRow> after = updater.changed(before, values);
-    if (after.isPresent() && !(plan.ignoresDuplicates() && warnIfDuplicate(writer, before, after.get()))) {
+    if (after.isPresent()
+        && !(plan.ignoresDuplicates() && warnIfDuplicate(writer, before, after.get()))) {
       writer.update(before, after.get());
       affected++;
     }

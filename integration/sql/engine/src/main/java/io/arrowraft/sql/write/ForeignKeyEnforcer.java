@@ -229,7 +229,10 @@ final class ForeignKeyEnforcer {
     if (action == ReferentialAction.RESTRICT || action == ReferentialAction.NO_ACTION) {
       throw SqlError.ROW_IS_REFERENCED.exception(
           "Cannot delete or update a parent row: a foreign key constraint fails (CONSTRAINT `%s`). Table %s has a row that refers to %s in table %s. Delete or change that row first.",
-          key.name(), link.child().tableName(), ForeignKeyLink.describe(key, reference), key.parent());
+          key.name(),
+          link.child().tableName(),
+          ForeignKeyLink.describe(key, reference),
+          key.parent());
     }
     if (depth > CASCADE_DEPTH_MAX) {
       throw SqlError.CASCADE_TOO_DEEP.exception(
@@ -253,7 +256,10 @@ final class ForeignKeyEnforcer {
     String message =
         "Cannot add or update a child row: a foreign key constraint fails (CONSTRAINT `%s`). Table %s has no row with %s for table %s to refer to. Insert that row first."
             .formatted(
-                key.name(), key.parent(), ForeignKeyLink.describe(key, reference), child.tableName());
+                key.name(),
+                key.parent(),
+                ForeignKeyLink.describe(key, reference),
+                child.tableName());
     return new SqlException(
         SqlError.NO_REFERENCED_ROW, WriteErrors.atRow(change.number(), message), null);
   }

@@ -87,7 +87,9 @@ record ForeignKeyLink(
   /** Returns the unique index on the referenced columns, or empty if they are the primary key. */
   private Optional<IndexSchema> parentIndex() {
     Set<Long> referenced =
-        parentPositions.stream().map(at -> parent.columns().get(at).id()).collect(Collectors.toSet());
+        parentPositions.stream()
+            .map(at -> parent.columns().get(at).id())
+            .collect(Collectors.toSet());
     if (referenced.equals(Set.copyOf(ids(parent.primaryKeyColumns())))) {
       return Optional.empty();
     }

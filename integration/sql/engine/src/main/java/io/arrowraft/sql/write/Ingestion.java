@@ -128,7 +128,8 @@ public final class Ingestion implements SqlCommand {
         Arrays.stream(schema.fields())
             .map(field -> Column.create(field.name(), field.dataType(), field.nullable()))
             .toArray(Column[]::new);
-    TableDefinition definition = CreateTableTranslator.definition(name, columns, List.of(), properties);
+    TableDefinition definition =
+        CreateTableTranslator.definition(name, columns, List.of(), properties);
     try (StagedRows staged = cluster.catalog().stage(definition)) {
       IngestedRows input = new IngestedRows(context, staged.schema(), schema, rows);
       stage(context, staged, input);

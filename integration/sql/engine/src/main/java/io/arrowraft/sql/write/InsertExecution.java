@@ -62,7 +62,8 @@ final class InsertExecution {
       try (RowStream rows = queries.execute(source.query(), statement.parameters(), context)) {
         while (readRow(statement, source, rows)) {
           if (plan.streaming()
-              && (inserter.buffered() == TableWriter.BATCH_ROWS || bufferedBytes > STREAMING_BUFFER_BYTES)) {
+              && (inserter.buffered() == TableWriter.BATCH_ROWS
+                  || bufferedBytes > STREAMING_BUFFER_BYTES)) {
             inserter.flush();
             context.release(bufferedBytes);
             bufferedBytes = 0;
@@ -102,7 +103,10 @@ final class InsertExecution {
       values[inputs.get(i).column()] = given[i];
     }
     int identity = inserter.identity();
-    if (identity >= 0 && values[identity] instanceof Number key && key.longValue() == 0 && zeroGeneratesKey()) {
+    if (identity >= 0
+        && values[identity] instanceof Number key
+        && key.longValue() == 0
+        && zeroGeneratesKey()) {
       values[identity] = null;
     }
     return values;
@@ -110,7 +114,12 @@ final class InsertExecution {
 
   private boolean zeroGeneratesKey() {
     return context.session().dialect() == Dialect.MYSQL
-        && !context.session().variable("@@sql_mode").value().toString().contains("NO_AUTO_VALUE_ON_ZERO");
+        && !context
+            .session()
+            .variable("@@sql_mode")
+            .value()
+            .toString()
+            .contains("NO_AUTO_VALUE_ON_ZERO");
   }
 
   /** Runs the assignments of {@code ON DUPLICATE KEY UPDATE}. */
@@ -118,7 +127,8 @@ final class InsertExecution {
     Proposal proposal = proposals.get(index);
     Upsert upsert = ((Insert) proposal.statement().plan()).upsert().orElseThrow();
     Object[] parameters =
-        Arrays.copyOf(proposal.statement().parameters(), upsert.firstSlot() + upsert.arguments().size());
+        Arrays.copyOf(
+            proposal.statement().parameters(), upsert.firstSlot() + upsert.arguments().size());
     int slot = upsert.firstSlot();
     for (UpsertArgument argument : upsert.arguments()) {
       int at = argument.position();
@@ -138,7 +148,10 @@ final class InsertExecution {
     }
     Optional<KeyedRow> changed;
     try (RowStream rows = queries.execute(assignments.query(), parameters, context)) {
-      changed = updater.changed(existing, QueryValues.of(table, assignments.inputs(), assignments.query(), rows.next()));
+      changed =
+          updater.changed(
+              existing,
+              QueryValues.of(table, assignments.inputs(), assignments.query(), rows.next()));
     } catch (RuntimeException failure) {
       throw WriteErrors.atRow(index + 1L, failure);
     }

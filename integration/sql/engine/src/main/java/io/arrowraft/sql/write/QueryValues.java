@@ -17,7 +17,8 @@ final class QueryValues {
   }
 
   /** Returns one value for each input, which may be {@link ColumnValue#DEFAULT}. */
-  static Object[] of(TableSchema table, List<ColumnInput> inputs, QueryPlan query, InternalRow row) {
+  static Object[] of(
+      TableSchema table, List<ColumnInput> inputs, QueryPlan query, InternalRow row) {
     Object[] values = new Object[inputs.size()];
     for (int i = 0; i < values.length; i++) {
       ColumnInput input = inputs.get(i);

@@ -51,7 +51,8 @@ final class RowInserter {
   private long generatedKey;
 
   /** Creates an inserter. {@code upsert} is null unless duplicates are updated. */
-  RowInserter(StatementContext context, TableWriter writer, OnDuplicate onDuplicate, Upsert upsert) {
+  RowInserter(
+      StatementContext context, TableWriter writer, OnDuplicate onDuplicate, Upsert upsert) {
     this.context = context;
     this.writer = writer;
     this.batch = writer.batch();
@@ -152,7 +153,8 @@ final class RowInserter {
     try {
       writer.flush();
     } catch (SqlException failure) {
-      if (failure.getCause() instanceof InvalidRequestException rejected && rejected.key().isPresent()) {
+      if (failure.getCause() instanceof InvalidRequestException rejected
+          && rejected.key().isPresent()) {
         Bytes key = rejected.key().get();
         for (int i = 0; i < rows.size(); i++) {
           if (batch.uniqueKeys(rows.get(i)).contains(key) && isGenerated(i, key)) {

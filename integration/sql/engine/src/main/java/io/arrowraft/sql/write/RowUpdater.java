@@ -40,7 +40,10 @@ final class RowUpdater {
           && ColumnDescription.isSetOnUpdate(table, column)
           && Arrays.stream(assigned).noneMatch(each -> each == position)) {
         Instant now = DateTimeUtils.microsToInstant(context.startMicros());
-        times.add(kind == DataType.Kind.TIMESTAMP ? now : LocalDateTime.ofInstant(now, context.session().timeZone()));
+        times.add(
+            kind == DataType.Kind.TIMESTAMP
+                ? now
+                : LocalDateTime.ofInstant(now, context.session().timeZone()));
         all = Arrays.copyOf(all, all.length + 1);
         all[all.length - 1] = position;
       }

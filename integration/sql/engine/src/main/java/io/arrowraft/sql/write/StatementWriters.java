@@ -63,7 +63,8 @@ final class StatementWriters {
   private TableWriter open(TableName name) {
     return writers.computeIfAbsent(
         name,
-        absent -> new TableWriter(this, context.await(context.table(name).batch(context.transaction()))));
+        absent ->
+            new TableWriter(this, context.await(context.table(name).batch(context.transaction()))));
   }
 
   private static TransactionAbortedException changed(TableName name, String how) {

@@ -35,11 +35,14 @@ public final class WriteExecutor {
     } else {
       WritePlan.Change change = (WritePlan.Change) statement.plan();
       for (WritePlan.Target target : change.targets()) {
-        lines.add((target.inputs().isEmpty() ? "Delete from " : "Update ") + target.table().tableName());
+        lines.add(
+            (target.inputs().isEmpty() ? "Delete from " : "Update ") + target.table().tableName());
       }
       source = change.source();
     }
-    queries.explain(source, statement.parameters(), context).forEach(line -> lines.add("  " + line));
+    queries
+        .explain(source, statement.parameters(), context)
+        .forEach(line -> lines.add("  " + line));
     return lines;
   }
 

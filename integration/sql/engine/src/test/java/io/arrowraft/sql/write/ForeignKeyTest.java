@@ -13,7 +13,9 @@ final class ForeignKeyTest extends WriteFixture {
   private void createFamily(String actions) {
     sql.run(
         "CREATE TABLE p (id INT PRIMARY KEY, n INT)",
-        "CREATE TABLE c (id INT PRIMARY KEY, pid INT, CONSTRAINT fk FOREIGN KEY (pid) REFERENCES p (id) " + actions + ")",
+        "CREATE TABLE c (id INT PRIMARY KEY, pid INT, CONSTRAINT fk FOREIGN KEY (pid) REFERENCES p (id) "
+            + actions
+            + ")",
         "INSERT INTO p VALUES (1, 0), (2, 0), (3, 0)",
         "INSERT INTO c VALUES (10, 1), (11, 1), (20, 2), (30, NULL)");
   }
@@ -24,11 +26,15 @@ final class ForeignKeyTest extends WriteFixture {
     assertThat(sql.fails(SqlError.NO_REFERENCED_ROW, "INSERT INTO c VALUES (40, 1), (41, 9)"))
         .contains("CONSTRAINT `fk`", "(id) = (9)", "(row 2)");
     sql.fails(SqlError.NO_REFERENCED_ROW, "UPDATE c SET pid = 9");
-    sql.fails(SqlError.NO_REFERENCED_ROW, "INSERT INTO c VALUES (10, 1) ON DUPLICATE KEY UPDATE pid = 9");
+    sql.fails(
+        SqlError.NO_REFERENCED_ROW, "INSERT INTO c VALUES (10, 1) ON DUPLICATE KEY UPDATE pid = 9");
     sql.fails(SqlError.ROW_IS_REFERENCED, "DELETE FROM p");
     sql.fails(SqlError.ROW_IS_REFERENCED, "UPDATE p SET id = 7 WHERE id = 1");
     sql.fails(SqlError.ROW_IS_REFERENCED, "REPLACE INTO p VALUES (1, 1)");
-    sql.run("UPDATE p SET n = 1", "DELETE FROM p WHERE id = 3", "DELETE p, c FROM p JOIN c ON pid = p.id WHERE p.id = 2");
+    sql.run(
+        "UPDATE p SET n = 1",
+        "DELETE FROM p WHERE id = 3",
+        "DELETE p, c FROM p JOIN c ON pid = p.id WHERE p.id = 2");
     sql.run("SET foreign_key_checks = 0", "DELETE FROM p", "INSERT INTO c VALUES (50, 5)");
     assertRows("SELECT id FROM c ORDER BY id", "10", "11", "30", "50");
   }
@@ -69,7 +75,10 @@ final class ForeignKeyTest extends WriteFixture {
 
   @Test
   void cascadesThroughSelfReferencesAndCyclesUpToFifteenLevels() {
-    String chain = IntStream.rangeClosed(1, 20).mapToObj(i -> "(%d, %d)".formatted(i, Math.max(1, i - 1))).collect(Collectors.joining(","));
+    String chain =
+        IntStream.rangeClosed(1, 20)
+            .mapToObj(i -> "(%d, %d)".formatted(i, Math.max(1, i - 1)))
+            .collect(Collectors.joining(","));
     sql.run(
         "CREATE TABLE t (id INT PRIMARY KEY, up INT, FOREIGN KEY (up) REFERENCES t (id) ON DELETE CASCADE ON UPDATE CASCADE)",
         "INSERT INTO t VALUES " + chain);
@@ -93,7 +102,10 @@ final class ForeignKeyTest extends WriteFixture {
     try (TestSession other = sql.another()) {
       sql.run("BEGIN");
       assertRows("SELECT count(*) FROM c", "4");
-      other.run("INSERT INTO c VALUES (40, 3)", "DELETE FROM c WHERE id = 20", "DELETE FROM p WHERE id = 2");
+      other.run(
+          "INSERT INTO c VALUES (40, 3)",
+          "DELETE FROM c WHERE id = 20",
+          "DELETE FROM p WHERE id = 2");
       sql.fails(SqlError.ROW_IS_REFERENCED, "DELETE FROM p WHERE id = 3");
       sql.fails(SqlError.NO_REFERENCED_ROW, "INSERT INTO c VALUES (50, 2)");
     }
@@ -107,7 +119,9 @@ final class ForeignKeyTest extends WriteFixture {
     try (TestSession other = sql.another()) {
       other.run("BEGIN");
       other.rows("SELECT * FROM p");
-      sql.run("CREATE TABLE c (pid INT, FOREIGN KEY (pid) REFERENCES p (id))", "INSERT INTO c VALUES (3)");
+      sql.run(
+          "CREATE TABLE c (pid INT, FOREIGN KEY (pid) REFERENCES p (id))",
+          "INSERT INTO c VALUES (3)");
       assertThatThrownBy(() -> other.run("DELETE FROM p WHERE id = 3", "COMMIT"))
           .hasMessageContaining("Retry");
     }

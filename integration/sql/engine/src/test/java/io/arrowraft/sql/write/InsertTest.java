@@ -24,13 +24,24 @@ final class InsertTest extends WriteFixture {
         "INSERT INTO t (t.a) VALUES ROW(2.5), ROW((SELECT max(id) FROM t))");
     assertRows(
         "SELECT * FROM t ORDER BY id",
-        "1|1|x", "2|NULL|2.50", "3|7|Y", "4|2|v", "5|3|set", "6|7|NULL", "7|7|NULL", "8|7|NULL", "9|3|NULL", "10|8|NULL");
+        "1|1|x",
+        "2|NULL|2.50",
+        "3|7|Y",
+        "4|2|v",
+        "5|3|set",
+        "6|7|NULL",
+        "7|7|NULL",
+        "8|7|NULL",
+        "9|3|NULL",
+        "10|8|NULL");
   }
 
   @Test
   void reportsTheFirstGeneratedKeyAndContinuesAfterExplicitOnes() {
     sql.run("CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, a INT)");
-    assertThat(sql.run("INSERT INTO t VALUES (NULL, 1), (0, 2), (50, 3), (DEFAULT, 4)").generatedKey()).isEqualTo(1);
+    assertThat(
+            sql.run("INSERT INTO t VALUES (NULL, 1), (0, 2), (50, 3), (DEFAULT, 4)").generatedKey())
+        .isEqualTo(1);
     assertThat(sql.run("INSERT INTO t VALUES (60, 5)").generatedKey()).isZero();
     sql.run("UPDATE t SET id = 70 WHERE id = 60", "INSERT INTO t (a) VALUES (6)");
     assertRows("SELECT LAST_INSERT_ID()", "71");
@@ -40,7 +51,9 @@ final class InsertTest extends WriteFixture {
 
   @Test
   void skipsGeneratedKeysThatAnotherClientWroteExplicitly() {
-    sql.run("CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, s TEXT)", "INSERT INTO t (s) VALUES ('a')");
+    sql.run(
+        "CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, s TEXT)",
+        "INSERT INTO t (s) VALUES ('a')");
     var other = SqlFixture.database().table(sql.namespace() + ".t");
     other.insert(Row.builder().set("id", 2).set("s", "other").build());
     long next = sql.run("INSERT INTO t (s) VALUES ('b')").generatedKey() + 1;
@@ -87,19 +100,28 @@ final class InsertTest extends WriteFixture {
 
   @Test
   void selectDoesNotSeeTheRowsThatItInserts() {
-    String values = IntStream.range(0, 1500).mapToObj(i -> "(" + i + ")").collect(Collectors.joining(","));
+    String values =
+        IntStream.range(0, 1500).mapToObj(i -> "(" + i + ")").collect(Collectors.joining(","));
     sql.run("CREATE TABLE t (id INT PRIMARY KEY)", "CREATE TABLE copy (id BIGINT, KEY (id))");
     assertCounts("INSERT INTO t VALUES " + values, 1500, 1500);
     assertCounts("INSERT INTO t SELECT id + 1500 FROM t", 1500, 1500);
     assertCounts("INSERT INTO copy (SELECT * FROM t)", 3000, 3000);
-    assertCounts("INSERT INTO copy WITH m AS (SELECT max(id) v FROM t) SELECT v FROM m JOIN t ON id = v", 1, 1);
+    assertCounts(
+        "INSERT INTO copy WITH m AS (SELECT max(id) v FROM t) SELECT v FROM m JOIN t ON id = v",
+        1,
+        1);
     assertRows("SELECT count(*), count(DISTINCT id) FROM copy", "3001|3000");
   }
 
   @Test
   void ignoreSkipsOnlyDuplicatesAndWarnsOfEach() {
-    sql.run("CREATE TABLE t (id INT PRIMARY KEY, u INT UNIQUE, n INT NOT NULL)", "INSERT INTO t VALUES (1, 1, 0)");
-    assertCounts("INSERT IGNORE INTO t VALUES (1, 5, 1), (2, 1, 1), (3, 3, 1), (4, 3, 1), (5, NULL, 1), (6, NULL, 1)", 3, 3);
+    sql.run(
+        "CREATE TABLE t (id INT PRIMARY KEY, u INT UNIQUE, n INT NOT NULL)",
+        "INSERT INTO t VALUES (1, 1, 0)");
+    assertCounts(
+        "INSERT IGNORE INTO t VALUES (1, 5, 1), (2, 1, 1), (3, 3, 1), (4, 3, 1), (5, NULL, 1), (6, NULL, 1)",
+        3,
+        3);
     assertThat(sql.session().warningCount()).isEqualTo(3);
     sql.fails(SqlError.NULL_NOT_ALLOWED, "INSERT IGNORE INTO t VALUES (9, 9, NULL)");
     assertRows("SELECT id FROM t ORDER BY id", "1", "3", "5", "6");
@@ -107,7 +129,9 @@ final class InsertTest extends WriteFixture {
 
   @Test
   void replaceDeletesEveryRowThatSharesAUniqueKey() {
-    sql.run("CREATE TABLE t (id INT PRIMARY KEY, u INT UNIQUE, n INT DEFAULT 9)", "INSERT INTO t VALUES (1, 1, 1), (2, 2, 2)");
+    sql.run(
+        "CREATE TABLE t (id INT PRIMARY KEY, u INT UNIQUE, n INT DEFAULT 9)",
+        "INSERT INTO t VALUES (1, 1, 1), (2, 2, 2)");
     assertCounts("REPLACE INTO t (id, u) VALUES (1, 2)", 3, 3);
     assertCounts("REPLACE t VALUES (5, 5, 0), (6, 5, 1), (5, 7, 2)", 4, 4);
     assertRows("SELECT * FROM t ORDER BY id", "1|2|9", "5|7|2", "6|5|1");
@@ -121,12 +145,17 @@ final class InsertTest extends WriteFixture {
     assertCounts("INSERT INTO t VALUES (1, 'a', 1, 0), (1, 'b', 2, 0), (2, 'a', 4, 0)" + add, 5, 5);
     assertCounts("INSERT INTO t VALUES (1, 'a', 0, 0)" + add, 0, 1);
     assertRows("SELECT * FROM t", "1|a|7|70");
-    sql.run("INSERT INTO t VALUES (1, 'z', 5, 6) AS new ON DUPLICATE KEY UPDATE n = t.n + new.n, u = new.u");
-    sql.run("INSERT INTO t (id, m) VALUES (1, 2) AS r (x, y) ON DUPLICATE KEY UPDATE m = y + r.x + (SELECT count(*) FROM t)");
+    sql.run(
+        "INSERT INTO t VALUES (1, 'z', 5, 6) AS new ON DUPLICATE KEY UPDATE n = t.n + new.n, u = new.u");
+    sql.run(
+        "INSERT INTO t (id, m) VALUES (1, 2) AS r (x, y) ON DUPLICATE KEY UPDATE m = y + r.x + (SELECT count(*) FROM t)");
     assertRows("SELECT * FROM t", "1|z|12|4");
-    sql.run("INSERT INTO t (id, n) SELECT * FROM (SELECT 1 AS k, 30 AS v) AS d ON DUPLICATE KEY UPDATE n = d.v, id = k + v, m = DEFAULT");
+    sql.run(
+        "INSERT INTO t (id, n) SELECT * FROM (SELECT 1 AS k, 30 AS v) AS d ON DUPLICATE KEY UPDATE n = d.v, id = k + v, m = DEFAULT");
     assertRows("SELECT * FROM t", "31|z|30|NULL");
-    sql.fails(SqlError.DUPLICATE_KEY, "INSERT INTO t (id) VALUES (2), (2) ON DUPLICATE KEY UPDATE u = 'z'");
+    sql.fails(
+        SqlError.DUPLICATE_KEY,
+        "INSERT INTO t (id) VALUES (2), (2) ON DUPLICATE KEY UPDATE u = 'z'");
   }
 
   @Test
@@ -136,7 +165,8 @@ final class InsertTest extends WriteFixture {
           "CREATE TABLE t (id INT PRIMARY KEY, a ARRAY<BIGINT>, s STRUCT<x: INT>, m MAP<STRING, DATE>)",
           "INSERT INTO t VALUES (0, array(1, 2), named_struct('x', 1), map('k', DATE '2024-01-02'))",
           "INSERT INTO t (id, a) VALUES (0, array(3)) ON DUPLICATE KEY UPDATE a = concat(a, VALUES(a))");
-      assertThat(spark.rows("SELECT * FROM t")).containsExactly("0|[1, 2, 3]|{1}|{k -> 2024-01-02}");
+      assertThat(spark.rows("SELECT * FROM t"))
+          .containsExactly("0|[1, 2, 3]|{1}|{k -> 2024-01-02}");
     }
   }
 }

@@ -40,7 +40,9 @@ final class UpdateAndDeleteTest extends WriteFixture {
     assertRows("SELECT * FROM t WHERE a <> b ORDER BY id", "1|22|11", "2|2|20");
     sql.run("UPDATE t SET a = (SELECT max(id) FROM t u WHERE u.id < t.id), b = a WHERE id = 3");
     assertRows("SELECT * FROM t WHERE id = 3", "3|2|2");
-    sql.fails(SqlError.UNSUPPORTED, "UPDATE t SET a = 1, b = (SELECT max(u.b) FROM t u WHERE u.id = t.a)");
+    sql.fails(
+        SqlError.UNSUPPORTED,
+        "UPDATE t SET a = 1, b = (SELECT max(u.b) FROM t u WHERE u.id = t.a)");
     sql.fails(SqlError.UNSUPPORTED, "UPDATE t SET b = DEFAULT, a = b");
     sql.fails(SqlError.UNSUPPORTED, "UPDATE t JOIN t u ON t.id = u.id SET t.a = 1, t.b = t.a");
   }
@@ -70,15 +72,19 @@ final class UpdateAndDeleteTest extends WriteFixture {
 
   @Test
   void supportsSubqueriesAndWith() {
-    assertCounts("UPDATE t SET b = (SELECT sum(a) FROM t) WHERE id IN (SELECT id - 1 FROM t)", 2, 2);
-    assertCounts("WITH top AS (SELECT max(a) m FROM t) UPDATE t, top SET b = m, a = 0 WHERE a = m", 1, 1);
-    assertCounts("WITH low AS (SELECT min(id) m FROM t) DELETE FROM t WHERE id = (SELECT m FROM low)", 1, 1);
+    assertCounts(
+        "UPDATE t SET b = (SELECT sum(a) FROM t) WHERE id IN (SELECT id - 1 FROM t)", 2, 2);
+    assertCounts(
+        "WITH top AS (SELECT max(a) m FROM t) UPDATE t, top SET b = m, a = 0 WHERE a = m", 1, 1);
+    assertCounts(
+        "WITH low AS (SELECT min(id) m FROM t) DELETE FROM t WHERE id = (SELECT m FROM low)", 1, 1);
     assertRows(ALL, "2|20|60", "3|0|30");
   }
 
   @Test
   void changesSeveralJoinedTablesAndEachRowOnce() {
-    sql.run("CREATE TABLE u (tid INT, c INT)", "INSERT INTO u VALUES (1, 0), (1, 0), (2, 0), (7, 0)");
+    sql.run(
+        "CREATE TABLE u (tid INT, c INT)", "INSERT INTO u VALUES (1, 0), (1, 0), (2, 0), (7, 0)");
     assertCounts("UPDATE t LEFT JOIN u ON tid = id SET c = id, t.b = b + 100", 6, 6);
     assertRows("SELECT b FROM t ORDER BY id", "101", "102", "103");
     assertCounts("DELETE x FROM u AS x LEFT JOIN t ON tid = id WHERE id IS NULL", 1, 1);
@@ -136,7 +142,8 @@ final class UpdateAndDeleteTest extends WriteFixture {
 
   @Test
   void explainShowsTheTargetAndWritesNothing() {
-    assertThat(sql.rows("EXPLAIN DELETE FROM t WHERE id = 1").get(0)).isEqualTo("Delete from " + sql.namespace() + ".t");
+    assertThat(sql.rows("EXPLAIN DELETE FROM t WHERE id = 1").get(0))
+        .isEqualTo("Delete from " + sql.namespace() + ".t");
     assertRows("SELECT count(*) FROM t", "3");
   }
 }

@@ -33,8 +33,8 @@ import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
 import org.apache.spark.sql.catalyst.plans.logical.UnresolvedWith;
 
 /**
- * Plans one {@code UPDATE} or {@code DELETE} as {@code SELECT keys, values FROM tables WHERE ... FOR
- * UPDATE OF targets}.
+ * Plans one {@code UPDATE} or {@code DELETE} as {@code SELECT keys, values FROM tables WHERE ...
+ * FOR UPDATE OF targets}.
  */
 final class ChangePlanning {
   private static final Set<String> CONSTANTS = Set.of("NULL", "TRUE", "FALSE", "DEFAULT");
@@ -110,7 +110,8 @@ final class ChangePlanning {
       list(node.children()).forEach(this::findTables);
     } else if (node instanceof UnresolvedRelation relation) {
       addTable(relation, list(relation.multipartIdentifier()));
-    } else if (node instanceof SubqueryAlias alias && alias.child() instanceof UnresolvedRelation relation) {
+    } else if (node instanceof SubqueryAlias alias
+        && alias.child() instanceof UnresolvedRelation relation) {
       addTable(relation, List.of(alias.alias()));
     }
   }
@@ -139,7 +140,8 @@ final class ChangePlanning {
     List<WritePlan.Target> targets = new ArrayList<>();
     for (FromTable table : tables) {
       if (table.schema != null) {
-        targets.add(new WritePlan.Target(table.schema, table.firstKeyOrdinal, List.copyOf(table.inputs)));
+        targets.add(
+            new WritePlan.Target(table.schema, table.firstKeyOrdinal, List.copyOf(table.inputs)));
         if (mayReadColumns()) {
           planning.require(Privilege.SELECT, table.schema.tableName());
         }
@@ -147,7 +149,9 @@ final class ChangePlanning {
     }
     LogicalPlan locked = lockTargets(rows);
     return new WritePlan.Change(
-        select.plan(items -> selecting(items, locked), joined), List.copyOf(targets), syntax.ignore());
+        select.plan(items -> selecting(items, locked), joined),
+        List.copyOf(targets),
+        syntax.ignore());
   }
 
   private boolean mayReadColumns() {
@@ -160,7 +164,9 @@ final class ChangePlanning {
 
   private LogicalPlan selecting(List<NamedExpression> items, LogicalPlan input) {
     LogicalPlan query = new Project(seq(items), input);
-    return with == null ? query : new UnresolvedWith(query, with.cteRelations(), with.allowRecursion());
+    return with == null
+        ? query
+        : new UnresolvedWith(query, with.cteRelations(), with.allowRecursion());
   }
 
   /** Makes a table a target, and selects its key. */
@@ -185,7 +191,9 @@ final class ChangePlanning {
         return planning.relation(SqlTable.of(table.schema).locked(LockWaitPolicy.WAIT));
       }
     }
-    return isAboveTables(node) || node instanceof SubqueryAlias ? node.mapChildren(this::lockTargets) : node;
+    return isAboveTables(node) || node instanceof SubqueryAlias
+        ? node.mapChildren(this::lockTargets)
+        : node;
   }
 
   /** Returns the table of each assignment. */

@@ -54,7 +54,9 @@ final class InsertPlanning {
   WritePlan plan() {
     UpsertPlanning upsert = new UpsertPlanning(planning, syntax, table, columns);
     List<Values> sources =
-        syntax.rows.isEmpty() ? List.of(query(upsert)) : syntax.rows.stream().map(this::row).toList();
+        syntax.rows.isEmpty()
+            ? List.of(query(upsert))
+            : syntax.rows.stream().map(this::row).toList();
     // Replacing or updating rows can cascade to the tables that the source reads.
     boolean streaming =
         syntax.rows.isEmpty()

@@ -93,7 +93,9 @@ final class InsertSyntax {
     cursor.accept("ROW");
     cursor.expect("(");
     List<List<Token>> values =
-        cursor.at(")") ? List.of() : cursor.commaSeparated(() -> Assignment.expression(cursor, ","));
+        cursor.at(")")
+            ? List.of()
+            : cursor.commaSeparated(() -> Assignment.expression(cursor, ","));
     cursor.expect(")");
     return values;
   }

@@ -83,7 +83,8 @@ final class SelectList {
   /** Adds the value of a column. */
   ColumnInput add(TableSchema table, int column, Expression value) {
     Column target = table.columns().get(column);
-    return new ColumnInput(column, add(DialectRules.assign(value, SparkTypes.toSpark(target.type()))));
+    return new ColumnInput(
+        column, add(DialectRules.assign(value, SparkTypes.toSpark(target.type()))));
   }
 
   /** Adds the value of a column, which is an expression or {@code DEFAULT}. */
@@ -95,7 +96,8 @@ final class SelectList {
     if (parsed instanceof Alias) {
       throw planning.text().syntaxError(value.get(value.size() - 1), "this is not valid here");
     }
-    if (parsed.exists(part -> part instanceof WindowExpression || part instanceof UnresolvedWindowExpression)) {
+    if (parsed.exists(
+        part -> part instanceof WindowExpression || part instanceof UnresolvedWindowExpression)) {
       throw notScalar();
     }
     return add(table, column, parsed);
@@ -106,7 +108,8 @@ final class SelectList {
    *
    * @param inputs the earlier assignments to that row, to which this one is added
    */
-  void update(TableSchema table, List<String> qualifier, Assignment assignment, List<ColumnInput> inputs) {
+  void update(
+      TableSchema table, List<String> qualifier, Assignment assignment, List<ColumnInput> inputs) {
     int column = position(table, assignment.column());
     if (inputs.removeIf(earlier -> earlier.column() == column) && !isSequential()) {
       throw SqlError.DUPLICATE_COLUMN.exception(
@@ -186,7 +189,8 @@ final class SelectList {
           }
         }
         UnaryOperator<Expression> substitute =
-            part -> part instanceof Attribute read ? newValues.getOrDefault(read.exprId(), part) : part;
+            part ->
+                part instanceof Attribute read ? newValues.getOrDefault(read.exprId(), part) : part;
         result.set(ordinal, (NamedExpression) value.transformUp(everywhere(substitute)));
       }
       Expression column = (Expression) result.get(firstColumn + i);
@@ -195,9 +199,11 @@ final class SelectList {
     return new Project(seq(result), input);
   }
 
-  private static void requireReadable(Attribute read, int earlier, Expression value, boolean joined) {
+  private static void requireReadable(
+      Attribute read, int earlier, Expression value, boolean joined) {
     boolean inSubquery =
-        value.exists(part -> part instanceof SubqueryExpression && part.references().contains(read));
+        value.exists(
+            part -> part instanceof SubqueryExpression && part.references().contains(read));
     if (joined || inSubquery || earlier == ColumnInput.DEFAULT) {
       throw SqlError.UNSUPPORTED.exception(
           "Column '%s' is assigned, and then read by a later assignment. That is not supported %s. Assign the column last, or repeat its expression.",

@@ -29,8 +29,8 @@ import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
 import org.apache.spark.sql.types.DataType;
 
 /**
- * Plans {@code ON DUPLICATE KEY UPDATE} as a query over one row of parameters. That row has the name
- * of the table and the columns of the existing row. {@code VALUES(c)}, {@code alias.c} and the
+ * Plans {@code ON DUPLICATE KEY UPDATE} as a query over one row of parameters. That row has the
+ * name of the table and the columns of the existing row. {@code VALUES(c)}, {@code alias.c} and the
  * columns of the source query are rewritten to further columns of it.
  */
 final class UpsertPlanning {
@@ -47,7 +47,8 @@ final class UpsertPlanning {
 
   private record Input(UpsertArgument argument, DataType type) {}
 
-  UpsertPlanning(Planning planning, InsertSyntax syntax, TableSchema table, List<Integer> inserted) {
+  UpsertPlanning(
+      Planning planning, InsertSyntax syntax, TableSchema table, List<Integer> inserted) {
     this.planning = planning;
     this.syntax = syntax;
     this.table = table;
@@ -108,7 +109,9 @@ final class UpsertPlanning {
     List<NamedExpression> row = new ArrayList<>();
     used.forEach(
         (name, input) ->
-            row.add(PlanTrees.alias(new ParameterSlot(firstSlot + row.size(), input.type(), true), name)));
+            row.add(
+                PlanTrees.alias(
+                    new ParameterSlot(firstSlot + row.size(), input.type(), true), name)));
     AliasIdentifier name = new AliasIdentifier(table.name(), seq(List.of(table.namespace())));
     SubqueryAlias arguments = new SubqueryAlias(name, new Project(seq(row), new OneRowRelation()));
     return new Upsert(
@@ -121,7 +124,9 @@ final class UpsertPlanning {
   private boolean useExisting(String name) {
     table
         .column(name)
-        .ifPresent(column -> used.put(column.name(), columnOf(Origin.EXISTING, table.indexOf(column.id()))));
+        .ifPresent(
+            column ->
+                used.put(column.name(), columnOf(Origin.EXISTING, table.indexOf(column.id()))));
     return table.column(name).isPresent();
   }
 
@@ -130,11 +135,15 @@ final class UpsertPlanning {
     for (TokenCursor in = new TokenCursor(planning.text(), value); !in.atEnd(); ) {
       Token token = in.peek();
       boolean first = token.isName() && !in.peek(-1).is(".");
-      Input qualified = first && in.peek(1).is(".") ? others.get(token.text() + "." + in.peek(2).text()) : null;
+      Input qualified =
+          first && in.peek(1).is(".") ? others.get(token.text() + "." + in.peek(2).text()) : null;
       if (first && (in.accept("VALUES", "(") || in.accept("VALUE", "("))) {
         List<String> name = in.qualifiedName();
         in.expect(")");
-        out.add(use(token, columnOf(Origin.PROPOSED, SelectList.position(table, name.get(name.size() - 1)))));
+        out.add(
+            use(
+                token,
+                columnOf(Origin.PROPOSED, SelectList.position(table, name.get(name.size() - 1)))));
       } else if (qualified != null) {
         in.seek(in.position() + 3);
         out.add(use(token, qualified));

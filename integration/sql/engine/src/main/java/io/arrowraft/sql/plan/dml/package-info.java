@@ -8,8 +8,8 @@
  *
  * <ol>
  *   <li>Every value is converted to its column's type in the query.
- *   <li>The source of an {@code UPDATE} or {@code DELETE} locks the rows of its targets, and returns
- *       only their keys and their new values.
+ *   <li>The source of an {@code UPDATE} or {@code DELETE} locks the rows of its targets, and
+ *       returns only their keys and their new values.
  * </ol>
  *
  * <p>Threading: {@code DmlPlanner} is thread-safe. The other classes plan one statement.
