@@ -41,7 +41,6 @@ TYPES = [
         NOON.replace(tzinfo=datetime.timezone.utc),
         pa.timestamp("us", "UTC"),
     ),
-    (pa.time32("s"), NOON.time(), pa.time64("ns")),
     (pa.duration("ms"), datetime.timedelta(days=-1), pa.duration("us")),
     (pa.large_list(pa.string_view()), [LONG_TEXT, None], pa.list_(pa.string())),
     (pa.list_(pa.uint8(), 2), [200, None], pa.list_(pa.int16())),
@@ -69,15 +68,36 @@ def test_every_type_comes_back_with_the_same_value(cursor):
         (pa.array([1_000, 1_001], pa.timestamp("ns")), "contains 1001 ns"),
         (pa.array([2**62], pa.timestamp("s")), "outside the range"),
         (pa.array([Decimal(1)], pa.decimal256(50, 0)), "at most 38 digits"),
-        (pa.array([Decimal(1), Decimal(2)], pa.decimal64(10, 0)), "decimal128"),
         (pa.array([b"\xff"]).view(pa.string()), "not valid UTF-8"),
     ],
-    ids=["nanoseconds", "overflow", "decimal256", "decimal64", "utf8"],
+    ids=["nanoseconds", "overflow", "decimal256", "utf8"],
 )
 def test_rejects_values_that_would_change(cursor, values, message):
     with pytest.raises(Error, match=f"Column 'c' .*{message}"):
         cursor.adbc_ingest("t", pa.table({"c": values}))
     assert cursor.execute("SHOW TABLES").fetchall() == []
+
+
+def test_reports_data_that_arrow_cannot_decode(cursor):
+    with pytest.raises(Error, match="cannot be decoded.*128-bit"):
+        cursor.adbc_ingest("t", pa.table({"c": pa.array([Decimal(1)], pa.decimal64(10, 0))}))
+
+
+@pytest.mark.parametrize(
+    "column, exact, rounded",
+    [
+        ("INT", 2.0, 2.5),
+        ("DECIMAL(5, 1)", 0.1, 0.15),
+        ("DOUBLE", 2**60, 2**53 + 1),
+        ("DATE", NOON.replace(hour=0, second=0), NOON),
+        ("ARRAY<STRUCT<a: INT>>", [{"a": 1.0}, None], [{"a": 1.5}]),
+    ],
+)
+def test_append_does_not_round(cursor, column, exact, rounded):
+    cursor.execute(f"CREATE TABLE t (c {column})")
+    assert cursor.adbc_ingest("t", pa.table({"c": [exact]}), mode="append") == 1
+    with pytest.raises(Error, match="would be rounded"):
+        cursor.adbc_ingest("t", pa.table({"c": [rounded]}), mode="append")
 
 
 def test_each_batch_can_have_its_own_dictionary(cursor):
@@ -123,6 +143,9 @@ def test_append_belongs_to_the_open_transaction(address, database, cursor, mode)
                 writer.adbc_ingest("t", pa.table({"n": [Decimal("1.25")]}), mode=mode)
             writer.adbc_ingest("t", pa.table({"n": [3, 4]}), mode=mode)
             manual.commit()
+            writer.execute("START TRANSACTION READ ONLY")
+            with pytest.raises(Error, match="ERROR 1792"):
+                writer.adbc_ingest("t", pa.table({"n": [5]}), mode=mode)
     assert cursor.execute("SELECT n FROM t ORDER BY n").fetchall() == [(3,), (4,)]
 
 

@@ -96,8 +96,11 @@ public final class SqlConnection implements AutoCloseable {
 
   private void logIn(String user, String password) {
     try {
-      flight.handshake(
-          new CredentialCallOption(new BasicAuthCredentialWriter(user, password)), LOGIN_TIMEOUT);
+      // Any call returns the token. Arrow's handshake method would log each failure with its stack.
+      client.getSessionOptions(
+          new GetSessionOptionsRequest(),
+          new CredentialCallOption(new BasicAuthCredentialWriter(user, password)),
+          LOGIN_TIMEOUT);
     } catch (FlightRuntimeException failure) {
       String message =
           SqlFailure.isFromServer(failure.status())

@@ -104,8 +104,11 @@ public final class SqlSession implements AutoCloseable {
   }
 
   private StatementResult run(Supplier<String> description, SqlCommand command, Kind kind) {
+    if (command.writesRows()) {
+      requireWritable();
+    }
     if (!command.commitsTransaction()) {
-      return start(description, false, kind, timeout()).run(command, Long.MAX_VALUE);
+      return start(description, command.writesRows(), kind, timeout()).run(command, Long.MAX_VALUE);
     }
     return start(description, false, Kind.DDL, Duration.ZERO)
         .run(

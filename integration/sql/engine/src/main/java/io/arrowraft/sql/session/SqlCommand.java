@@ -12,4 +12,9 @@ public interface SqlCommand {
   default boolean commitsTransaction() {
     return false;
   }
+
+  /** Returns whether the command writes rows in the session's transaction, as DML does. */
+  default boolean writesRows() {
+    return false;
+  }
 }

@@ -9,6 +9,7 @@ import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.TableSchema;
+import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -26,6 +27,8 @@ final class IngestedRows {
   private final StatementContext context;
   private final TableSchema table;
   private final RowStream source;
+  private final StructType schema;
+  private final ZoneId zone;
   private final int[] positions;
   private final DataType[] types;
   private final Expression[] conversions;
@@ -38,6 +41,8 @@ final class IngestedRows {
     this.context = context;
     this.table = table;
     this.source = source;
+    this.schema = schema;
+    this.zone = context.session().timeZone();
     this.positions = new int[schema.size()];
     this.types = new DataType[schema.size()];
     this.conversions = new Expression[schema.size()];
@@ -123,6 +128,9 @@ final class IngestedRows {
       for (int i = 0; i < positions.length; i++) {
         converted.update(0, conversions[i].eval(row));
         String name = table.columns().get(positions[i]).name();
+        DataType from = schema.fields()[i].dataType();
+        new RoundingCheck(name, zone)
+            .verify(row.get(i, from), from, converted.get(0, types[i]), types[i]);
         values[positions[i]] = SparkValues.value(converted, 0, types[i], name);
       }
       RowInserter.requireDefaults(table, values);

@@ -82,6 +82,27 @@ public final class Ingestion implements SqlCommand {
     return new Ingestion(table, mode, primaryKey, schema, rows);
   }
 
+  /** Returns a command that adds rows to an existing table in the session's transaction. */
+  public static SqlCommand inTransaction(TableName table, StructType schema, RowStream rows) {
+    return new SqlCommand() {
+      @Override
+      public boolean writesRows() {
+        return true;
+      }
+
+      @Override
+      public UpdateResult execute(StatementContext context) {
+        CatalogReader catalog = new CatalogReader(context);
+        TableName name = catalog.resolve(List.of(table.namespace(), table.name()));
+        require(context, Privilege.INSERT, name);
+        TableSchema target = catalog.existingTable(name);
+        IngestedRows input = new IngestedRows(context, target, schema, rows);
+        insert(context, new StatementWriters(context).of(target), input);
+        return new UpdateResult(input.count(), input.count(), 0);
+      }
+    };
+  }
+
   @Override
   public boolean commitsTransaction() {
     return true;
@@ -147,11 +168,7 @@ public final class Ingestion implements SqlCommand {
         !ForeignKeyReferences.enforcedKeys(target).isEmpty()
             && ForeignKeyReferences.areChecked(context);
     if (checksKeys || input.fitsIn(SMALL_INPUT_BYTES)) {
-      RowInserter inserter = new RowInserter(context, writer, OnDuplicate.FAIL, null);
-      for (boolean more = true; more; ) {
-        more = input.forEach(TableWriter.BATCH_ROWS, inserter::add);
-        inserter.flush();
-      }
+      insert(context, writer, input);
     } else if (cluster.acceptsImport(target)) {
       try (StagedRows staged = cluster.catalog().stageLike(target)) {
         stage(context, staged, input);
@@ -161,6 +178,14 @@ public final class Ingestion implements SqlCommand {
       appendDistributed(context, cluster, writer.batch(), input);
     }
     return input.count();
+  }
+
+  private static void insert(StatementContext context, TableWriter writer, IngestedRows input) {
+    RowInserter inserter = new RowInserter(context, writer, OnDuplicate.FAIL, null);
+    for (boolean more = true; more; ) {
+      more = input.forEach(TableWriter.BATCH_ROWS, inserter::add);
+      inserter.flush();
+    }
   }
 
   private static void stage(StatementContext context, StagedRows staged, IngestedRows input) {

@@ -145,9 +145,8 @@ record ArrowColumn(DataType type, IntFunction<Object> values) {
     private ArrowColumn decimal(FieldVector vector, ArrowType.Decimal type) {
       int scale = Math.max(type.getScale(), 0);
       int precision = Math.max(type.getPrecision() - Math.min(type.getScale(), 0), scale);
-      // Arrow's Java library would read a narrower decimal as if it had 128 bits.
-      if (type.getBitWidth() < 128 || precision > DecimalType.MAX_PRECISION()) {
-        throw unsupported(type, "Convert it to decimal128 with at most 38 digits.");
+      if (precision > DecimalType.MAX_PRECISION()) {
+        throw unsupported(type, "Convert it to a decimal with at most 38 digits.");
       }
       return new ArrowColumn(
           DataTypes.createDecimalType(precision, scale),

@@ -2,16 +2,14 @@ package io.arrowraft.sql.flight;
 
 import io.arrowraft.sql.SqlSession;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.metadata.CatalogReader;
+import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.SqlCommand;
-import io.arrowraft.sql.text.Dialect;
-import io.arrowraft.sql.text.SqlText;
-import io.arrowraft.sql.text.Token;
 import io.arrowraft.sql.write.Ingestion;
 import io.arrowraft.table.SchemaException;
 import io.arrowraft.table.TableName;
-import java.util.Collections;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.arrow.flight.sql.impl.FlightSql.CommandStatementIngest;
 import org.apache.arrow.flight.sql.impl.FlightSql.CommandStatementIngest.TableDefinitionOptions;
@@ -27,31 +25,38 @@ final class BulkIngestion {
   /** Returns the number of rows written. */
   static long run(
       FlightSession session, SqlSession sql, CommandStatementIngest request, Upload upload) {
+    // ADBC's driver omits the id of its transaction, so the session's transaction is implied.
+    if (!request.getTransactionId().isEmpty()) {
+      session.transaction().check(request.getTransactionId());
+    }
     TableName table = target(sql, request);
     Ingestion.Mode mode = mode(request.getTableDefinitionOptions());
     List<String> primaryKey = primaryKey(request);
     if (session.receive(upload).schema().isEmpty()) {
       throw SqlError.INVALID_ARGUMENT.exception("The data for table %s has no columns.", table);
     }
-    if (mode == Ingestion.Mode.APPEND && (sql.inTransaction() || !sql.isAutocommit())) {
-      // An import commits by itself, so it could not be rolled back with the transaction.
-      return new BatchExecution(session, sql, insert(table, upload), upload).run();
-    }
-    SqlCommand command = Ingestion.command(table, mode, primaryKey, upload.schema(), upload);
+    boolean inTransaction = sql.inTransaction() || !sql.isAutocommit();
+    SqlCommand command =
+        inTransaction && appends(sql, table, mode)
+            ? Ingestion.inTransaction(table, upload.schema(), upload)
+            : Ingestion.command(table, mode, primaryKey, upload.schema(), upload);
     return BatchExecution.count(sql.execute("Ingest into " + table, command));
   }
 
-  private static SqlText insert(TableName table, Upload upload) {
-    return SqlText.parse(
-        "INSERT INTO %s.%s (%s) VALUES (%s)"
-            .formatted(
-                Token.quoteName(table.namespace()),
-                Token.quoteName(table.name()),
-                Stream.of(upload.schema().fieldNames())
-                    .map(Token::quoteName)
-                    .collect(Collectors.joining(", ")),
-                String.join(", ", Collections.nCopies(upload.schema().size(), "?"))),
-        Dialect.SPARK);
+  private static boolean appends(SqlSession sql, TableName table, Ingestion.Mode mode) {
+    if (mode != Ingestion.Mode.CREATE_OR_APPEND) {
+      return mode == Ingestion.Mode.APPEND;
+    }
+    AtomicBoolean exists = new AtomicBoolean();
+    sql.execute(
+        "Find " + table,
+        context -> {
+          CatalogReader catalog = new CatalogReader(context);
+          TableName name = catalog.resolve(List.of(table.namespace(), table.name()));
+          exists.set(catalog.table(name).isPresent());
+          return UpdateResult.NONE;
+        });
+    return exists.get();
   }
 
   private static TableName target(SqlSession sql, CommandStatementIngest request) {

@@ -70,6 +70,7 @@ public final class FlightSqlServer implements AutoCloseable {
     Consumer<NettyServerBuilder> transport =
         grpc ->
             grpc.addTransportFilter(authentication)
+                .intercept(new UploadFailures())
                 .intercept(authentication)
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);

@@ -44,7 +44,7 @@ final class ResultSender implements Runnable {
     } catch (InterruptedException shutdown) {
       Thread.currentThread().interrupt();
       failure = FlightErrors.cancelled();
-    } catch (RuntimeException | Error error) {
+    } catch (Exception | Error error) {
       failure = error;
     }
     session.results().remove(cursor);

@@ -47,7 +47,7 @@ final class SqlProducer extends ActionProducer {
   private static <T> T translating(Supplier<T> call) {
     try {
       return call.get();
-    } catch (RuntimeException | StackOverflowError | OutOfMemoryError failure) {
+    } catch (Exception | StackOverflowError | OutOfMemoryError failure) {
       throw FlightErrors.translate(failure);
     }
   }
@@ -163,6 +163,7 @@ final class SqlProducer extends ActionProducer {
         translating(
             () -> {
               Upload upload = new Upload(stream, resources);
+              UploadFailures.current().thenAccept(upload::abort);
               upload.awaitCommand();
               Any command = FlightSqlUtils.parseOrThrow(stream.getDescriptor().getCommand());
               respond(put(command, upload), response);
@@ -190,9 +191,7 @@ final class SqlProducer extends ActionProducer {
     } else if (command.is(CommandStatementIngest.class)) {
       CommandStatementIngest ingest =
           FlightSqlUtils.unpackOrThrow(command, CommandStatementIngest.class);
-      count =
-          execute(
-              ingest.getTransactionId(), sql -> BulkIngestion.run(session, sql, ingest, upload));
+      count = session.execute(sql -> BulkIngestion.run(session, sql, ingest, upload));
     } else {
       CommandStatementUpdate update =
           FlightSqlUtils.unpackOrThrow(command, CommandStatementUpdate.class);

@@ -12,6 +12,8 @@ import static org.apache.arrow.flight.SessionOptionValueFactory.makeSessionOptio
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.grpc.Context;
@@ -27,6 +29,7 @@ import org.apache.arrow.flight.SetSessionOptionsResult.ErrorValue;
 import org.apache.arrow.flight.sql.FlightSqlClient.PreparedStatement;
 import org.apache.arrow.flight.sql.FlightSqlClient.Savepoint;
 import org.apache.arrow.flight.sql.FlightSqlClient.Transaction;
+import org.apache.arrow.flight.sql.impl.FlightSql.ActionEndSavepointRequest;
 import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Field;
@@ -155,9 +158,18 @@ class FlightStatementsTest {
     client.sql().executeUpdate("UPDATE t SET n = 1", transaction);
     Savepoint savepoint = client.sql().beginSavepoint(transaction, "a");
     client.sql().executeUpdate("UPDATE t SET n = 2", transaction);
-    client.sql().rollback(savepoint);
+    // FlightSqlClient.rollback(Savepoint) wrongly sends the action for a release.
+    ActionEndSavepointRequest rollback =
+        ActionEndSavepointRequest.newBuilder()
+            .setSavepointId(ByteString.copyFrom(savepoint.getSavepointId()))
+            .setAction(ActionEndSavepointRequest.EndSavepoint.END_SAVEPOINT_ROLLBACK)
+            .build();
+    client
+        .flight()
+        .doAction(new Action("EndSavepoint", Any.pack(rollback).toByteArray()))
+        .forEachRemaining(none -> {});
     client.sql().release(savepoint);
-    fails(NOT_FOUND, SqlError.INVALID_ARGUMENT, () -> client.sql().rollback(savepoint));
+    fails(NOT_FOUND, SqlError.INVALID_ARGUMENT, () -> client.sql().release(savepoint));
     fails(NOT_FOUND, SqlError.INVALID_ARGUMENT, () -> other.sql().commit(transaction));
     fails(INVALID_ARGUMENT, SqlError.INVALID_ARGUMENT, () -> client.run("DELETE FROM t"));
     assertThat(other.rows("SELECT n FROM t")).containsExactly("0");
