@@ -11,11 +11,15 @@ import io.arrowraft.client.error.OverloadedException;
 import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.client.error.TransactionAbortedException;
 import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.sql.error.SqlError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -56,6 +60,22 @@ class ErrorsReferenceTest {
         PAGE,
         "conditions",
         Manual.table(List.of("Condition", "SQLSTATE", "Exception", "Meaning", "Remedy"), rows));
+  }
+
+  @Test
+  void sqlErrorsAreUpToDate() throws IOException {
+    List<List<String>> rows =
+        Arrays.stream(SqlError.values())
+            .sorted(Comparator.comparingInt(SqlError::number))
+            .map(
+                error ->
+                    List.of(
+                        String.valueOf(error.number()),
+                        error.sqlState(),
+                        "`" + error.name().toLowerCase(Locale.ROOT) + "`"))
+            .toList();
+    Manual.assertGenerated(
+        PAGE, "sql", Manual.table(List.of("Number", "SQLSTATE", "Name in metrics"), rows));
   }
 
   @Test

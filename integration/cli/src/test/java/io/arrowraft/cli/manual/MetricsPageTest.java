@@ -2,6 +2,7 @@ package io.arrowraft.cli.manual;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.cli.OneStoreCluster;
@@ -10,8 +11,17 @@ import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.GrpcClients;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.config.Configuration;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.rpc.http.Telemetry;
+import io.arrowraft.sql.SqlEngine;
+import io.arrowraft.sql.SqlSession;
+import io.arrowraft.sql.account.SqlAccounts;
+import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.flight.FlightSqlServer;
+import io.arrowraft.sql.mysql.MysqlServer;
+import io.arrowraft.sql.text.Dialect;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -34,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Generates the metrics reference from what a running store, PD and client export. */
+/** Generates the metrics reference from what a running store, PD, SQL server and client export. */
 class MetricsPageTest {
   private static final List<String> HEADER = List.of("Metric", "Type", "Labels", "Description");
   private static final Pattern FAMILY =
@@ -42,7 +52,7 @@ class MetricsPageTest {
   private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
   private static final Pattern LITERAL = Pattern.compile("\"(arrowraft_\\w+)\"");
 
-  /** The metrics of the store, PD and the client. */
+  /** The metrics of each component. */
   private static final Map<String, List<Metric>> EXPORTED = new TreeMap<>();
 
   private record Metric(String name, String type, Set<String> labels, String description) {
@@ -87,6 +97,8 @@ class MetricsPageTest {
       EXPORTED.put("store", parse(get(status + "/metrics")));
       EXPORTED.put("pd", parse(get(cluster.pdAddress() + "/metrics")));
 
+      EXPORTED.put("sql", scrapeSqlServer(cluster.pdAddress()));
+
       cluster.stopStore();
       CompletableFuture<?> read = client.raw().get(key);
       requestFailed.get(1, TimeUnit.MINUTES);
@@ -95,8 +107,25 @@ class MetricsPageTest {
     EXPORTED.put("client", parse(telemetry.exposition().get()));
   }
 
+  private static List<Metric> scrapeSqlServer(String pdAddress) {
+    Telemetry telemetry = ProcessMeters.prometheus();
+    Configuration settings =
+        SqlSettings.fixed()
+            .with(SqlSettings.PD_ENDPOINTS, List.of(pdAddress))
+            .with(SqlSettings.MYSQL_PORT, 0)
+            .with(SqlSettings.FLIGHT_PORT, 0);
+    try (SqlEngine engine = SqlEngine.start(settings, telemetry.meters());
+        SqlSession session =
+            engine.open(SqlAccounts.internalUser(), Dialect.MYSQL, "test", () -> {})) {
+      MysqlServer.start(engine).close();
+      FlightSqlServer.start(engine).close();
+      assertThatThrownBy(() -> session.execute("KILL 0")).isInstanceOf(SqlException.class);
+      return parse(telemetry.exposition().get());
+    }
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"store", "pd", "client"})
+  @ValueSource(strings = {"store", "pd", "sql", "client"})
   void describesEveryExportedMetric(String component) throws IOException {
     List<Metric> metrics = EXPORTED.get(component);
 
@@ -116,7 +145,8 @@ class MetricsPageTest {
     List<String> names =
         EXPORTED.values().stream().flatMap(List::stream).map(Metric::name).toList();
     Set<String> literals = new TreeSet<>();
-    for (String module : List.of("kv-cluster", "pd", "coprocessor-arrow", "integration/cli")) {
+    for (String module :
+        List.of("kv-cluster", "pd", "coprocessor-arrow", "integration/sql", "integration/cli")) {
       try (Stream<Path> files = Files.walk(Manual.ROOT.resolve(module))) {
         for (Path file : files.filter(MetricsPageTest::isMainSource).toList()) {
           LITERAL
