@@ -108,6 +108,43 @@ public final class IndexEntries {
     return commonRowKey(schema, commonHandle(value));
   }
 
+  /** Returns the columns whose values an entry contains: the index's, then the row key's. */
+  public static List<Column> storedColumns(TableSchema schema, IndexSchema index) {
+    List<Column> columns = new ArrayList<>();
+    index.columnIds().forEach(id -> columns.add(schema.columnById(id).orElseThrow()));
+    columns.addAll(schema.keyColumns());
+    return columns;
+  }
+
+  /**
+   * Decodes an entry to canonical values or nulls.
+   *
+   * @param columns the result of {@link #storedColumns}
+   */
+  public static Object[] storedValues(
+      TableSchema schema, IndexSchema index, List<Column> columns, byte[] key, byte[] value) {
+    Object[] values = new Object[columns.size()];
+    byte[] source = key;
+    int at = TableKeys.PREFIX_LENGTH + Long.BYTES;
+    for (int i = 0; i < values.length; i++) {
+      if (i == index.columnIds().size()) {
+        source = rowKeyOf(schema, index, key, value);
+        at = TableKeys.PREFIX_LENGTH;
+        if (!schema.primaryKey().isComposite()) {
+          values[i] = RowValues.ofLong(columns.get(i).type(), TableKeys.handleOf(source));
+          break;
+        }
+      }
+      ByteBuffer buffer = ByteBuffer.wrap(source);
+      int next = Datums.skipDatum(buffer, at, source.length);
+      if (source[at] != Datums.NULL_FLAG) {
+        values[i] = RowValues.readDatum(columns.get(i), buffer, at, source.length);
+      }
+      at = next;
+    }
+    return values;
+  }
+
   private static byte[] commonRowKey(TableSchema schema, byte[] handle) {
     return new KeyBuilder().raw(TableKeys.rowPrefix(schema.tableId())).raw(handle).toByteArray();
   }

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
+import org.apache.spark.sql.catalyst.expressions.AttributeSet$;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
@@ -123,10 +124,15 @@ final class HintPropagation {
     Map<ExprId, Expression> columns = new HashMap<>();
     List<Attribute> own = Trees.list(union.output());
     List<Attribute> theirs = Trees.list(child.output());
+    AttributeSet needed = AttributeSet$.MODULE$.empty();
     for (int i = 0; i < own.size(); i++) {
       columns.put(own.get(i).exprId(), theirs.get(i));
+      if (hints.columns() == null || hints.columns().contains(own.get(i))) {
+        needed = needed.$plus(theirs.get(i));
+      }
     }
     return lookupOf(hints)
+        .withColumns(needed)
         .map(replacer(columns))
         .withOrder(null, hints.order() == null ? hints.limit() : null);
   }

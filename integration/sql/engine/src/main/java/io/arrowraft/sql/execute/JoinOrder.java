@@ -19,6 +19,7 @@ import org.apache.spark.sql.catalyst.expressions.EqualNullSafe;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.IsNotNull;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.plans.ExistenceJoin;
 import org.apache.spark.sql.catalyst.plans.FullOuter$;
@@ -29,6 +30,7 @@ import org.apache.spark.sql.catalyst.plans.LeftSemi$;
 import org.apache.spark.sql.catalyst.plans.LeftSingle$;
 import org.apache.spark.sql.catalyst.plans.RightOuter$;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
@@ -191,6 +193,23 @@ record JoinOrder(LogicalPlan first, ScanHints firstHints, List<Step> steps, Scan
       remaining.remove(order.steps.get(order.steps.size() - 1).input());
     }
     return order;
+  }
+
+  /** Returns whether the joins are likely to discard many rows of the first input. */
+  boolean discardsRows() {
+    return steps.stream()
+        .anyMatch(
+            step ->
+                step.kind() == JoinKind.SEMI
+                    || step.kind() == JoinKind.ANTI
+                    || (step.kind() == JoinKind.INNER
+                        && (!step.condition().residual().isEmpty()
+                            || step.input().exists(JoinOrder::isSelective))));
+  }
+
+  private static boolean isSelective(LogicalPlan node) {
+    return node instanceof Filter filter
+        && !Trees.conjuncts(filter.condition()).stream().allMatch(IsNotNull.class::isInstance);
   }
 
   /** Ranks partial orders. The rows count because they are the input of the next join. */

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
@@ -66,6 +67,7 @@ final class OperatorCompiler {
   private final PlanCosts costs;
   private final LockingShape locking;
   private final RowLocks locks;
+  private boolean singleScan;
 
   /**
    * @param external null if the plan has no such leaves
@@ -75,6 +77,7 @@ final class OperatorCompiler {
     this.plan = plan;
     this.locking = new LockingShape(plan);
     this.locks = locking.isLocking() ? new RowLocks(run) : null;
+    this.singleScan = locking.isSingleScan();
     this.external = external;
     this.sizes = sizes;
     this.costs = new PlanCosts(external);
@@ -105,11 +108,7 @@ final class OperatorCompiler {
     } else if (node instanceof Join join) {
       return join(join, hints);
     } else if (node instanceof Union union) {
-      return operators.union(
-          Trees.list(union.output()),
-          Trees.list(union.children()).stream()
-              .map(child -> aligned(child, HintPropagation.forBranch(union, child, hints)))
-              .toList());
+      return union(union, hints);
     } else if (node instanceof UnionLoop loop) {
       return commonTables.recursion(
           loop, aligned(loop.anchor(), ScanHints.NONE), aligned(loop.recursion(), ScanHints.NONE));
@@ -121,16 +120,28 @@ final class OperatorCompiler {
     } else if (node.children().isEmpty()) {
       return leaf(node, hints);
     } else if (node.children().size() == 1) {
-      return unary(node, propagation.forInput(node, hints));
+      Optional<Union> scans = costs.indexUnion(node, hints);
+      singleScan &= scans.isEmpty();
+      return scans.isPresent()
+          ? union(scans.get(), hints)
+          : unary(node, propagation.forInput(node, hints));
     }
     throw unsupported(node);
+  }
+
+  private LocalOperator union(Union union, ScanHints hints) {
+    return operators.union(
+        Trees.list(union.output()),
+        Trees.list(union.children()).stream()
+            .map(child -> aligned(child, HintPropagation.forBranch(union, child, hints)))
+            .toList());
   }
 
   private LocalOperator leaf(LogicalPlan node, ScanHints hints) {
     List<Attribute> output = Trees.list(node.output());
     if (node instanceof DataSourceV2Relation relation
         && relation.table() instanceof SqlTable table) {
-      return new TableScanOperator(table, output, hints, locking.isSingleScan(), sizes, binder);
+      return new TableScanOperator(table, output, hints, singleScan, sizes, binder);
     } else if (node instanceof OneRowRelation) {
       return operators.values(output, List.of(LocalRow.EMPTY));
     } else if (node instanceof LocalRelation relation) {
@@ -204,6 +215,9 @@ final class OperatorCompiler {
       }
     }
     ScanHints outerHints = order.firstHints().withColumns(needed);
+    if (order.discardsRows() || !hints.filters().isEmpty()) {
+      outerHints = outerHints.withUnknownFilter();
+    }
     LocalOperator outer = compile(order.first(), outerHints);
     for (JoinOrder.Step step : order.steps()) {
       ScanHints.Lookup lookup =

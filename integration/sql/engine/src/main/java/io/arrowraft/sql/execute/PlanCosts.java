@@ -9,6 +9,8 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.apache.spark.sql.catalyst.expressions.Or;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.GlobalLimit;
@@ -68,7 +70,9 @@ final class PlanCosts {
       return new ScanCost(Math.max(1, rows), rows, false, false);
     }
     ScanCost input = of(node.children().head(), propagation.forInput(node, hints));
-    if (node instanceof Project || node instanceof Filter || HintPropagation.isTransparent(node)) {
+    if (node instanceof Filter filter) {
+      return indexUnion(filter, hints).map(union -> ofUnion(union, hints)).orElse(input);
+    } else if (node instanceof Project || HintPropagation.isTransparent(node)) {
       return input;
     }
     double rows = input.rows();
@@ -78,6 +82,13 @@ final class PlanCosts {
       rows = Math.min(rows, node.maxRows().isDefined() ? (Long) node.maxRows().get() : OTHER_ROWS);
     }
     return new ScanCost(rows, input.work(), input.usesLookup(), false);
+  }
+
+  /** Returns the union of scans that replaces a node, if there is one. */
+  Optional<Union> indexUnion(LogicalPlan node, ScanHints hints) {
+    return node instanceof Filter filter && filter.condition().exists(Or.class::isInstance)
+        ? IndexUnion.of(filter, of(filter.child(), propagation.forInput(node, hints)), this)
+        : Optional.empty();
   }
 
   private ScanCost ofUnion(Union union, ScanHints hints) {

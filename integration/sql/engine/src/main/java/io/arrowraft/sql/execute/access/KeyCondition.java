@@ -24,6 +24,23 @@ sealed interface KeyCondition {
   record Comparison(
       Column column, ScalarFunction function, Function<Object[], Object> value, boolean injective)
       implements KeyCondition {
+    Comparison with(ScalarFunction other) {
+      return new Comparison(column, other, value, injective);
+    }
+
+    boolean isInclusiveBound() {
+      return function == ScalarFunction.LESS_OR_EQUAL
+          || function == ScalarFunction.GREATER_OR_EQUAL;
+    }
+
+    boolean hasLowerBound() {
+      return function != ScalarFunction.LESS && function != ScalarFunction.LESS_OR_EQUAL;
+    }
+
+    boolean hasUpperBound() {
+      return function != ScalarFunction.GREATER && function != ScalarFunction.GREATER_OR_EQUAL;
+    }
+
     boolean isEquality() {
       return function == ScalarFunction.EQUAL
           || function == ScalarFunction.NULL_SAFE_EQUAL

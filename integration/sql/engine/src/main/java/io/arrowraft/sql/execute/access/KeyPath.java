@@ -8,6 +8,7 @@ import io.arrowraft.spark.read.pushdown.TikvKeyRanges;
 import io.arrowraft.sql.execute.access.KeyCondition.Comparison;
 import io.arrowraft.sql.execute.runtime.SortComparators;
 import io.arrowraft.table.Column;
+import io.arrowraft.table.IndexEntries;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.KeyBuilder;
 import io.arrowraft.table.PrimaryKey;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.SortOrder;
 
 /** One way to read a table: by its primary key or by an index, restricted by some comparisons. */
@@ -35,6 +37,7 @@ final class KeyPath {
   private static final double CLOSED_RANGE = 0.002;
   private static final double OPEN_RANGE = 0.3;
   private static final double FLAG = 0.2;
+  private static final double NARROWED_MAX = 0.9;
 
   private final TableSchema table;
   private final IndexSchema index;
@@ -42,13 +45,16 @@ final class KeyPath {
   private final boolean integerHandle;
 
   /** The declared columns, and then for an index the columns of the row key. */
-  private final List<Column> columns = new ArrayList<>();
+  private final List<Column> columns;
 
   private final int declared;
   private final boolean unique;
   private final List<Alternative> alternatives;
   private final Set<Column> restricted = new HashSet<>();
   private final boolean usesLookup;
+  private final boolean narrowed;
+  private final boolean pointsOnly;
+  private final double rows;
 
   /**
    * A conjunction of comparisons.
@@ -68,14 +74,14 @@ final class KeyPath {
     if (index == null) {
       prefix = TableKeys.rowPrefix(table.tableId());
       unique = !table.primaryKeyColumns().isEmpty();
-      declared = table.keyColumns().size();
+      columns = table.keyColumns();
+      declared = columns.size();
     } else {
       prefix = TableKeys.indexPrefix(table.tableId(), index.id());
       unique = index.unique();
       declared = index.columnIds().size();
-      index.columnIds().forEach(id -> columns.add(table.columnById(id).orElseThrow()));
+      columns = IndexEntries.storedColumns(table, index);
     }
-    columns.addAll(table.keyColumns());
     List<Column> searchable = unique ? columns.subList(0, declared) : columns;
     List<KeyCondition> parts = new ArrayList<>(lookups);
     parts.add(filter);
@@ -84,10 +90,52 @@ final class KeyPath {
                 .alternatives(
                     searchable, lookups.isEmpty() ? ALTERNATIVES_MAX : JOINED_ALTERNATIVES_MAX)
                 .stream()
+                .flatMap(comparisons -> splitAtBounds(comparisons, searchable))
                 .map(comparisons -> analyze(comparisons, searchable))
                 .toList();
+    this.narrowed = alternatives.stream().allMatch(each -> each.rows() < ScanCost.TABLE_ROWS);
+    this.pointsOnly = alternatives.stream().allMatch(each -> each.point() != null);
+    this.rows =
+        Math.min(
+            alternatives.stream().mapToDouble(Alternative::rows).sum(),
+            ScanCost.TABLE_ROWS * (narrowed ? NARROWED_MAX : 1));
     this.usesLookup =
         isRestricted() && lookups.stream().anyMatch(each -> restricted.contains(each.column()));
+  }
+
+  /**
+   * Splits {@code a >= 1 AND b > 2} into {@code a = 1 AND b > 2} and {@code a > 1 AND b > 2}, so
+   * that the second column narrows the start of the range. Keyset pagination depends on this.
+   */
+  private static Stream<List<Comparison>> splitAtBounds(
+      List<Comparison> comparisons, List<Column> columns) {
+    for (int i = 0; i + 1 < columns.size(); i++) {
+      List<Comparison> own = narrowing(comparisons, columns.get(i));
+      if (own.stream().anyMatch(Comparison::isEquality)) {
+        continue;
+      }
+      Comparison bound = own.stream().filter(Comparison::isInclusiveBound).findFirst().orElse(null);
+      if (bound == null || narrowing(comparisons, columns.get(i + 1)).isEmpty()) {
+        break;
+      }
+      boolean upper = bound.function() == ScalarFunction.LESS_OR_EQUAL;
+      return Stream.of(ScalarFunction.EQUAL, upper ? ScalarFunction.LESS : ScalarFunction.GREATER)
+          .map(
+              function -> {
+                List<Comparison> part = new ArrayList<>(comparisons);
+                part.set(part.indexOf(bound), bound.with(function));
+                return part;
+              })
+          .flatMap(part -> splitAtBounds(part, columns));
+    }
+    return Stream.of(comparisons);
+  }
+
+  private static List<Comparison> narrowing(List<Comparison> comparisons, Column column) {
+    return comparisons.stream()
+        .filter(each -> each.column().equals(column))
+        .filter(each -> each.function() != ScalarFunction.IS_NOT_NULL)
+        .toList();
   }
 
   private Alternative analyze(List<Comparison> comparisons, List<Column> searchable) {
@@ -95,18 +143,16 @@ final class KeyPath {
     boolean selective = false;
     double range = 1;
     for (Column column : searchable) {
-      List<Comparison> own =
-          comparisons.stream()
-              .filter(each -> each.column().equals(column))
-              .filter(each -> each.function() != ScalarFunction.IS_NOT_NULL)
-              .toList();
+      List<Comparison> own = narrowing(comparisons, column);
       if (own.isEmpty()) {
         break;
       }
       restricted.add(column);
       Optional<Comparison> equality = own.stream().filter(Comparison::isEquality).findFirst();
       if (equality.isEmpty()) {
-        boolean closed = own.size() > 1 || own.get(0).function() == ScalarFunction.STARTS_WITH;
+        boolean closed =
+            own.stream().anyMatch(Comparison::hasLowerBound)
+                && own.stream().anyMatch(Comparison::hasUpperBound);
         range = closed ? CLOSED_RANGE : OPEN_RANGE;
         break;
       }
@@ -120,14 +166,14 @@ final class KeyPath {
         && equalities.stream().noneMatch(each -> each.function() == ScalarFunction.IS_NULL)) {
       return new Alternative(comparisons, equalities, 1);
     }
-    double rows;
+    double matching;
     if (selective) {
       int open = Math.max(0, Math.min(2, declared - equalities.size()));
-      rows = ROWS_PER_VALUE * Math.pow(UNRESTRICTED_COLUMN, open) / equalities.size();
+      matching = ROWS_PER_VALUE * Math.pow(UNRESTRICTED_COLUMN, open) / equalities.size();
     } else {
-      rows = ScanCost.TABLE_ROWS * Math.pow(FLAG, equalities.size());
+      matching = ScanCost.TABLE_ROWS * Math.pow(FLAG, equalities.size());
     }
-    return new Alternative(comparisons, null, Math.max(2, rows * range));
+    return new Alternative(comparisons, null, Math.max(2, matching * range));
   }
 
   /** Returns the index, or null for the primary key. */
@@ -145,7 +191,7 @@ final class KeyPath {
   }
 
   boolean isRestricted() {
-    return alternatives.stream().allMatch(each -> each.rows() < ScanCost.TABLE_ROWS);
+    return narrowed;
   }
 
   /** Returns whether the path reads ranges of an integer primary key. */
@@ -154,13 +200,12 @@ final class KeyPath {
   }
 
   boolean isPoints() {
-    return alternatives.stream().allMatch(each -> each.point() != null);
+    return pointsOnly;
   }
 
   /** Returns the guessed number of rows, which is an upper limit if {@link #isPoints}. */
   double rows() {
-    double sum = alternatives.stream().mapToDouble(Alternative::rows).sum();
-    return Math.min(sum, ScanCost.TABLE_ROWS * (isRestricted() ? 0.9 : 1));
+    return rows;
   }
 
   /**

@@ -3,7 +3,9 @@ package io.arrowraft.sql.execute.access;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.read.pushdown.ValueRanges;
+import io.arrowraft.table.TableKeys;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -21,5 +23,24 @@ record KeySet(List<Bytes> points, List<KeyRange> ranges) {
     List<KeyRange> all = new ArrayList<>(ranges);
     points.forEach(key -> all.add(KeyRange.point(key)));
     return new KeySet(List.of(), all.size() == 1 ? all : new ValueRanges(all).ranges());
+  }
+
+  /** Returns about how many integer primary keys fit into the ranges; infinite if one is open. */
+  double integerSpan() {
+    double span = 0;
+    for (KeyRange range : ranges) {
+      if (range.start().length() < TableKeys.INT_HANDLE_KEY_LENGTH
+          || range.end().length() < TableKeys.INT_HANDLE_KEY_LENGTH) {
+        return Double.POSITIVE_INFINITY;
+      }
+      // The difference fits into an unsigned long.
+      long difference = handle(range.end()) - handle(range.start());
+      span += difference < 0 ? Long.MAX_VALUE : difference + 1.0;
+    }
+    return span;
+  }
+
+  private static long handle(Bytes key) {
+    return TableKeys.handleOf(Arrays.copyOf(key.unsafeArray(), TableKeys.INT_HANDLE_KEY_LENGTH));
   }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
@@ -26,7 +27,7 @@ public record ScanHints(
     List<Expression> filters, Lookup lookup, Order order, Limit limit, AttributeSet columns) {
   public static final ScanHints NONE = new ScanHints(List.of(), null, null, null, null);
 
-  /** Stands for a join key that an input cannot compute. */
+  /** Stands for a join key or a predicate that an input cannot compute. */
   private static final Expression UNAVAILABLE = new Literal(null, DataTypes.NullType);
 
   /**
@@ -62,6 +63,11 @@ public record ScanHints(
 
   public ScanHints withFilters(List<Expression> predicates) {
     return new ScanHints(predicates, lookup, order, limit, columns);
+  }
+
+  /** Notes that a consumer discards rows by a condition that the input cannot evaluate. */
+  public ScanHints withUnknownFilter() {
+    return withFilters(Stream.concat(filters.stream(), Stream.of(UNAVAILABLE)).toList());
   }
 
   public ScanHints withLookup(Lookup keys) {

@@ -18,12 +18,12 @@ import io.arrowraft.sql.execute.runtime.RowOrigin;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
@@ -49,8 +49,13 @@ public final class TableScanOperator extends LocalOperator {
   /** The assumed number of rows for a join key that is not unique. */
   private static final int ROWS_PER_LOOKUP = 10;
 
-  /** A path with the properties that each execution needs. */
-  private record Candidate(KeyPath path, boolean ordered, boolean residual) {}
+  /**
+   * A path with the properties that each execution needs.
+   *
+   * @param entries decodes index entries that have all needed columns; otherwise null
+   */
+  private record Candidate(
+      KeyPath path, boolean ordered, boolean residual, Function<KeyValue, Object[]> entries) {}
 
   private record Choice(Candidate candidate, KeySet keys) {}
 
@@ -86,6 +91,7 @@ public final class TableScanOperator extends LocalOperator {
     this.onlyScan = onlyScan;
     this.wait = source.lock().orElse(null);
     this.sizes = sizes;
+    this.decoder = new CatalystRowDecoder(table, output, hints.columns());
     PathRanking ranking =
         new PathRanking(
             table,
@@ -97,10 +103,17 @@ public final class TableScanOperator extends LocalOperator {
             });
     this.candidates =
         Stream.concat(Stream.of(ranking.best()), ranking.rivals().stream())
-            .map(path -> new Candidate(path, ranking.isOrdered(path), ranking.hasResidual(path)))
+            .map(
+                path ->
+                    new Candidate(
+                        path,
+                        ranking.isOrdered(path),
+                        ranking.hasResidual(path),
+                        (path.index() == null || wait != null)
+                            ? null
+                            : decoder.ofEntries(path.index())))
             .toList();
     this.descending = ranking.isDescending();
-    this.decoder = new CatalystRowDecoder(table, output, hints.columns());
     this.memory = new BufferMemory(run);
   }
 
@@ -116,7 +129,7 @@ public final class TableScanOperator extends LocalOperator {
       List<Bytes> keys = choice.keys().points();
       Map<Bytes, Bytes> rows =
           run.fetch(handle().lockRows(run.context().transaction(), keys, wait));
-      return rows(PageFetcher.pairs(rows, ordered && descending), false, null);
+      return rows(PageFetcher.pairs(rows, ordered && descending), this::untracked, null);
     }
     PageFetcher pages =
         new PageFetcher(
@@ -133,11 +146,15 @@ public final class TableScanOperator extends LocalOperator {
             memory.clear();
             return null;
           }
+          if (isCovering(choice.candidate())) {
+            return rows(
+                page, pair -> new LocalRow(choice.candidate().entries().apply(pair), null), pages);
+          }
           if (path.index() != null && !page.isEmpty()) {
             var index = handle().index(path.index().name());
             page = run.fetch(index.storedRows(reader(), page));
           }
-          return rows(page, wait != null, pages);
+          return rows(page, wait == null ? this::untracked : this::tracked, pages);
         });
   }
 
@@ -162,7 +179,8 @@ public final class TableScanOperator extends LocalOperator {
         && (hints.limit() == null || (points == 1 && hints.limit().rows().getAsLong() > 0));
   }
 
-  private LocalCursor rows(List<KeyValue> page, boolean tracked, PageFetcher pages) {
+  private LocalCursor rows(
+      List<KeyValue> page, Function<KeyValue, LocalRow> decoding, PageFetcher pages) {
     long bytes = 0;
     for (KeyValue pair : page) {
       bytes += pair.key().length() + pair.value().length() + 2L * BufferMemory.ENTRY_BYTES;
@@ -177,18 +195,35 @@ public final class TableScanOperator extends LocalOperator {
     return () -> {
       while (remaining.hasNext()) {
         run.context().checkCancelled();
-        KeyValue pair = remaining.next();
-        if (!tracked) {
-          return new LocalRow(decoder.decode(pair.key(), pair.value()), null);
-        }
-        if (!wait.skipLocked() || !run.skippedRows().contains(pair.key())) {
-          return new LocalRow(
-              decoder.decode(pair.key(), pair.value()),
-              new RowOrigin.Stored(table.tableName(), pair.key(), pair.value(), wait));
+        LocalRow row = decoding.apply(remaining.next());
+        if (row != null) {
+          return row;
         }
       }
       return null;
     };
+  }
+
+  private LocalRow untracked(KeyValue stored) {
+    return new LocalRow(decoder.decode(stored), null);
+  }
+
+  /** Returns a row that is locked if it reaches the result, or null if it was skipped. */
+  private LocalRow tracked(KeyValue stored) {
+    if (wait.skipLocked() && run.skippedRows().contains(stored.key())) {
+      return null;
+    }
+    return new LocalRow(
+        decoder.decode(stored),
+        new RowOrigin.Stored(table.tableName(), stored.key(), stored.value(), wait));
+  }
+
+  /**
+   * Returns whether the index entries suffice. After a transaction has replaced a row that is newer
+   * than its snapshot, it still sees the old entry, which only the row shows to be obsolete.
+   */
+  private boolean isCovering(Candidate candidate) {
+    return candidate.entries() != null && !run.context().hasWritten(table.tableName());
   }
 
   private boolean stopsAtLimit(Candidate candidate) {
@@ -289,7 +324,7 @@ public final class TableScanOperator extends LocalOperator {
       return keys.points().size();
     }
     KeyPath path = choice.candidate().path();
-    double span = path.index() == null ? span(keys.ranges()) : Double.POSITIVE_INFINITY;
+    double span = path.isSliceOfIntegers() ? keys.integerSpan() : Double.POSITIVE_INFINITY;
     if (span <= TRUSTED_SPAN_MAX) {
       return span;
     }
@@ -297,24 +332,6 @@ public final class TableScanOperator extends LocalOperator {
     return run.assumedRangeRows() >= 0 && Double.isInfinite(span)
         ? (double) run.assumedRangeRows()
         : sizes.rows(table, path.index(), keys.ranges());
-  }
-
-  /** Returns the number of integer keys that fit into ranges of rows. */
-  private double span(List<KeyRange> ranges) {
-    double span = 0;
-    for (KeyRange range : ranges) {
-      if (table.primaryKey().isComposite()
-          || range.start().length() < TableKeys.INT_HANDLE_KEY_LENGTH
-          || range.end().length() < TableKeys.INT_HANDLE_KEY_LENGTH) {
-        return Double.POSITIVE_INFINITY;
-      }
-      span += 1 + (double) handle(range.end()) - (double) handle(range.start());
-    }
-    return span;
-  }
-
-  private static long handle(Bytes key) {
-    return TableKeys.handleOf(Arrays.copyOf(key.unsafeArray(), TableKeys.INT_HANDLE_KEY_LENGTH));
   }
 
   @Override
@@ -329,7 +346,8 @@ public final class TableScanOperator extends LocalOperator {
     line.append(path.isPoints() ? "Get " : path.isRestricted() ? "Range scan " : "Full scan ");
     line.append(table.name());
     if (path.index() != null) {
-      line.append(" by index ").append(path.index().name());
+      line.append(isCovering(candidate) ? " by covering index " : " by index ")
+          .append(path.index().name());
     } else if (path.isRestricted() || candidate.ordered()) {
       line.append(" by primary key");
     }

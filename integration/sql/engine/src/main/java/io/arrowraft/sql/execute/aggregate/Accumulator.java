@@ -22,6 +22,7 @@ import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateFunction;
 import org.apache.spark.sql.catalyst.expressions.aggregate.DeclarativeAggregate;
 import org.apache.spark.sql.catalyst.expressions.aggregate.ImperativeAggregate;
+import org.apache.spark.sql.catalyst.expressions.aggregate.NoOp$;
 import org.apache.spark.sql.catalyst.expressions.aggregate.TypedImperativeAggregate;
 import scala.collection.immutable.Seq;
 
@@ -88,7 +89,13 @@ final class Accumulator {
       List<Attribute> buffer = new ArrayList<>(Trees.list(function.aggBufferAttributes()));
       List<Attribute> both = Stream.concat(buffer.stream(), input.stream()).toList();
       this.initialValues = binder.bind(rewritten(declarative.initialValues(), rewrite), List.of());
-      this.updates = binder.bind(rewritten(declarative.updateExpressions(), rewrite), both);
+      List<Expression> steps = new ArrayList<>(rewritten(declarative.updateExpressions(), rewrite));
+      for (int i = 0; i < width; i++) {
+        if (steps.get(i) instanceof NoOp$) {
+          steps.set(i, buffer.get(i));
+        }
+      }
+      this.updates = binder.bind(steps, both);
       this.result = binder.bind(rewrite.apply(declarative.evaluateExpression()), buffer);
     } else if (function instanceof ImperativeAggregate imperative) {
       this.initialValues = null;
