@@ -215,7 +215,9 @@ public final class SqlText {
   /** Examines the characters, because an invalid statement may have no tokens. */
   private static boolean mayContainPassword(String source) {
     String lower = source.toLowerCase(Locale.ROOT);
-    return lower.contains("identified") || (lower.contains("password") && lower.contains("set"));
+    return lower.contains("identified")
+        || (lower.contains("password")
+            && (lower.contains("set") || lower.contains("create user") || lower.contains("alter user")));
   }
 
   @Override

@@ -1,0 +1,95 @@
+package io.arrowraft.sql.mysql;
+
+import io.arrowraft.sql.testing.SqlFixture;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs the unmodified programs {@code mariadb} and {@code sysbench}. */
+class CommandLineClientsIT {
+  private static final String PASSWORD = "secret";
+
+  private final MysqlFixture server = MysqlFixture.shared();
+  private final String namespace = SqlFixture.newNamespace();
+  private final String user = server.newUser(namespace, PASSWORD);
+
+  private ExternalProgram.Outcome mariadb(String password, String charset, String script)
+      throws Exception {
+    List<String> arguments =
+        List.of(
+            "--no-defaults",
+            "--host=" + MysqlFixture.HOST,
+            "--port=" + server.port(),
+            "--user=" + user,
+            "--password=" + password,
+            "--default-character-set=" + charset,
+            "--table",
+            namespace);
+    return new ExternalProgram("mariadb").run(arguments, script);
+  }
+
+  @Test
+  void mariadbRunsAScriptAndReportsErrors() throws Exception {
+    String script =
+        """
+        CREATE TABLE t (id INT PRIMARY KEY, name VARCHAR(10), price DECIMAL(5, 2));
+        INSERT INTO t VALUES (1, 'Zoë', 1.5), (20, NULL, NULL);
+        BEGIN;
+        DELETE FROM t;
+        ROLLBACK;
+        SELECT * FROM t ORDER BY id;
+        status
+        """;
+    assertThat(mariadb(PASSWORD, "utf8mb4", script).success())
+        .contains(
+            """
+            +----+------+-------+
+            | id | name | price |
+            +----+------+-------+
+            |  1 | Zoë  |  1.50 |
+            | 20 | NULL |  NULL |
+            +----+------+-------+
+            """,
+            "Uptime:",
+            user + "@")
+        .doesNotContain("ERROR");
+    assertThat(mariadb(PASSWORD, "latin1", "SELECT @@character_set_client").success())
+        .contains("latin1");
+    assertThat(mariadb(PASSWORD, "utf8mb4", "INSERT INTO t (id) VALUES (1)").output())
+        .contains("ERROR 1062 (23000)");
+    assertThat(mariadb("wrong", "utf8mb4", "").output()).contains("ERROR 1045 (28000)");
+  }
+
+  @Test
+  void sysbenchPreparesRunsAndCleansUp() throws Exception {
+    sysbench("prepare");
+    for (String mode : List.of("auto", "disable")) {
+      assertThat(sysbench("--db-ps-mode=" + mode, "--threads=2", "--events=20", "--time=0", "run"))
+          .containsPattern("transactions: +20 ");
+    }
+    try (Connection connection = server.connectTo(namespace)) {
+      assertThat(MysqlFixture.rows(connection, "SELECT id FROM sbtest1")).hasSize(500);
+      sysbench("cleanup");
+      assertThat(MysqlFixture.rows(connection, "SHOW TABLES")).isEmpty();
+    }
+  }
+
+  private String sysbench(String... command) throws Exception {
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "oltp_read_write",
+                "--db-driver=mysql",
+                "--mysql-host=" + MysqlFixture.HOST,
+                "--mysql-port=" + server.port(),
+                "--mysql-user=" + user,
+                "--mysql-password=" + PASSWORD,
+                "--mysql-db=" + namespace,
+                "--rand-type=uniform",
+                "--table-size=500"));
+    arguments.addAll(List.of(command));
+    return new ExternalProgram("sysbench").run(arguments, "").success();
+  }
+}
