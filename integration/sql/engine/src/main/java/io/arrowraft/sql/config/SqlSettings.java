@@ -244,7 +244,8 @@ public final class SqlSettings {
   public static final Setting<Duration> WRITE_TIMEOUT =
       Setting.duration("mysql.write-timeout", "60s")
           .range("100ms", "24h")
-          .description("Closes a connection whose client does not read its result for this long.");
+          .description(
+              "Closes a connection whose result or request makes no progress for this long.");
 
   // Flight SQL.
 

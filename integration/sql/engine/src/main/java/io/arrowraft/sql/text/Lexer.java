@@ -1,5 +1,6 @@
 package io.arrowraft.sql.text;
 
+import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.text.Token.Kind;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -30,6 +31,9 @@ final class Lexer {
     }
   }
 
+  /** A token of one character takes about 100 bytes, so a limit on the text is not enough. */
+  private static final int TOKENS_MAX = 2_000_000;
+
   private final String script;
   private final Dialect dialect;
   private final boolean mysql;
@@ -40,6 +44,7 @@ final class Lexer {
 
   private int statementStart;
   private int placeholders;
+  private int tokenCount;
   private List<Token> tokens;
 
   Lexer(String script, Dialect dialect) {
@@ -80,6 +85,10 @@ final class Lexer {
   }
 
   private void add(Kind kind, String text, int start) {
+    if (++tokenCount > TOKENS_MAX) {
+      throw SqlError.MEMORY_LIMIT.exception(
+          "The request has more than %d tokens. Split it into smaller requests.", TOKENS_MAX);
+    }
     tokens.add(Token.at(kind, text, start - statementStart, position - statementStart));
   }
 

@@ -217,7 +217,9 @@ public final class SqlText {
     String lower = source.toLowerCase(Locale.ROOT);
     return lower.contains("identified")
         || (lower.contains("password")
-            && (lower.contains("set") || lower.contains("create user") || lower.contains("alter user")));
+            && (lower.contains("set")
+                || lower.contains("create user")
+                || lower.contains("alter user")));
   }
 
   @Override

@@ -1,5 +1,9 @@
 package io.arrowraft.sql.account;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.sql.SqlEngine;
@@ -12,6 +16,7 @@ import io.arrowraft.sql.session.SqlUser;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.table.DataType;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,11 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import io.arrowraft.table.DataType;
-/** Each test starts and ends with a cluster whose only administrator is root, without a password. */
+
+/**
+ * Each test starts and ends with a cluster whose only administrator is root, without a password.
+ */
 class SqlAccountsTest {
   private static final InetAddress LOCAL = InetAddress.getLoopbackAddress();
   private static final InetAddress REMOTE = new InetSocketAddress("192.0.2.1", 1).getAddress();
@@ -56,13 +60,12 @@ class SqlAccountsTest {
     SqlFixture.database()
         .catalog()
         .createTable(
-            TableDefinition.named(namespace + "." + name)
-                .column("id", DataType.INTEGER)
-                .build());
+            TableDefinition.named(namespace + "." + name).column("id", DataType.INTEGER).build());
   }
 
   private static void assertDenied(SqlAccounts on, String user, String password, InetAddress from) {
-    assertThat(assertThrows(SqlException.class, () -> on.authenticate(user, password, from)).error())
+    assertThat(
+            assertThrows(SqlException.class, () -> on.authenticate(user, password, from)).error())
         .isEqualTo(SqlError.ACCESS_DENIED);
   }
 
@@ -215,7 +218,8 @@ class SqlAccountsTest {
   @Test
   void rootNeedsAPasswordForRemoteAccess(@TempDir Path directory) throws IOException {
     accounts.requireSafeToListen(LOCAL);
-    assertThatThrownBy(() -> accounts.requireSafeToListen(REMOTE)).hasMessageContaining("ALTER USER");
+    assertThatThrownBy(() -> accounts.requireSafeToListen(REMOTE))
+        .hasMessageContaining("ALTER USER");
     assertDenied(accounts, "root", "", REMOTE);
 
     Path file = directory.resolve("password");

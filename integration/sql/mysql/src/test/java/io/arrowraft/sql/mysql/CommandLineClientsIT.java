@@ -1,11 +1,12 @@
 package io.arrowraft.sql.mysql;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.arrowraft.sql.testing.SqlFixture;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs the unmodified programs {@code mariadb} and {@code sysbench}. */
 class CommandLineClientsIT {

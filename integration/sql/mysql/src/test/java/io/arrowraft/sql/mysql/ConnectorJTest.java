@@ -1,5 +1,11 @@
 package io.arrowraft.sql.mysql;
 
+import static io.arrowraft.sql.mysql.MysqlFixture.rows;
+import static io.arrowraft.sql.mysql.MysqlFixture.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.mysql.cj.jdbc.JdbcConnection;
 import java.io.ByteArrayInputStream;
 import java.io.StringReader;
 import java.math.BigDecimal;
@@ -9,6 +15,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
+import java.sql.SQLIntegrityConstraintViolationException;
 import java.sql.Statement;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -22,13 +29,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static io.arrowraft.sql.mysql.MysqlFixture.rows;
-import static io.arrowraft.sql.mysql.MysqlFixture.run;
-
-import com.mysql.cj.jdbc.JdbcConnection;
-import java.sql.SQLIntegrityConstraintViolationException;
 
 class ConnectorJTest {
   private static final String SERVER_PREPARED =
@@ -89,7 +89,10 @@ class ConnectorJTest {
         assertThat(result.next()).isTrue();
         for (int i = 0; i < types.size(); i++) {
           Object expected = values.get(types.get(i));
-          boolean time = expected instanceof LocalDate || expected instanceof LocalDateTime || expected instanceof LocalTime;
+          boolean time =
+              expected instanceof LocalDate
+                  || expected instanceof LocalDateTime
+                  || expected instanceof LocalTime;
           Object actual =
               time ? result.getObject(i + 2, expected.getClass()) : result.getObject(i + 2);
           assertThat(actual).as(types.get(i)).isEqualTo(id == 1 ? expected : null);
@@ -110,13 +113,20 @@ class ConnectorJTest {
               .createStatement()
               .executeQuery("SELECT id AS k, name, code, price, n, note, data, doc FROM t")
               .getMetaData();
-      assertThat(List.of(columns.getColumnLabel(1), columns.getColumnName(1), columns.getTableName(1), columns.getCatalogName(1)))
+      assertThat(
+              List.of(
+                  columns.getColumnLabel(1),
+                  columns.getColumnName(1),
+                  columns.getTableName(1),
+                  columns.getCatalogName(1)))
           .containsExactly("k", "id", "t", connection.getCatalog());
       List<String> described = new ArrayList<>();
       for (int i = 1; i <= columns.getColumnCount(); i++) {
         described.add(
             columns.getColumnTypeName(i)
-                + (i >= 2 && i <= 4 ? " " + columns.getPrecision(i) + "," + columns.getScale(i) : "")
+                + (i >= 2 && i <= 4
+                    ? " " + columns.getPrecision(i) + "," + columns.getScale(i)
+                    : "")
                 + (columns.isNullable(i) == ResultSetMetaData.columnNoNulls ? " NOT NULL" : "")
                 + (columns.isAutoIncrement(i) ? " AUTO" : ""));
       }
@@ -252,6 +262,7 @@ class ConnectorJTest {
       PreparedStatement echo = connection.prepareStatement("SELECT ? AS s");
       echo.setString(1, large);
       assertThat(rows(echo.executeQuery()).equals(List.of(large))).isTrue();
+      assertThat(failure(connection, "SELECT 1" + ",1".repeat(1_000_000))).isEqualTo("3170 HY000");
     }
   }
 

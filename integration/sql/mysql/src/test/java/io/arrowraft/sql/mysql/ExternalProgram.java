@@ -1,5 +1,7 @@
 package io.arrowraft.sql.mysql;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,11 +11,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** A client that is installed on the machine, such as {@code mariadb}. */
 public record ExternalProgram(String name) {
-  /** If this environment variable is set, a missing program fails the test instead of skipping it. */
+  /**
+   * If this environment variable is set, a missing program fails the test instead of skipping it.
+   */
   private static final String REQUIRED = "ARROWRAFT_REQUIRE_CLIENTS";
 
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
@@ -28,7 +31,8 @@ public record ExternalProgram(String name) {
   }
 
   /** Runs the program, or skips the test with a notice if it is not installed. */
-  public Outcome run(List<String> arguments, String input) throws IOException, InterruptedException {
+  public Outcome run(List<String> arguments, String input)
+      throws IOException, InterruptedException {
     Path directory = Files.createDirectories(Path.of("target", "programs"));
     Path in = Files.writeString(Files.createTempFile(directory, name, ".in"), input);
     Path out = Files.createTempFile(directory, name, ".out");

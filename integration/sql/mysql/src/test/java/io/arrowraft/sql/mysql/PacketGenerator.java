@@ -17,7 +17,8 @@ final class PacketGenerator {
   private static final int[] TYPES = {0, 1, 2, 3, 4, 5, 6, 7, 8, 10, 11, 12, 16, 246, 252, 254};
   private static final List<String> LENGTHS =
       List.of("fb", "ff", "fcffff", "fdffffff", "feffffff7f00000000", "feffffffffffffffff", "00");
-  private static final List<String> DECIMALS = List.of("1.50", "-0", "1E999999999", "1E-99999", "x");
+  private static final List<String> DECIMALS =
+      List.of("1.50", "-0", "1E999999999", "1E-99999", "x");
   private static final List<String> STATEMENTS =
       List.of(
           PREPARED,
@@ -72,7 +73,12 @@ final class PacketGenerator {
       }
       case 7 -> out.int1(ConnectionCommands.STMT_SEND_LONG_DATA).int4(statement).bytes(longData());
       case 8 -> out.int1(ConnectionCommands.STMT_FETCH).int4(statement).int4(random.nextInt(-1, 3));
-      case 9 -> out.int1(ConnectionCommands.CHANGE_USER).ascii("root").zeros(3).int2(255).ascii(Sha2Authentication.PLUGIN);
+      case 9 ->
+          out.int1(ConnectionCommands.CHANGE_USER)
+              .ascii("root")
+              .zeros(3)
+              .int2(255)
+              .ascii(Sha2Authentication.PLUGIN);
       default -> out.int1(random.nextInt(2, 0x22)).int4(statement).bytes(noise(4));
     }
     return out.take();

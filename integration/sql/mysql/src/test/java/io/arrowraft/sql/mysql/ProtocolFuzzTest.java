@@ -1,5 +1,7 @@
 package io.arrowraft.sql.mysql;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.mysql.value.ClientCharset;
@@ -20,7 +22,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Sends corrupt requests to the decoders and to a server. A failure names its seed, which {@code
@@ -124,7 +125,8 @@ class ProtocolFuzzTest {
     PacketWriter input = RawClient.packet();
     input.bytes(generator.frame(1, generator.corrupt(generator.login(namespace))));
     for (int sequence = 3; sequence <= 7; sequence += 2) {
-      input.bytes(generator.frame(sequence, generator.oneIn(2) ? new byte[] {2} : generator.noise(256)));
+      input.bytes(
+          generator.frame(sequence, generator.oneIn(2) ? new byte[] {2} : generator.noise(256)));
     }
     try (RawClient client = new RawClient(server.port())) {
       sendAndCheck(client, input.take());
@@ -144,8 +146,8 @@ class ProtocolFuzzTest {
   }
 
   /**
-   * Requires responses without an internal error, and then the end of the connection. The
-   * padding keeps the server from seeing the end of the input early, which would cancel statements.
+   * Requires responses without an internal error, and then the end of the connection. The padding
+   * keeps the server from seeing the end of the input early, which would cancel statements.
    */
   private static void sendAndCheck(RawClient client, byte[] input) throws IOException {
     try {

@@ -1,5 +1,19 @@
 package io.arrowraft.sql.mysql;
 
+import static io.arrowraft.sql.mysql.ConnectionCommands.FIELD_LIST;
+import static io.arrowraft.sql.mysql.ConnectionCommands.INIT_DB;
+import static io.arrowraft.sql.mysql.ConnectionCommands.PING;
+import static io.arrowraft.sql.mysql.ConnectionCommands.RESET_CONNECTION;
+import static io.arrowraft.sql.mysql.ConnectionCommands.SET_OPTION;
+import static io.arrowraft.sql.mysql.ConnectionCommands.STATISTICS;
+import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_CLOSE;
+import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_EXECUTE;
+import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_FETCH;
+import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_PREPARE;
+import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_RESET;
+import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_SEND_LONG_DATA;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.mysql.wire.Payload;
@@ -14,21 +28,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.arrowraft.sql.mysql.ConnectionCommands.FIELD_LIST;
-import static io.arrowraft.sql.mysql.ConnectionCommands.INIT_DB;
-import static io.arrowraft.sql.mysql.ConnectionCommands.PING;
-import static io.arrowraft.sql.mysql.ConnectionCommands.RESET_CONNECTION;
-import static io.arrowraft.sql.mysql.ConnectionCommands.SET_OPTION;
-import static io.arrowraft.sql.mysql.ConnectionCommands.STATISTICS;
-import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_CLOSE;
-import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_EXECUTE;
-import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_FETCH;
-import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_PREPARE;
-import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_RESET;
-import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_SEND_LONG_DATA;
 
-/** Tests the packets and limits that drivers hide. Status 2 is autocommit, 1 an open transaction. */
+/**
+ * Tests the packets and limits that drivers hide. Status 2 is autocommit, 1 an open transaction.
+ */
 class ProtocolTest {
   private static final int STRING_TYPE = 254;
   private static final String LOCK = "SELECT id FROM t WHERE id = 1 FOR UPDATE";
@@ -48,7 +51,8 @@ class ProtocolTest {
                     .with(SqlSettings.LOCK_WAIT_TIMEOUT, Duration.ofHours(1)));
     namespace = SqlFixture.newNamespace();
     try (RawClient client = connect()) {
-      assertThat(client.query("CREATE TABLE t (id INT PRIMARY KEY, n INT)")).containsExactly("OK 2");
+      assertThat(client.query("CREATE TABLE t (id INT PRIMARY KEY, n INT)"))
+          .containsExactly("OK 2");
       client.query("INSERT INTO t VALUES (1, 1), (2, 1), (3, 0)");
     }
   }

@@ -1,16 +1,24 @@
 package io.arrowraft.sql.mysql.value;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.mysql.wire.Payload;
 import io.arrowraft.sql.text.SqlValue;
 import java.util.HexFormat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class ValueFormatsTest {
   @ParameterizedTest
-  @CsvSource({"1, 1", "-0.5, -0.5", "1e7, 10000000", "1.5e-7, 0.00000015", "1e15, 1e15", "-2.5e-20, -2.5e-20"})
+  @CsvSource({
+    "1, 1",
+    "-0.5, -0.5",
+    "1e7, 10000000",
+    "1.5e-7, 0.00000015",
+    "1e15, 1e15",
+    "-2.5e-20, -2.5e-20"
+  })
   void formatsDoublesAsMysqlDoes(double value, String expected) {
     assertThat(TextFormats.floatingPoint(Double.toString(value))).isEqualTo(expected);
   }
@@ -45,7 +53,9 @@ class ValueFormatsTest {
     try {
       SqlValue value =
           ArgumentDecoder.read(
-              HexFormat.fromHexDigits(type), new Payload(packet, packet.length), ClientCharset.UTF8);
+              HexFormat.fromHexDigits(type),
+              new Payload(packet, packet.length),
+              ClientCharset.UTF8);
       actual = value.type().simpleString() + " " + value.value();
     } catch (SqlException rejected) {
       actual = rejected.error().name();
