@@ -190,7 +190,7 @@ public record DeclaredType(String name, List<String> arguments, boolean unsigned
   }
 
   /** Returns the maximum length in characters or bytes, or null for other than string types. */
-  Long length() {
+  public Long length() {
     if (name.endsWith("text") || name.endsWith("blob")) {
       return SIZE_PREFIXES.get(name.substring(0, name.length() - "text".length()));
     }

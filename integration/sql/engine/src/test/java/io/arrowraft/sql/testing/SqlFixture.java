@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -52,6 +53,7 @@ public final class SqlFixture {
   public static Configuration settings() {
     return SqlSettings.fixed()
         .with(SqlSettings.PD_ENDPOINTS, List.of(CLUSTER.pdAddress()))
+        .with(SqlSettings.HANDSHAKE_TIMEOUT, Duration.ofMinutes(1))
         .with(SqlSettings.PASSWORD_ITERATIONS, 1_000)
         .with(SqlSettings.MYSQL_PORT, 0)
         .with(SqlSettings.FLIGHT_PORT, 0);

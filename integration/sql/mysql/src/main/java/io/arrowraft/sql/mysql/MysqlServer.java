@@ -73,7 +73,7 @@ public final class MysqlServer implements AutoCloseable {
         new ServerResources(
             engine,
             certificate(settings),
-            new PasswordKey(),
+            PasswordKey.OF_PROCESS,
             new AtomicLong(settings.get(SqlSettings.PACKET_MEMORY_MAX)),
             new Semaphore(settings.get(SqlSettings.HANDSHAKES_MAX)),
             () -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - started),

@@ -1,6 +1,7 @@
 package io.arrowraft.sql.mysql;
 
 import io.arrowraft.sql.account.SqlAccounts;
+import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.mysql.wire.ClientSocket;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.mysql.wire.Payload;
@@ -73,11 +74,26 @@ final class Sha2Authentication {
     return accounts.authenticate(login.user(), login.charset().decode(password), client);
   }
 
+  /**
+   * MariaDB's client does not encrypt the password if it prefers TLS, as it does by default, even
+   * when the server offers none. That is harmless on loopback, and elsewhere the user must know.
+   */
+  private byte[] unencryptedPassword(byte[] message) {
+    if (!socket.address().getAddress().isLoopbackAddress()) {
+      throw SqlError.ACCESS_DENIED.exception(
+          "Access denied: the client sent the password without encryption. Enable TLS on the"
+              + " server, or run the mariadb client with --skip-ssl so that it uses RSA.");
+    }
+    return new Payload(message, message.length).terminated();
+  }
+
   private byte[] encryptedPassword() throws IOException {
     byte[] message = exchange.next().rest();
     if (message.length == 1 && message[0] == PUBLIC_KEY_REQUEST) {
       out.begin().int1(MORE_DATA).ascii(key.publicPem()).end();
       message = exchange.next().rest();
+    } else if (message.length != PasswordKey.MESSAGE_BYTES) {
+      return unencryptedPassword(message);
     }
     byte[] password = key.decrypt(message);
     for (int i = 0; i < password.length; i++) {

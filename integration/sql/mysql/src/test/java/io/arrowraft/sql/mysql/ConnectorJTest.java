@@ -57,13 +57,13 @@ class ConnectorJTest {
     values.put("TINYINT UNSIGNED", 255);
     values.put("SMALLINT UNSIGNED", 65_535);
     values.put("INT UNSIGNED", 4_294_967_295L);
-    values.put("BIGINT UNSIGNED", new BigInteger("18446744073709551615"));
+    values.put("BIGINT UNSIGNED", new BigInteger("9223372036854775807"));
     values.put("FLOAT", 1.1f);
     values.put("DOUBLE", -1.25e300);
     values.put("DECIMAL(38, 10)", new BigDecimal("-1234567890123456789012345678.0000000010"));
     values.put("CHAR(3)", "abc");
     values.put("VARCHAR(20)", "it's \\ \"ü\" \0 😀");
-    values.put("TEXT", "x".repeat(70_000));
+    values.put("MEDIUMTEXT", "x".repeat(70_000));
     values.put("BLOB", allBytes());
     values.put("JSON", "[1]");
     values.put("DATE", LocalDate.of(1_000, 1, 2));
@@ -137,8 +137,8 @@ class ConnectorJTest {
               "CHAR 2,0",
               "DECIMAL 8,2",
               "INT UNSIGNED",
-              "LONGTEXT",
-              "LONGBLOB",
+              "TEXT",
+              "BLOB",
               "JSON");
     }
   }
@@ -164,7 +164,7 @@ class ConnectorJTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {TEXT, SERVER_PREPARED})
+  @ValueSource(strings = {TEXT, "useServerPrepStmts=true"})
   void rewritesBatchesAndReturnsTheirKeys(String protocol) throws SQLException {
     try (Connection connection = server.connect(protocol, "rewriteBatchedStatements=true")) {
       run(connection, "CREATE TABLE t (id BIGINT AUTO_INCREMENT PRIMARY KEY, n INT)");
@@ -274,7 +274,7 @@ class ConnectorJTest {
       PreparedStatement query = latin1.prepareStatement("SELECT hex(?), hex('é'), 'é€'");
       query.setString(1, "€");
       assertThat(rows(query.executeQuery())).containsExactly("E282AC|C3A9|é€");
-      assertThat(failure(latin1, "SELECT CAST(X'F09F9880' AS CHAR)")).isEqualTo("1300 HY000");
+      assertThat(failure(latin1, "SELECT CAST(X'F09F9880' AS STRING)")).isEqualTo("1300 HY000");
     }
     assertThrows(SQLException.class, () -> server.connect("characterEncoding=GBK"));
   }

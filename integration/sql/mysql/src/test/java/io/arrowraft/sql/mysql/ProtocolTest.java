@@ -53,7 +53,8 @@ class ProtocolTest {
     try (RawClient client = connect()) {
       assertThat(client.query("CREATE TABLE t (id INT PRIMARY KEY, n INT)"))
           .containsExactly("OK 2");
-      client.query("INSERT INTO t VALUES (1, 1), (2, 1), (3, 0)");
+      assertThat(client.query("INSERT INTO t VALUES (1, 1), (2, 1), (3, 0)"))
+          .containsExactly("OK 2");
     }
   }
 

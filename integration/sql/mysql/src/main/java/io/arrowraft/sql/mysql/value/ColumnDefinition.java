@@ -1,13 +1,14 @@
 package io.arrowraft.sql.mysql.value;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.arrowraft.sql.metadata.DeclaredType;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType.Kind;
 import io.arrowraft.table.IndexSchema;
-import io.arrowraft.table.IntervalType;
 import io.arrowraft.table.TableSchema;
-import io.arrowraft.table.TextType;
 import java.nio.charset.StandardCharsets;
 import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.BinaryType;
@@ -36,7 +37,7 @@ import org.apache.spark.sql.types.VariantType;
  * The MySQL type of a result column.
  *
  * @param type a {@link FieldType}
- * @param length the maximum length of a value as text, in characters
+ * @param length the maximum length of a value as text, in characters; in bytes for a BLOB or TEXT
  * @param decimals the number of digits after the decimal point
  * @param characters whether the values are strings in the connection's character set
  */
@@ -48,6 +49,7 @@ public record ColumnDefinition(int type, long length, int decimals, int flags, b
   private static final int BLOB = 1 << 4;
   private static final int UNSIGNED = 1 << 5;
   private static final int BINARY = 1 << 7;
+  private static final int ENUM = 1 << 8;
   private static final int AUTO_INCREMENT = 1 << 9;
   private static final int NO_DEFAULT = 1 << 12;
   private static final int PART_OF_KEY = 1 << 14;
@@ -59,6 +61,10 @@ public record ColumnDefinition(int type, long length, int decimals, int flags, b
 
   /** The length that is reported for computed strings: that of MySQL's longest VARCHAR. */
   private static final int COMPUTED_LENGTH = 16_383;
+
+  /** By identity: a cached plan returns the same columns for each execution. */
+  private static final Cache<ResultColumn, ColumnDefinition> OF_TABLES =
+      Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
 
   private static final byte[] CATALOG = "def".getBytes(StandardCharsets.US_ASCII);
 
@@ -127,6 +133,12 @@ public record ColumnDefinition(int type, long length, int decimals, int flags, b
 
   /** Returns the type of a result column, with the details that its table declares. */
   static ColumnDefinition of(ResultColumn result) {
+    return result.source().isEmpty()
+        ? derive(result)
+        : OF_TABLES.get(result, ColumnDefinition::derive);
+  }
+
+  private static ColumnDefinition derive(ResultColumn result) {
     ColumnDefinition definition = of(result.type()).withFlags(result.nullable() ? 0 : NOT_NULL);
     if (result.source().isEmpty()) {
       return definition;
@@ -134,35 +146,56 @@ public record ColumnDefinition(int type, long length, int decimals, int flags, b
     TableSchema table = result.source().get().table();
     return table
         .column(result.source().get().column())
-        .map(column -> definition.declaredAs(column).withFlags(flags(table, column)))
+        .map(column -> definition.declaredAs(table, column).withFlags(flags(table, column)))
         .orElse(definition);
   }
 
-  private ColumnDefinition declaredAs(Column column) {
-    if (column.isUnsigned() && column.type().kind() == Kind.DECIMAL) {
-      return new ColumnDefinition(FieldType.LONGLONG, 20, 0, flags | UNSIGNED, false);
-    }
-    if (column.isUnsigned()) {
-      // The values have the next wider type.
-      return switch (type) {
-        case FieldType.SHORT -> new ColumnDefinition(FieldType.TINY, 3, 0, flags | UNSIGNED, false);
-        case FieldType.LONG -> new ColumnDefinition(FieldType.SHORT, 5, 0, flags | UNSIGNED, false);
-        case FieldType.LONGLONG ->
-            new ColumnDefinition(FieldType.LONG, 10, 0, flags | UNSIGNED, false);
-        default -> this;
-      };
-    }
-    if (type != FieldType.VAR_STRING || column.declared() instanceof IntervalType) {
-      return this;
-    }
+  private ColumnDefinition declaredAs(TableSchema table, Column column) {
     if (column.type().kind() == Kind.JSON) {
       return json().withFlags(flags);
     }
-    if (column.declared() instanceof TextType text && text.length().isPresent()) {
-      int code = text.padded() ? FieldType.STRING : FieldType.VAR_STRING;
-      return new ColumnDefinition(code, text.length().getAsInt(), 0, flags, true);
+    DeclaredType declared = DeclaredType.of(table, column);
+    if (declared.unsigned() || column.isUnsigned()) {
+      return unsigned(declared.unsigned() ? declared.name() : storedUnsignedName(column));
     }
-    return new ColumnDefinition(FieldType.BLOB, LENGTH_MAX, 0, flags | BLOB, true);
+    Long declaredLength = declared.length();
+    if (declaredLength == null) {
+      return this;
+    }
+    int code =
+        switch (declared.name()) {
+          case "char", "binary", "enum" -> FieldType.STRING;
+          case "varchar", "varbinary" -> FieldType.VAR_STRING;
+          default -> FieldType.BLOB;
+        };
+    int kind = code == FieldType.BLOB ? BLOB : declared.name().equals("enum") ? ENUM : 0;
+    return new ColumnDefinition(code, declaredLength, 0, (flags & ~BLOB) | kind, characters);
+  }
+
+  /** The values of an unsigned column of the Java API have the next wider type. */
+  private static String storedUnsignedName(Column column) {
+    return switch (column.type().kind()) {
+      case SMALLINT -> "tinyint";
+      case INTEGER -> "smallint";
+      case BIGINT -> "int";
+      default -> "bigint";
+    };
+  }
+
+  private ColumnDefinition unsigned(String name) {
+    ColumnDefinition integer =
+        switch (name) {
+          case "tinyint" -> number(FieldType.TINY, 3, 0);
+          case "smallint" -> number(FieldType.SHORT, 5, 0);
+          case "mediumint", "int" -> number(FieldType.LONG, 10, 0);
+          case "bigint" -> number(FieldType.LONGLONG, 20, 0);
+          default -> this;
+        };
+    return integer.withFlags(flags | UNSIGNED);
+  }
+
+  boolean isUnsigned() {
+    return (flags & UNSIGNED) != 0;
   }
 
   private static int flags(TableSchema table, Column column) {
@@ -193,7 +226,8 @@ public record ColumnDefinition(int type, long length, int decimals, int flags, b
     ColumnDefinition definition = of(column);
     ResultColumn.Source source = column.source().orElse(null);
     byte[] table = charset.encodeLabel(source == null ? "" : source.table().name());
-    long bytes = definition.length * (definition.characters ? charset.characterBytesMax() : 1);
+    boolean inCharacters = definition.characters && definition.type != FieldType.BLOB;
+    long bytes = definition.length * (inCharacters ? charset.characterBytesMax() : 1);
     return out.begin()
         .lengthEncoded(CATALOG)
         .lengthEncoded(charset.encodeLabel(source == null ? "" : source.table().namespace()))

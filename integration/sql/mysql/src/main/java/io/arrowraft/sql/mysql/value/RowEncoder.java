@@ -61,7 +61,7 @@ public final class RowEncoder {
     this.zone = zone;
     this.encoders = new ValueEncoder[columns.size()];
     for (int i = 0; i < encoders.length; i++) {
-      encoders[i] = encoder(columns.get(i).type(), ColumnDefinition.of(columns.get(i)).type());
+      encoders[i] = encoder(columns.get(i).type(), ColumnDefinition.of(columns.get(i)));
     }
   }
 
@@ -83,17 +83,17 @@ public final class RowEncoder {
     return out;
   }
 
-  private ValueEncoder encoder(DataType type, int fieldType) {
+  private ValueEncoder encoder(DataType type, ColumnDefinition definition) {
     if (type instanceof StringType) {
       return (row, i, out) -> string(row.getUTF8String(i), out);
     } else if (type instanceof BinaryType) {
       return (row, i, out) -> out.lengthEncoded(row.getBinary(i));
     }
-    return switch (fieldType) {
-      case FieldType.TINY -> integer(type, 1);
-      case FieldType.SHORT -> integer(type, 2);
-      case FieldType.LONG -> integer(type, 4);
-      case FieldType.LONGLONG -> integer(type, 8);
+    return switch (definition.type()) {
+      case FieldType.TINY -> integer(type, 1, definition.isUnsigned());
+      case FieldType.SHORT -> integer(type, 2, definition.isUnsigned());
+      case FieldType.LONG -> integer(type, 4, definition.isUnsigned());
+      case FieldType.LONGLONG -> integer(type, 8, definition.isUnsigned());
       case FieldType.FLOAT ->
           binary
               ? (row, i, out) -> out.int4(Float.floatToIntBits(row.getFloat(i)))
@@ -126,24 +126,29 @@ public final class RowEncoder {
     out.lengthEncoded(value.length()).ascii(value);
   }
 
-  private ValueEncoder integer(DataType type, int width) {
-    if (type instanceof DecimalType unsigned) {
+  private ValueEncoder integer(DataType type, int width, boolean unsigned) {
+    if (type instanceof DecimalType wide) {
       return binary
-          ? (row, i, out) -> out.integer(decimalAt(row, i, unsigned).longValue(), width)
-          : decimal(unsigned);
+          ? (row, i, out) -> out.integer(decimalAt(row, i, wide).longValue(), width)
+          : decimal(wide);
     } else if (type instanceof IntegerType) {
-      return (row, i, out) -> integer(row.getInt(i), width, out);
+      return (row, i, out) -> integer(row.getInt(i), width, unsigned, out);
     } else if (type instanceof LongType) {
-      return (row, i, out) -> integer(row.getLong(i), width, out);
+      return (row, i, out) -> integer(row.getLong(i), width, unsigned, out);
     } else if (type instanceof ShortType) {
-      return (row, i, out) -> integer(row.getShort(i), width, out);
+      return (row, i, out) -> integer(row.getShort(i), width, unsigned, out);
     } else if (type instanceof ByteType) {
-      return (row, i, out) -> integer(row.getByte(i), width, out);
+      return (row, i, out) -> integer(row.getByte(i), width, unsigned, out);
     }
-    return (row, i, out) -> integer(row.getBoolean(i) ? 1 : 0, width, out);
+    return (row, i, out) -> integer(row.getBoolean(i) ? 1 : 0, width, unsigned, out);
   }
 
-  private void integer(long value, int width, PacketWriter out) {
+  private void integer(long value, int width, boolean unsigned, PacketWriter out) {
+    // Only a constraint, which can be dropped, keeps the value within its declared type.
+    if (unsigned && (value < 0 || (width < Long.BYTES && value >> (8 * width) != 0))) {
+      throw SqlError.OUT_OF_RANGE.exception(
+          "The value %d does not fit its unsigned column. Cast the column to SIGNED.", value);
+    }
     if (binary) {
       out.integer(value, width);
     } else {
