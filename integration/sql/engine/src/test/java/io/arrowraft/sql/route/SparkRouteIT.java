@@ -102,7 +102,7 @@ class SparkRouteIT {
   void partitionLargerThanTheMemoryLimitFails() {
     session.run("SET arrowraft_route = 'spark'");
     assertThat(
-            session.fails(SqlError.MEMORY_LIMIT, "SELECT repeat(note, 20) FROM events LIMIT 2000"))
+            session.fails(SqlError.MEMORY_LIMIT, "SELECT sha2(note, 512) FROM events LIMIT 5000"))
         .contains("sql.statement-memory-limit");
   }
 

@@ -23,6 +23,9 @@ public final class SparkJob implements AutoCloseable {
    */
   private static final int POOLS = 32;
 
+  /** A partition exists in about this many copies while Spark transfers it. */
+  private static final int COPIES = 4;
+
   private static final AtomicLong COUNT = new AtomicLong();
 
   private final long id = COUNT.incrementAndGet();
@@ -61,18 +64,18 @@ public final class SparkJob implements AutoCloseable {
     }
     EncodedPartition partition =
         inGroup(() -> partitions.collectPartitions(new int[] {fetched++})[0].get(0));
-    if (!partition.complete()) {
+    if (partition.bytes() == null) {
       throw SqlError.MEMORY_LIMIT.exception(
-          "A partition of the result is larger than %d bytes. Select fewer rows, or increase the setting %s or Spark's property spark.sql.shuffle.partitions.",
+          "A partition of the result is larger than %d bytes after compression. Select fewer rows, or increase the setting %s or Spark's property spark.sql.shuffle.partitions.",
           bytesMax(), SqlSettings.STATEMENT_MEMORY.key());
     }
-    context.reserve(partition.bytes());
-    reservedBytes = partition.bytes();
+    context.reserve(partition.bytes().length);
+    reservedBytes = partition.bytes().length;
     return partition.rows(execution.analyzed().output().size());
   }
 
   private long bytesMax() {
-    return context.engine().settings().get(SqlSettings.STATEMENT_MEMORY);
+    return Math.min(1L << 29, context.engine().settings().get(SqlSettings.STATEMENT_MEMORY) / COPIES);
   }
 
   private <T> T inGroup(Supplier<T> action) {

@@ -41,10 +41,12 @@ final class SparkProperties {
     all.put("spark.sql.warehouse.dir", scratch.resolve("warehouse").toUri().toString());
     all.put("spark.sql.artifact.isolation.enabled", "false");
     all.put("spark.scheduler.mode", "FAIR");
+    long partitionBytes =
+        Math.min(PARTITION_BYTES_MAX, settings.get(SqlSettings.STATEMENT_MEMORY) / 16);
+    all.put("spark.sql.adaptive.advisoryPartitionSizeInBytes", Long.toString(partitionBytes));
     all.put(
-        "spark.sql.adaptive.advisoryPartitionSizeInBytes",
-        Long.toString(
-            Math.min(PARTITION_BYTES_MAX, settings.get(SqlSettings.STATEMENT_MEMORY) / 16)));
+        "spark.sql.adaptive.coalescePartitions.minPartitionSize",
+        Long.toString(partitionBytes / 16));
     if (isLocal(all)) {
       all.put("spark.driver.host", SharedDefaults.HOST);
       all.put("spark.driver.bindAddress", SharedDefaults.HOST);
