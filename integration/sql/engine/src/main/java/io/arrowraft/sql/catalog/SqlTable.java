@@ -30,7 +30,7 @@ import scala.Option;
  */
 public record SqlTable(
     TableSchema tableSchema, Optional<LockWaitPolicy> lock, OptionalLong timestamp)
-    implements SupportsMetadataColumns {
+    implements SupportsMetadataColumns, UnsizedTable {
 
   /** Returns a table for a plain read. */
   public static SqlTable of(TableSchema schema) {

@@ -4,6 +4,7 @@ import static io.arrowraft.spark.extensions.catalyst.Trees.list;
 import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
 
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.catalog.UnsizedTable;
 import io.arrowraft.sql.metadata.SystemRelation;
 import io.arrowraft.sql.session.StatementContext;
 import java.util.HashMap;
@@ -36,7 +37,7 @@ final class SystemTableRows {
   private SystemTableRows() {}
 
   /** One occurrence of a system table in a statement. It is compared by identity. */
-  private static final class Occurrence implements Table {
+  private static final class Occurrence implements UnsizedTable {
     private final SystemRelation relation;
 
     Occurrence(SystemRelation relation) {

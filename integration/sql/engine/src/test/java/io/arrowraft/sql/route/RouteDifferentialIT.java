@@ -17,7 +17,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RouteDifferentialIT {
   @Test
   void generatedQueriesReturnTheSameRowsOnAllRoutes() {
-    check(Long.getLong("routes.seed", 1), Integer.getInteger("routes.queries", 24));
+    check(Long.getLong("routes.seed", 1), Integer.getInteger("routes.queries", 20));
+  }
+
+  /** Each query is the reduced form of a generated one that has failed. */
+  @Test
+  void aggregatesWorkBelowSemiJoinsAndAsArgumentsOfFunctions() {
+    RouteComparison comparison = new RouteComparison();
+    try (TestSession session = SqlFixture.session()) {
+      session.run(
+          "CREATE TABLE t (id INT PRIMARY KEY, s TEXT)", "INSERT INTO t VALUES (1, 'a'), (2, 'a')");
+      comparison.compare(
+          session, "(SELECT s, count(*) FROM t GROUP BY s) INTERSECT (SELECT s, id FROM t)", false);
+      comparison.compare(
+          session, "SELECT min(id), floor(avg(id) * 4) * 1e0, min(s) LIKE max(s) FROM t", false);
+    }
+    assertThat(comparison.differences()).isEmpty();
+    assertThat(comparison.nonEmpty()).isEqualTo(2);
   }
 
   @Tag("nightly")

@@ -61,7 +61,8 @@ public final class CatalystBinder {
   public static boolean isConstant(Expression expression) {
     return expression.deterministic()
         && expression.references().isEmpty()
-        && !expression.exists(part -> part instanceof NamedLambdaVariable);
+        && !expression.exists(
+            part -> part instanceof NamedLambdaVariable || part instanceof BoundReference);
   }
 
   public Expression[] bind(List<? extends Expression> expressions, List<Attribute> input) {

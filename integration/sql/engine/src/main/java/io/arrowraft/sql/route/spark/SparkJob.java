@@ -75,7 +75,8 @@ public final class SparkJob implements AutoCloseable {
   }
 
   private long bytesMax() {
-    return Math.min(1L << 29, context.engine().settings().get(SqlSettings.STATEMENT_MEMORY) / COPIES);
+    return Math.min(
+        1L << 29, context.engine().settings().get(SqlSettings.STATEMENT_MEMORY) / COPIES);
   }
 
   private <T> T inGroup(Supplier<T> action) {
