@@ -157,6 +157,8 @@ class MetricsPageTest {
       }
     }
 
+    literals.removeAll(Set.of("arrowraft_all", "arrowraft_any", "arrowraft_route")); // names in SQL
+
     assertThat(literals).hasSizeGreaterThan(50);
     assertThat(literals)
         .as("metrics that were not exported; provoke their registration in scrape()")

@@ -44,7 +44,7 @@ import picocli.CommandLine.ParseResult;
 class ShellExamplesTest {
   private static final Set<String> EXTERNAL_PROGRAMS =
       Set.of(
-          ("cargo cat cd chown cp export git go grep install java journalctl jupyter ln mkdir mv"
+          ("cargo cat cd chown cp export git go grep install java journalctl jupyter ln mkdir mv mysql"
                   + " openssl pip pyspark python python3 rm sha256sum spark-shell spark-sql"
                   + " spark-submit systemctl tail tar useradd")
               .split(" "));
