@@ -6,15 +6,20 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.StatementTemplate;
 import io.arrowraft.sql.text.Token;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.CurrentTime;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.types.DatetimeType;
+import org.apache.spark.sql.types.StringType;
 
 /**
  * The planning of one statement. It records what the plan depends on: schemas, privileges and
@@ -98,7 +103,7 @@ public final class Planning {
     List<Expression> expressions = PlanTrees.expressions(analyzed);
     expressionCount += expressions.size();
     parameters.findValueDependent(expressions);
-    if (expressions.stream().anyMatch(CurrentTime.class::isInstance)) {
+    if (expressions.stream().anyMatch(Planning::isFrozenByOptimizer)) {
       relations.preventCaching();
     }
     LogicalPlan optimized = catalyst.optimize(analyzed);
@@ -108,6 +113,18 @@ public final class Planning {
   /** Returns a bound on the slots of the statement's parameters. A plan may use later ones. */
   public int slotCount() {
     return parameters.slotCount();
+  }
+
+
+  /** Returns whether the optimizer replaces an expression with a value that depends on the time. */
+  private static boolean isFrozenByOptimizer(Expression expression) {
+    return expression instanceof CurrentTime
+        || (expression instanceof Cast cast
+            && cast.dataType() instanceof DatetimeType
+            && cast.child().dataType() instanceof StringType
+            && cast.child().foldable()
+            && (!(cast.child() instanceof Literal literal)
+                || StatementTemplate.isRelativeDate(String.valueOf(literal.value()))));
   }
 
   int expressionCount() {

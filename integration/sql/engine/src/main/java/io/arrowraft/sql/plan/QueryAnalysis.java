@@ -20,7 +20,9 @@ import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.text.StatementTemplate;
 import io.arrowraft.sql.text.Token;
+import io.arrowraft.sql.text.Token.Kind;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +67,9 @@ import scala.collection.immutable.Seq;
 final class QueryAnalysis {
   private static final int VIEW_DEPTH_MAX = 16;
 
+  /** The parser needs about 1 KB of heap for a token, and it cannot be cancelled. */
+  private static final int TOKENS_MAX = 150_000;
+
   private final SqlText text;
   private final Optional<String> namespace;
   private final Relations relations;
@@ -88,11 +93,15 @@ final class QueryAnalysis {
   }
 
   TokenParser parser(List<Token> tokens) {
+    if (tokens.size() > TOKENS_MAX) {
+      throw ParsedSize.tooComplex("it has more than " + TOKENS_MAX + " tokens");
+    }
     List<Token> rewritten = LockingClauses.toHints(text, SyntaxRewrites.apply(text, tokens));
     return new TokenParser(text, DialectRules.of(text.dialect()).rewrite(rewritten), parameters);
   }
 
   LogicalPlan analyze(LogicalPlan parsed) {
+    ParsedSize.check(parsed);
     boolean mysql = text.dialect() == Dialect.MYSQL;
     LogicalPlan rewritten =
         DialectRules.of(text.dialect()).rewrite(QueryRewrites.apply(parsed, text.dialect()));
@@ -222,6 +231,9 @@ final class QueryAnalysis {
           "View %s refers to itself, or more than %d views are nested.", name, VIEW_DEPTH_MAX);
     }
     SqlText query = SqlText.parse(view.query(), Dialect.SPARK);
+    if (query.tokens().stream().anyMatch(t -> t.kind() == Kind.STRING && StatementTemplate.isRelativeDate(t.text()))) {
+      relations.preventCaching();
+    }
     Optional<String> own =
         view.namespace().stream().findFirst().filter(n -> view.catalog().isEmpty());
     QueryAnalysis inner =

@@ -16,11 +16,13 @@ import io.arrowraft.sql.text.TokenCursor;
 import io.micrometer.core.instrument.Counter;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Iterator;
 import java.util.List;
 import org.apache.spark.sql.internal.SQLConf;
 
 /** Plans queries and DML with Catalyst, and caches the plans. Thread-safe. */
 public final class SqlPlanner {
+  private static final int PARAMETER_BYTES = 64;
   private static final int PLAN_BYTES = 12_000;
   private static final int EXPRESSION_BYTES = 800;
 
@@ -57,20 +59,24 @@ public final class SqlPlanner {
    */
   public BoundStatement plan(SqlText text, List<SqlValue> arguments, StatementContext context) {
     SqlText statement = text.in(context.session().dialect());
-    List<StatementTemplate> rows =
+    Iterator<StatementTemplate> rows =
         StatementTemplate.of(statement, arguments, context.session()::variable);
-    CachedPlan plan = find(statement, rows.get(0), context);
-    BoundStatement first = plan.bind(rows.get(0), context);
-    if (rows.size() == 1) {
+    StatementTemplate row = rows.next();
+    CachedPlan plan = find(statement, row, context);
+    BoundStatement first = plan.bind(row, context);
+    if (!rows.hasNext()) {
       return first;
     }
-    List<BoundStatement> more = new ArrayList<>(rows.size() - 1);
-    for (int i = 1; i < rows.size(); i++) {
-      StatementTemplate row = rows.get(i);
-      if (!plan.pinned().isEmpty() || !row.key().equals(rows.get(i - 1).key())) {
-        context.checkCancelled();
+    List<BoundStatement> more = new ArrayList<>();
+    while (rows.hasNext()) {
+      context.checkCancelled();
+      StatementTemplate previous = row;
+      row = rows.next();
+      if (!plan.pinned().isEmpty() || row.dependsOnClock() || !row.key().equals(previous.key())) {
         plan = find(statement, row, context);
+        context.reserve(plan.pinned().isEmpty() ? 0 : plan.bytes());
       }
+      context.reserve(PARAMETER_BYTES * (1L + row.parameters().size()));
       more.add(plan.bind(row, context));
     }
     return new BoundStatement(first.plan(), first.parameters(), more);
@@ -96,7 +102,7 @@ public final class SqlPlanner {
   public List<ResultColumn> describe(SqlText text, StatementContext context) {
     SqlText statement = text.in(context.session().dialect());
     StatementTemplate template =
-        StatementTemplate.of(statement, null, context.session()::variable).get(0);
+        StatementTemplate.of(statement, null, context.session()::variable).next();
     return find(statement, template, context).plan() instanceof QueryPlan query
         ? query.columns()
         : List.of();
@@ -109,7 +115,7 @@ public final class SqlPlanner {
   public void warmUp(StatementContext context) {
     for (SqlText text : SqlText.split(WarmUpStatements.SCRIPT, context.session().dialect())) {
       StatementTemplate template =
-          StatementTemplate.of(text, List.of(), context.session()::variable).get(0);
+          StatementTemplate.of(text, List.of(), context.session()::variable).next();
       Relations relations = new Relations(context);
       WarmUpStatements.TABLES.forEach(relations::assume);
       Parameters parameters = new Parameters(template.parameters(), new BitSet(), context);
@@ -148,10 +154,8 @@ public final class SqlPlanner {
               CatalystSetup.settings(session.timeZone()),
               () -> planWithFewestConstants(text, template, pinned, context));
     } catch (StackOverflowError tooDeep) {
-      throw new SqlException(
-          SqlError.UNSUPPORTED,
-          "The statement is too complex to plan. Shorten its longest chain of operators or joins.",
-          tooDeep);
+      // The parser recurses for prefix operators, which no earlier check counts.
+      throw ParsedSize.tooComplex("its operators are nested too deeply");
     }
     if (!template.dependsOnClock()) {
       cache.put(template, session, planned);

@@ -6,6 +6,7 @@ import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.Token;
 import io.arrowraft.sql.text.Token.Kind;
+import io.arrowraft.sql.text.TokenCursor;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,9 +34,6 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
  * offset, so the text of a client cannot refer to one.
  */
 final class TokenParser {
-  /** The parser needs about 1 KB of heap for a token, and it cannot be cancelled. */
-  private static final int TOKENS_MAX = 150_000;
-
   /** Functions that may return several columns, and therefore cannot have one label. */
   private static final Set<String> GENERATORS =
       Set.of(
@@ -48,6 +46,8 @@ final class TokenParser {
           "stack",
           "json_tuple");
 
+  private static final Set<String> AFTER_SELECT_ITEM = Set.of(",", ")", "FROM", "FOR", "LOCK");
+
   private final SqlText text;
   private final List<Token> tokens;
   private final Parameters parameters;
@@ -57,12 +57,6 @@ final class TokenParser {
   private final int[] offsets;
 
   TokenParser(SqlText text, List<Token> tokens, Parameters parameters) {
-    if (tokens.size() > TOKENS_MAX) {
-      throw SqlError.UNSUPPORTED.exception(
-          "The statement has %d tokens, and the limit is %d. Split it, or join with a table"
-              + " instead of listing values.",
-          tokens.size(), TOKENS_MAX);
-    }
     this.text = text;
     this.tokens = tokens;
     this.parameters = parameters;
@@ -139,47 +133,34 @@ final class TokenParser {
     if (first == last && tokens.get(first).kind() == Kind.STRING) {
       return Optional.of(tokens.get(first).text());
     }
-    int start = Integer.MAX_VALUE;
-    int end = -1;
-    for (Token token : tokens.subList(first, last + 1)) {
-      start = token.start() < 0 ? start : Math.min(start, token.start());
-      end = Math.max(end, token.end());
+    // Rewrites replace tokens at both ends of an item, so its neighbors determine its extent.
+    int before = first - 1;
+    while (before >= 0 && tokens.get(before).start() < 0) {
+      before--;
     }
-    if (end < 0) {
+    if (before < 0) {
       return Optional.empty();
     }
-    // Rewrites can drop or replace the tokens at either end, so extend to the item's boundaries.
-    List<Token> written = text.tokens();
-    int from = indexOf(start);
-    while (!isBeforeItem(SqlText.at(written, from - 1))) {
-      from--;
+    TokenCursor written = text.cursor();
+    written.seek(indexOf(tokens.get(before).start()) + 1);
+    while (written.at("ALL") || SyntaxRewrites.isSelectModifier(written.peek())) {
+      written.next();
     }
-    int limit = SqlText.at(tokens, last + 1).start();
-    int to = limit >= end || last + 1 == tokens.size() ? from : -1;
-    while (to >= 0
-        && to + 1 < written.size()
-        && (written.get(to).end() < end || !isAfterItem(written.get(to + 1), limit))) {
-      to++;
+    Token start = written.peek();
+    int end = tokens.subList(first, last + 1).stream().mapToInt(Token::end).max().orElseThrow();
+    int next = SqlText.at(tokens, last + 1).start();
+    while (!written.atEnd() && (written.peek().start() < end || !endsItem(written.peek(), next))) {
+      int position = written.position();
+      written.seek(1 + (written.at("(") ? SqlText.closing(text.tokens(), position) : position));
     }
-    return Optional.of(
-        text.source().substring(written.get(from).start(), to < 0 ? end : written.get(to).end()));
+    end = written.peek(-1).end();
+    return start.start() >= 0 && start.start() < end
+        ? Optional.of(text.source().substring(start.start(), end))
+        : Optional.empty();
   }
 
-  private static boolean isBeforeItem(Token token) {
-    return token.kind() == Kind.END
-        || token.is(",")
-        || token.is("SELECT")
-        || token.is("DISTINCT")
-        || token.is("ALL")
-        || SyntaxRewrites.isSelectModifier(token);
-  }
-
-  private static boolean isAfterItem(Token token, int limit) {
-    return token.start() == limit
-        || token.is("FROM")
-        || token.is("FOR")
-        || token.is("LOCK")
-        || token.is("LIMIT");
+  private static boolean endsItem(Token token, int next) {
+    return token.start() == next || AFTER_SELECT_ITEM.contains(token.keyword());
   }
 
   private int indexOf(int start) {

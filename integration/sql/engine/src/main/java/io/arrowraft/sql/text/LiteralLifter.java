@@ -44,8 +44,6 @@ final class LiteralLifter {
 
   private static final Set<String> BEFORE_CONSTANT =
       Set.of("LIMIT", "OFFSET", "INTERVAL", "ESCAPE", "SEPARATOR", "OF");
-  private static final Set<String> CLOCK_WORDS =
-      Set.of("now", "today", "tomorrow", "yesterday", "epoch");
 
   private enum Clause {
     SELECT_LIST,
@@ -177,16 +175,17 @@ final class LiteralLifter {
     } else if (token.is("NULL")) {
       return position == Position.ROW_VALUE ? SqlValue.NULL : null;
     } else if (position == Position.OTHER) {
-      dependsOnClock |= token.kind() == Kind.STRING && isClockWord(token.text());
+      dependsOnClock |= token.kind() == Kind.STRING && StatementTemplate.isRelativeDate(token.text());
       return null;
     } else {
       value = SqlValue.ofLiteral(token, last > first).orElse(null);
     }
     dependsOnClock |=
-        value != null
+        text.dialect() == Dialect.SPARK
+            && value != null
             && value.value() instanceof UTF8String string
-            && string.numBytes() < 64
-            && isClockWord(token.kind() == Kind.STRING ? token.text() : string.toString());
+            && string.numBytes() < StatementTemplate.RELATIVE_DATE_LENGTH_MAX
+            && StatementTemplate.isRelativeDate(string.toString());
     return value;
   }
 
@@ -199,20 +198,6 @@ final class LiteralLifter {
       return SqlValue.of("!");
     }
     return requiresLiteral(position) ? SqlValue.of(1) : SqlValue.NULL;
-  }
-
-  /** Returns whether Spark may read a string as a date: a word and an optional time zone. */
-  private static boolean isClockWord(String string) {
-    String word = string.trim();
-    if (word.length() < 3 || "ntye".indexOf(word.charAt(0) | 0x20) < 0) {
-      return false;
-    }
-    int end = 0;
-    while (end < word.length() && end < 10 && Character.isLetter(word.charAt(end))) {
-      end++;
-    }
-    return word.length() < 64
-        && CLOCK_WORDS.contains(word.substring(0, end).toLowerCase(Locale.ROOT));
   }
 
   private boolean requiresLiteral(int position) {

@@ -32,16 +32,19 @@ public final class SqlText {
     boolean writes = WRITES.contains(keyword(0));
     boolean locks = false;
     int depth = 0;
+    int cases = 0;
     for (int i = 0; i < tokens.size(); i++) {
       switch (tokens.get(i).keyword()) {
-        case "(", "[", "CASE" -> depth++;
-        case ")", "]", "END" -> depth = Math.max(0, depth - 1);
+        case "(", "[" -> depth++;
+        case ")", "]" -> depth = Math.max(0, depth - 1);
+        case "CASE" -> cases += token(i - 1).is(".") ? 0 : 1;
+        case "END" -> cases = Math.max(0, cases - 1);
         case "FOR", "LOCK" -> locks |= startsLockingClause(tokens, i);
         case "INSERT", "REPLACE", "UPDATE", "DELETE" ->
             writes |= depth == 0 && keyword(0).equals("WITH") && token(i - 1).is(")");
         default -> {}
       }
-      if (depth > NESTING_MAX) {
+      if (depth + cases > NESTING_MAX) {
         throw syntaxError(tokens.get(i), "more than " + NESTING_MAX + " levels are nested");
       }
     }

@@ -2,12 +2,15 @@ package io.arrowraft.sql.text;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.text.Token.Kind;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.apache.spark.sql.catalyst.util.DateTimeUtils;
 import org.apache.spark.sql.types.DataType;
 
 /**
@@ -24,6 +27,7 @@ import org.apache.spark.sql.types.DataType;
  */
 public record StatementTemplate(
     String key, List<Token> tokens, List<Parameter> parameters, boolean dependsOnClock) {
+  static final int RELATIVE_DATE_LENGTH_MAX = 64;
 
   /** Where a parameter occurs. */
   public enum Position {
@@ -49,7 +53,7 @@ public record StatementTemplate(
    * @param arguments the values of the placeholders; null if they are unknown
    * @param variables returns the value of a variable
    */
-  public static List<StatementTemplate> of(
+  public static Iterator<StatementTemplate> of(
       SqlText text, List<SqlValue> arguments, Function<String, SqlValue> variables) {
     if (arguments != null && arguments.size() != text.placeholders()) {
       throw SqlError.INVALID_ARGUMENT.exception(
@@ -60,7 +64,7 @@ public record StatementTemplate(
     Map<Integer, DataType> rowTypes = new HashMap<>();
     int first = firstRow(text);
     if (first < 0) {
-      return List.of(new LiteralLifter(text, tokens, arguments, variables).lift(first, rowTypes));
+      return List.of(new LiteralLifter(text, tokens, arguments, variables).lift(first, rowTypes)).iterator();
     }
     List<List<Token>> rows = new ArrayList<>();
     int end = first - 1;
@@ -69,14 +73,25 @@ public record StatementTemplate(
       end = Math.min(tokens.size(), SqlText.closing(tokens, open) + 1);
       rows.add(tokens.subList(open, end));
     } while (text.token(end).is(",") && text.token(end + 1).is("("));
-    List<StatementTemplate> templates = new ArrayList<>(rows.size());
-    for (List<Token> row : rows) {
-      List<Token> single = new ArrayList<>(tokens.subList(0, first));
-      single.addAll(row);
-      single.addAll(tokens.subList(end, tokens.size()));
-      templates.add(new LiteralLifter(text, single, arguments, variables).lift(first, rowTypes));
-    }
-    return templates;
+    List<Token> tail = tokens.subList(end, tokens.size());
+    return rows.stream()
+        .map(
+            row -> {
+              List<Token> single = new ArrayList<>(first + row.size() + tail.size());
+              single.addAll(tokens.subList(0, first));
+              single.addAll(row);
+              single.addAll(tail);
+              return new LiteralLifter(text, single, arguments, variables).lift(first, rowTypes);
+            })
+        .iterator();
+  }
+
+  /** Returns whether Spark reads a string, such as {@code 'today'}, as a date by its name. */
+  public static boolean isRelativeDate(String string) {
+    String word = string.length() < RELATIVE_DATE_LENGTH_MAX ? string.trim() : "";
+    return word.length() >= "now".length()
+        && "ntye".indexOf(Character.toLowerCase(word.charAt(0))) >= 0
+        && DateTimeUtils.convertSpecialDate(word, ZoneOffset.UTC).isDefined();
   }
 
   /** Returns the position of the first row of {@code INSERT ... VALUES}, or -1. */

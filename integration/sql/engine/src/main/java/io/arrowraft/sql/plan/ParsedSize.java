@@ -1,0 +1,101 @@
+package io.arrowraft.sql.plan;
+
+import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedRelation;
+import org.apache.spark.sql.catalyst.expressions.BinaryComparison;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.In;
+import org.apache.spark.sql.catalyst.expressions.Predicate;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.UnresolvedWith;
+import org.apache.spark.sql.catalyst.trees.TreeNode;
+
+/**
+ * Rejects a parsed query that is too deep or that would grow too large. Catalyst recurses into
+ * trees and cannot be interrupted within a rule, and it copies operands and {@code WITH} queries,
+ * so a short text with nested copies can keep it busy for years.
+ */
+final class ParsedSize {
+  private static final int DEPTH_MAX = 300;
+  private static final long NODES_MAX = 2_000_000;
+
+  /** An upper estimate of how often an operator or function repeats its operands. */
+  private static final int COPIES = 3;
+
+  private static final Set<String> COPYING_FUNCTIONS =
+      Set.of(
+          "between", "nullif", "nvl2", "greatest", "least", "field", "decode", QueryRewrites.ALL,
+          QueryRewrites.ANY);
+
+  /** The parser shares some subtrees, such as the operand of {@code CASE}. */
+  private final Map<Object, Long> sizes = new IdentityHashMap<>();
+
+  private final Map<String, Long> commonTables = new HashMap<>();
+
+  private ParsedSize() {}
+
+  static void check(LogicalPlan parsed) {
+    new ParsedSize().of(parsed, 0);
+  }
+
+  private long of(TreeNode<?> node, int depth) {
+    Long known = sizes.get(node);
+    if (known != null) {
+      return known;
+    }
+    if (depth > DEPTH_MAX) {
+      throw tooComplex("more than " + DEPTH_MAX + " operators are chained");
+    }
+    long size = 1 + referenced(node, depth + 1);
+    for (Object child : list(node.children())) {
+      long operand = of((TreeNode<?>) child, depth + 1);
+      size += copies(node, child) ? COPIES * operand : operand;
+    }
+    if (size > NODES_MAX) {
+      throw tooComplex("its nested expressions and WITH queries expand to too large a plan");
+    }
+    sizes.put(node, size);
+    return size;
+  }
+
+  /** Returns the size of the parts of a node that are not its children. */
+  private long referenced(TreeNode<?> node, int depth) {
+    long size = 0;
+    if (node instanceof UnresolvedWith with) {
+      for (var table : list(with.cteRelations())) {
+        commonTables.merge(table._1().toLowerCase(Locale.ROOT), of(table._2(), depth), Math::max);
+      }
+    } else if (node instanceof UnresolvedRelation relation) {
+      size = commonTables.getOrDefault(relation.tableName().toLowerCase(Locale.ROOT), 0L);
+    } else if (node instanceof SubqueryExpression subquery) {
+      size = of(subquery.plan(), depth);
+    } else if (node instanceof LogicalPlan plan) {
+      for (Expression expression : list(plan.expressions())) {
+        size += of(expression, depth);
+      }
+    }
+    return size;
+  }
+
+  private static boolean copies(TreeNode<?> node, Object child) {
+    return node instanceof UnresolvedFunction call
+        ? COPYING_FUNCTIONS.contains(call.nameParts().last().toLowerCase(Locale.ROOT))
+        : (node instanceof BinaryComparison || node instanceof In)
+            && child instanceof Predicate;
+  }
+
+  static SqlException tooComplex(String reason) {
+    return SqlError.UNSUPPORTED.exception(
+        "The statement is too complex: %s. Simplify it, or split it.", reason);
+  }
+}
