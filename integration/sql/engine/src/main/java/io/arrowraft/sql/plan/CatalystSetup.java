@@ -15,6 +15,7 @@ import org.apache.spark.sql.catalyst.analysis.FakeV2SessionCatalog$;
 import org.apache.spark.sql.catalyst.analysis.RelationCache$;
 import org.apache.spark.sql.catalyst.catalog.InMemoryCatalog;
 import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
+import org.apache.spark.sql.catalyst.expressions.ExtractSemiStructuredFields$;
 import org.apache.spark.sql.catalyst.optimizer.Optimizer;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.rules.Rule;
@@ -75,7 +76,7 @@ public final class CatalystSetup {
 
       @Override
       public Seq<Rule<LogicalPlan>> extendedResolutionRules() {
-        return seq(List.of(PlanTrees.rule(relations), PlanTrees.rule(resolution)));
+        return seq(List.of(PlanTrees.rule(relations), ExtractSemiStructuredFields$.MODULE$, PlanTrees.rule(resolution)));
       }
 
       @Override

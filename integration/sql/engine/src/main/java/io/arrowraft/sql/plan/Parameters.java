@@ -150,7 +150,7 @@ final class Parameters {
     for (Expression parent : expressions) {
       for (Expression child : list(parent.children())) {
         if (child instanceof Cast cast
-            && cast.child() instanceof ParameterSlot parameter
+            && withoutCasts(cast) instanceof ParameterSlot parameter
             && parameter.slot() < lifted.size()
             && parameter.dataType() instanceof IntegralType
             && cast.dataType() instanceof DecimalType type
@@ -161,6 +161,10 @@ final class Parameters {
         }
       }
     }
+  }
+
+  private static Expression withoutCasts(Expression expression) {
+    return expression instanceof Cast cast ? withoutCasts(cast.child()) : expression;
   }
 
   /** Returns the slots that must be pinned in another attempt. */

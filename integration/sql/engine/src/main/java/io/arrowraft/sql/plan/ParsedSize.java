@@ -14,6 +14,7 @@ import org.apache.spark.sql.catalyst.analysis.UnresolvedRelation;
 import org.apache.spark.sql.catalyst.expressions.BinaryComparison;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.In;
+import org.apache.spark.sql.catalyst.expressions.InSubquery;
 import org.apache.spark.sql.catalyst.expressions.Predicate;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -58,7 +59,8 @@ final class ParsedSize {
     }
     long size = 1 + referenced(node, depth + 1);
     for (Object child : list(node.children())) {
-      long operand = of((TreeNode<?>) child, depth + 1);
+      // The optimizer flattens a chain of unions.
+      long operand = of((TreeNode<?>) child, node instanceof Union ? depth : depth + 1);
       size += copies(node, child) ? COPIES * operand : operand;
     }
     if (size > NODES_MAX) {
@@ -90,8 +92,8 @@ final class ParsedSize {
   private static boolean copies(TreeNode<?> node, Object child) {
     return node instanceof UnresolvedFunction call
         ? COPYING_FUNCTIONS.contains(call.nameParts().last().toLowerCase(Locale.ROOT))
-        : (node instanceof BinaryComparison || node instanceof In)
-            && child instanceof Predicate;
+        : node instanceof InSubquery
+            || ((node instanceof BinaryComparison || node instanceof In) && child instanceof Predicate);
   }
 
   static SqlException tooComplex(String reason) {

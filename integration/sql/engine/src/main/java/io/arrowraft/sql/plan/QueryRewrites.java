@@ -16,6 +16,9 @@ import org.apache.spark.sql.catalyst.expressions.BinaryComparison;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.Exists;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.If;
+import org.apache.spark.sql.catalyst.expressions.InSubquery;
+import org.apache.spark.sql.catalyst.expressions.IsNull;
 import org.apache.spark.sql.catalyst.expressions.LessThan;
 import org.apache.spark.sql.catalyst.expressions.LessThanOrEqual;
 import org.apache.spark.sql.catalyst.expressions.Literal;
@@ -25,6 +28,7 @@ import org.apache.spark.sql.catalyst.expressions.Or;
 import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Distinct;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.GlobalLimit;
 import org.apache.spark.sql.catalyst.plans.logical.LocalLimit;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -51,7 +55,7 @@ final class QueryRewrites {
     return PlanTrees.transform(
         parsed,
         node ->
-            (mysql ? orderAfterDistinct(node) : node)
+            (mysql ? selectedIn(orderAfterDistinct(node)) : node)
                 .transformExpressionsDown(everywhere(QueryRewrites::expression)));
   }
 
@@ -73,6 +77,41 @@ final class QueryRewrites {
       }
     }
     return expression;
+  }
+
+  /** Makes a selected {@code IN (query)} unknown if a NULL prevents a match. Spark returns false. */
+  private static LogicalPlan selectedIn(LogicalPlan node) {
+    if (!(node instanceof Project)) {
+      return node;
+    }
+    return node.transformExpressionsUp(
+        everywhere(
+            part -> {
+              if (!(part instanceof InSubquery in) || in.values().size() != 1) {
+                return part;
+              }
+              LogicalPlan rows = asValues(in.query().plan());
+              Expression hasNull = exists(new Filter(new IsNull(value()), rows));
+              Expression comparesNull = new And(new IsNull(in.values().head()), exists(rows));
+              Expression unmatched = new And(new Or(hasNull, comparesNull), UNKNOWN);
+              // Unlike OR, this hides the IN from a NOT around it, which Spark treats specially.
+              return new If(in, PlanTrees.literal(true), unmatched);
+            }));
+  }
+
+  private static Expression exists(LogicalPlan rows) {
+    return new Exists(
+        rows, seq(List.of()), NamedExpression.newExprId(), seq(List.of()), Option.empty());
+  }
+
+  /** Names the only column of a subquery, so that {@link #value} refers to it. */
+  private static LogicalPlan asValues(LogicalPlan rows) {
+    LogicalPlan named = new UnresolvedSubqueryColumnAliases(seq(List.of("value")), rows);
+    return SubqueryAlias$.MODULE$.apply("compared", named);
+  }
+
+  private static Expression value() {
+    return UnresolvedAttribute.quoted("value");
   }
 
   /** Drops the limit of {@code EXISTS}, for which Catalyst would number all rows of the table. */
@@ -99,7 +138,7 @@ final class QueryRewrites {
    */
   private static Expression forAll(BinaryComparison comparison, boolean negated) {
     LogicalPlan rows = ((ScalarSubquery) comparison.right().children().head()).plan();
-    Expression value = UnresolvedAttribute.quoted("value");
+    Expression value = value();
     boolean below = comparison instanceof LessThan || comparison instanceof LessThanOrEqual;
     List<String> extremes =
         comparison instanceof EqualTo
@@ -117,11 +156,7 @@ final class QueryRewrites {
   }
 
   private static Expression aggregate(Expression result, LogicalPlan rows) {
-    LogicalPlan named = new UnresolvedSubqueryColumnAliases(seq(List.of("value")), rows);
-    LogicalPlan query =
-        new Project(
-            seq(List.of(PlanTrees.alias(result, "result"))),
-            SubqueryAlias$.MODULE$.apply("quantified", named));
+    LogicalPlan query = new Project(seq(List.of(PlanTrees.alias(result, "result"))), asValues(rows));
     return new ScalarSubquery(
         query,
         seq(List.of()),

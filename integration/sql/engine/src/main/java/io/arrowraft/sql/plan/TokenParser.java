@@ -22,12 +22,14 @@ import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.parser.AbstractSqlParser;
 import org.apache.spark.sql.catalyst.parser.AstBuilder;
 import org.apache.spark.sql.catalyst.parser.ParseException;
+import org.apache.spark.sql.catalyst.parser.ParserUtils;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.FunctionCallContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.NamedExpressionContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.NamedParameterLiteralContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.PosParameterLiteralContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.SelectClauseContext;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import scala.Option;
 
 /**
  * Parses tokens with Spark's parser. A parameter is written as {@code ?} and identified by its
@@ -176,7 +178,8 @@ final class TokenParser {
       if (token.kind() != Kind.PARAMETER) {
         throw text.syntaxError(token, "a placeholder is not allowed here");
       }
-      return parameters.slot(Integer.parseInt(token.text()));
+      return ParserUtils.withOrigin(
+          node, Option.empty(), () -> parameters.slot(Integer.parseInt(token.text())));
     }
 
     @Override
@@ -193,7 +196,7 @@ final class TokenParser {
           && call.nameParts().size() == 1
           && text.dialect() == Dialect.MYSQL) {
         SessionValue value = SessionValue.ofFunction(call.nameParts().head(), text.dialect());
-        return value == null ? parsed : parameters.of(value);
+        return value == null ? parsed : ParserUtils.withOrigin(node, Option.empty(), () -> parameters.of(value));
       }
       return parsed;
     }

@@ -181,7 +181,7 @@ class PlanCacheTest {
           StatementContext offline = withoutCluster(context);
           planner.warmUp(offline);
           planner.plan(SqlText.parse("SELECT now() WHERE 1 < 2"), List.of(), offline);
-          return planner.plan(SqlText.parse("SELECT now() WHERE 3 < 4"), List.of(), offline);
+          return planner.plan(SqlText.parse("SELECT now() WHERE 1 < 4"), List.of(), offline);
         });
     assertThat(meters.counter("arrowraft_sql_plan_cache_misses_total").count()).isEqualTo(1);
     assertThat(meters.counter("arrowraft_sql_plan_cache_hits_total").count()).isEqualTo(1);

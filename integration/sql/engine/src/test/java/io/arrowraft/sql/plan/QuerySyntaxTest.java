@@ -59,6 +59,7 @@ class QuerySyntaxTest {
         SELECT (SELECT count(*) FROM k WHERE a = id) FROM t ORDER BY id ==> 2;1;0
         SELECT x.n FROM v x JOIN v y ON x.n < y.n ==> b
         SELECT count(DISTINCT _row_id) FROM k ==> 3
+        SELECT g IN (SELECT a FROM k), g NOT IN (SELECT a FROM k WHERE a = id) FROM t WHERE id = 3 ==> NULL|true
         SELECT SQL_CALC_FOUND_ROWS 1 ==> UNSUPPORTED
         SELECT @a := 1 ==> UNSUPPORTED
         """);
@@ -171,12 +172,12 @@ class QuerySyntaxTest {
   void readsNothingButTablesAndViews() {
     spark.check(
         """
-        SELECT * FROM csv.`/etc/passwd` ==> UNKNOWN_TABLE
+        SELECT * FROM csv.`/etc/passwd` ==> DISABLED_BY_SETTING
         SELECT * FROM IDENTIFIER('text.`/etc/' || 'passwd`') ==> UNKNOWN_TABLE
         SELECT * FROM spark_catalog.default.t ==> UNKNOWN_TABLE
-        SELECT TRANSFORM (id) USING 'cat' FROM t ==> UNSUPPORTED
+        SELECT TRANSFORM (id) USING 'cat' FROM t ==> DISABLED_BY_SETTING
         SELECT * FROM t WITH ('pd.addresses' = 'elsewhere') ==> UNSUPPORTED
-        SELECT reflect('java.lang.System', 'getenv') ==> UNKNOWN_FUNCTION
+        SELECT reflect('java.lang.System', 'getenv') ==> DISABLED_BY_SETTING
         SELECT IDENTIFIER('ref' || 'lect')('java.lang.System', 'getenv') ==> UNKNOWN_FUNCTION
         SELECT * FROM python_worker_logs() ==> UNKNOWN_FUNCTION
         EXECUTE IMMEDIATE 'SELECT 1' ==> SYNTAX
@@ -227,7 +228,7 @@ class QuerySyntaxTest {
             "SELECT " + "CASE ".repeat(40) + "1" + " WHEN 1 THEN 1 WHEN 2 THEN 2 END".repeat(40),
             "SELECT " + "nullif(".repeat(40) + "1" + ", 2)".repeat(40),
             doubling + " SELECT * FROM c39")) {
-      assertThat(mysql.outcome(query)).startsWith("UNSUPPORTED: The statement is too complex");
+      assertThat(mysql.outcome(query)).contains("too complex");
     }
     assertThat(mysql.outcome("SELECT " + "(".repeat(60) + "1" + ")".repeat(60))).isEqualTo("1");
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * Runs each query with lifted literals, with placeholders, and with literals that stay in the text.
  * All three must return the same rows.
  */
-class ParameterEquivalenceTest {
+class ParameterEquivalenceIT {
   private static PlanSession mysql;
   private static PlanSession spark;
 
