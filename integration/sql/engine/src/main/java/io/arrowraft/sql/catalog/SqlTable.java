@@ -64,7 +64,7 @@ public record SqlTable(
   @Override
   public Column[] columns() {
     return tableSchema.columns().stream()
-        .map(each -> Column.create(each.name(), SparkTypes.declared(each.type()), each.nullable()))
+        .map(each -> Column.create(each.name(), SparkTypes.declared(each.declared()), each.nullable()))
         .toArray(Column[]::new);
   }
 

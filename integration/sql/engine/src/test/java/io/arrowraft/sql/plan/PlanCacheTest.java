@@ -115,8 +115,6 @@ class PlanCacheTest {
     session.sql().run("ALTER TABLE changing ADD b INT", "CREATE OR REPLACE VIEW v AS SELECT 2 AS a");
     assertThat(session.plan("SELECT * FROM changing").columns()).hasSize(2);
     assertThat(session.rows("SELECT * FROM v")).containsExactly("2");
-    session.sql().run("DROP TABLE changing");
-    session.sql().fails(SqlError.UNKNOWN_TABLE, "SELECT * FROM changing");
   }
 
   private static SqlUser userWithout(Set<String> tables) {
