@@ -64,7 +64,9 @@ public record SqlTable(
   @Override
   public Column[] columns() {
     return tableSchema.columns().stream()
-        .map(each -> Column.create(each.name(), SparkTypes.declared(each.declared()), each.nullable()))
+        .map(
+            each ->
+                Column.create(each.name(), SparkTypes.declared(each.declared()), each.nullable()))
         .toArray(Column[]::new);
   }
 

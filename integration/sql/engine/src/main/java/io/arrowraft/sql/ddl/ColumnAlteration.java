@@ -6,6 +6,7 @@ import io.arrowraft.spark.types.SparkTypes;
 import io.arrowraft.sql.ddl.TableElement.Attributes;
 import io.arrowraft.sql.ddl.TableElement.CheckSpec;
 import io.arrowraft.sql.ddl.TableElement.ColumnSpec;
+import io.arrowraft.sql.dialect.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.DeclaredType;
 import io.arrowraft.sql.metadata.TableKey;
@@ -261,7 +262,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
    */
   static DataType collated(ColumnSpec column, boolean constrained, SchemaExecutor schemas) {
     Optional<String> collation = column.attributes().collation();
-    Optional<String> spark = collation.flatMap(MySqlTypes::sparkCollation);
+    Optional<String> spark = collation.flatMap(MysqlCollations::sparkCollation);
     if (spark.isEmpty()
         || constrained
         || column.rangeCheck().isPresent()

@@ -152,16 +152,4 @@ final class MySqlTypes {
             "Collation %s is ignored: strings are compared by their bytes. Only a column that is not part of a key or a constraint can have another collation."
                 .formatted(name));
   }
-
-  /** Returns the Spark collation that corresponds to a collation, unless it compares bytes. */
-  static Optional<String> sparkCollation(String name) {
-    String upper = name.toUpperCase(Locale.ROOT);
-    if (upper.startsWith("UNICODE") || upper.startsWith("UTF8_LCASE")) {
-      return Optional.of(upper);
-    }
-    if (upper.endsWith("_CI")) {
-      return Optional.of(upper.endsWith("_AS_CI") ? "UNICODE_CI" : "UNICODE_CI_AI");
-    }
-    return upper.endsWith("_CS") ? Optional.of("UNICODE") : Optional.empty();
-  }
 }

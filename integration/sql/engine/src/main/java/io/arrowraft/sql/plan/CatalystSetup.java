@@ -76,7 +76,11 @@ public final class CatalystSetup {
 
       @Override
       public Seq<Rule<LogicalPlan>> extendedResolutionRules() {
-        return seq(List.of(PlanTrees.rule(relations), ExtractSemiStructuredFields$.MODULE$, PlanTrees.rule(resolution)));
+        return seq(
+            List.of(
+                PlanTrees.rule(relations),
+                ExtractSemiStructuredFields$.MODULE$,
+                PlanTrees.rule(resolution)));
       }
 
       @Override

@@ -8,6 +8,7 @@ import java.util.List;
 import org.apache.spark.sql.catalyst.analysis.ApplyCharTypePaddingHelper$;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.BinaryComparison;
+import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Greatest;
 import org.apache.spark.sql.catalyst.expressions.In;
@@ -65,6 +66,10 @@ final class CharComparisons {
 
   /** Returns n for a column of type {@code CHAR(n)}, or -1. */
   private static int length(Expression operand) {
+    // Catalyst casts all operands of IN, even to their own type, if one of them is NULL.
+    if (operand instanceof Cast cast && !cast.containsTag(Cast.USER_SPECIFIED_CAST())) {
+      return cast.dataType() instanceof StringType ? length(cast.child()) : -1;
+    }
     Object column = operand instanceof OuterReference outer ? outer.e() : operand;
     if (column instanceof Attribute attribute && attribute.dataType() instanceof StringType) {
       Option<DataType> declared = CharVarcharUtils.getRawType(attribute.metadata());

@@ -36,7 +36,14 @@ final class ParsedSize {
 
   private static final Set<String> COPYING_FUNCTIONS =
       Set.of(
-          "between", "nullif", "nvl2", "greatest", "least", "field", "decode", QueryRewrites.ALL,
+          "between",
+          "nullif",
+          "nvl2",
+          "greatest",
+          "least",
+          "field",
+          "decode",
+          QueryRewrites.ALL,
           QueryRewrites.ANY);
 
   /** The parser shares some subtrees, such as the operand of {@code CASE}. */
@@ -94,7 +101,8 @@ final class ParsedSize {
     return node instanceof UnresolvedFunction call
         ? COPYING_FUNCTIONS.contains(call.nameParts().last().toLowerCase(Locale.ROOT))
         : node instanceof InSubquery
-            || ((node instanceof BinaryComparison || node instanceof In) && child instanceof Predicate);
+            || ((node instanceof BinaryComparison || node instanceof In)
+                && child instanceof Predicate);
   }
 
   static SqlException tooComplex(String reason) {
@@ -102,4 +110,3 @@ final class ParsedSize {
         "The statement is too complex: %s. Simplify it, or split it.", reason);
   }
 }
-

@@ -115,7 +115,6 @@ public final class Planning {
     return parameters.slotCount();
   }
 
-
   /** Returns whether the optimizer replaces an expression with a value that depends on the time. */
   private static boolean isFrozenByOptimizer(Expression expression) {
     return expression instanceof CurrentTime

@@ -231,7 +231,8 @@ final class QueryAnalysis {
           "View %s refers to itself, or more than %d views are nested.", name, VIEW_DEPTH_MAX);
     }
     SqlText query = SqlText.parse(view.query(), Dialect.SPARK);
-    if (query.tokens().stream().anyMatch(t -> t.kind() == Kind.STRING && StatementTemplate.isRelativeDate(t.text()))) {
+    if (query.tokens().stream()
+        .anyMatch(t -> t.kind() == Kind.STRING && StatementTemplate.isRelativeDate(t.text()))) {
       relations.preventCaching();
     }
     Optional<String> own =

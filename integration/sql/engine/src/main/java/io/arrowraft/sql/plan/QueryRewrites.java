@@ -79,7 +79,9 @@ final class QueryRewrites {
     return expression;
   }
 
-  /** Makes a selected {@code IN (query)} unknown if a NULL prevents a match. Spark returns false. */
+  /**
+   * Makes a selected {@code IN (query)} unknown if a NULL prevents a match. Spark returns false.
+   */
   private static LogicalPlan selectedIn(LogicalPlan node) {
     if (!(node instanceof Project)) {
       return node;
@@ -156,7 +158,8 @@ final class QueryRewrites {
   }
 
   private static Expression aggregate(Expression result, LogicalPlan rows) {
-    LogicalPlan query = new Project(seq(List.of(PlanTrees.alias(result, "result"))), asValues(rows));
+    LogicalPlan query =
+        new Project(seq(List.of(PlanTrees.alias(result, "result"))), asValues(rows));
     return new ScalarSubquery(
         query,
         seq(List.of()),

@@ -1,6 +1,8 @@
 package io.arrowraft.sql.plan;
 
+import io.arrowraft.sql.dialect.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.metadata.InformationSchema;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.Token;
@@ -32,10 +34,14 @@ final class SyntaxRewrites {
 
   private final SqlText text;
   private final TokenCursor in;
+  private final boolean readsInformationSchema;
   private final List<Token> out = new ArrayList<>();
 
   private SyntaxRewrites(SqlText text, List<Token> tokens) {
     this.text = text;
+    this.readsInformationSchema =
+        tokens.stream()
+            .anyMatch(token -> token.isName() && InformationSchema.isNamed(token.text()));
     this.in = new TokenCursor(text, tokens);
   }
 
@@ -136,26 +142,21 @@ final class SyntaxRewrites {
   }
 
   /**
-   * Drops a MySQL collation that compares as we do, by bytes. Any collation is dropped from a query
-   * of {@code information_schema}, because drivers send those. Spark's collations are kept.
+   * Replaces a MySQL collation with the one that DDL gives a column. It is dropped from a query of
+   * {@code information_schema}, where drivers use it only to reconcile character sets.
    */
   private boolean collation() {
     String name = in.peek(1).text().toLowerCase(Locale.ROOT);
-    boolean binary = name.equals("binary") || name.endsWith("_bin");
-    boolean mysql =
-        Stream.of("utf8mb", "utf8_general", "utf8_unicode", "latin", "ascii")
-            .anyMatch(name::startsWith);
-    if (!binary && !mysql) {
+    if (Stream.of("binary", "_bin", "_ci", "_cs").noneMatch(name::endsWith)) {
       return false;
     }
-    if (!binary
-        && text.tokens().stream().noneMatch(t -> t.text().equalsIgnoreCase("information_schema"))) {
-      throw SqlError.UNSUPPORTED.exception(
-          "The collation %s is not supported: strings are compared by their bytes. Apply lower()"
-              + " to both operands to ignore case.",
-          name);
+    Token keyword = in.next();
+    Token collation = in.next();
+    if (!readsInformationSchema) {
+      out.add(keyword);
+      out.add(
+          collation.with(Kind.WORD, MysqlCollations.sparkCollation(name).orElse("UTF8_BINARY")));
     }
-    in.seek(in.position() + 2);
     return true;
   }
 

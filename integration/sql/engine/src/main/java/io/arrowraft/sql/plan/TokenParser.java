@@ -1,6 +1,5 @@
 package io.arrowraft.sql.plan;
 
-import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
@@ -196,7 +195,9 @@ final class TokenParser {
           && call.nameParts().size() == 1
           && text.dialect() == Dialect.MYSQL) {
         SessionValue value = SessionValue.ofFunction(call.nameParts().head(), text.dialect());
-        return value == null ? parsed : ParserUtils.withOrigin(node, Option.empty(), () -> parameters.of(value));
+        return value == null
+            ? parsed
+            : ParserUtils.withOrigin(node, Option.empty(), () -> parameters.of(value));
       }
       return parsed;
     }

@@ -8,7 +8,6 @@ import io.arrowraft.sql.text.Token.Kind;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -175,7 +174,8 @@ final class LiteralLifter {
     } else if (token.is("NULL")) {
       return position == Position.ROW_VALUE ? SqlValue.NULL : null;
     } else if (position == Position.OTHER) {
-      dependsOnClock |= token.kind() == Kind.STRING && StatementTemplate.isRelativeDate(token.text());
+      dependsOnClock |=
+          token.kind() == Kind.STRING && StatementTemplate.isRelativeDate(token.text());
       return null;
     } else {
       value = SqlValue.ofLiteral(token, last > first).orElse(null);

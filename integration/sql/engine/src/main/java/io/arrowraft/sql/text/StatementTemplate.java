@@ -64,7 +64,8 @@ public record StatementTemplate(
     Map<Integer, DataType> rowTypes = new HashMap<>();
     int first = firstRow(text);
     if (first < 0) {
-      return List.of(new LiteralLifter(text, tokens, arguments, variables).lift(first, rowTypes)).iterator();
+      return List.of(new LiteralLifter(text, tokens, arguments, variables).lift(first, rowTypes))
+          .iterator();
     }
     List<List<Token>> rows = new ArrayList<>();
     int end = first - 1;

@@ -51,7 +51,10 @@ class ParameterEquivalenceIT {
         String constant = session.outcome(withoutLifting(written));
         softly.assertThat(constant).as(written).doesNotContain(": ");
         softly.assertThat(session.outcome(written)).as(written).isEqualTo(constant);
-        softly.assertThat(session.outcome(query, arguments)).as("%s with %s", query, value).isEqualTo(constant);
+        softly
+            .assertThat(session.outcome(query, arguments))
+            .as("%s with %s", query, value)
+            .isEqualTo(constant);
       }
     }
     softly.assertAll();
@@ -64,7 +67,14 @@ class ParameterEquivalenceIT {
 
   @Test
   void keyComparedWithOtherTypes() {
-    check("SELECT id FROM t WHERE id = ?", 1, "5", 5_000_000_000L, new BigDecimal("1.5"), new BigDecimal("2.0"), Integer.MIN_VALUE);
+    check(
+        "SELECT id FROM t WHERE id = ?",
+        1,
+        "5",
+        5_000_000_000L,
+        new BigDecimal("1.5"),
+        new BigDecimal("2.0"),
+        Integer.MIN_VALUE);
     check("SELECT id FROM t WHERE id > ? ORDER BY id", new BigDecimal("1.5"), -5_000_000_000L);
     check("SELECT id FROM t WHERE id NOT IN (7, 8, 9, 1, ?) ORDER BY id", 2, 5_000_000_000L);
   }
@@ -81,7 +91,10 @@ class ParameterEquivalenceIT {
   void groupingAndOrdering() {
     check("SELECT id % ?, count(*) FROM t GROUP BY id % ? HAVING id % ? >= 0 ORDER BY 1", 2, 3);
     check("SELECT id FROM t ORDER BY 1 DESC LIMIT ? OFFSET ?", 1, 2);
-    check("SELECT lag(id, ?) OVER (ORDER BY id), sum(d) OVER (ORDER BY id ROWS ? PRECEDING) FROM t ORDER BY id", 1, 2);
+    check(
+        "SELECT lag(id, ?) OVER (ORDER BY id), sum(d) OVER (ORDER BY id ROWS ? PRECEDING) FROM t ORDER BY id",
+        1,
+        2);
   }
 
   @Test
@@ -92,7 +105,11 @@ class ParameterEquivalenceIT {
 
   @Test
   void charComparisonsIgnoreTrailingSpaces() {
-    check("SELECT id FROM t WHERE c = ? OR c IN (?, NULL) OR ? > c ORDER BY id", "ab", "ab    ", "abcd");
+    check(
+        "SELECT id FROM t WHERE c = ? OR c IN (?, NULL) OR ? > c ORDER BY id",
+        "ab",
+        "ab    ",
+        "abcd");
     for (PlanSession session : List.of(mysql, spark)) {
       session.check(
           """
@@ -104,11 +121,33 @@ class ParameterEquivalenceIT {
   }
 
   @Test
+  void parameterTakesTheCollationOfItsColumn() {
+    mysql
+        .sql()
+        .run(
+            "CREATE TABLE words (id INT, w VARCHAR(9) COLLATE utf8mb4_general_ci)",
+            "INSERT INTO words VALUES (1, 'a'), (2, 'A'), (3, 'b')");
+    check("SELECT id FROM words WHERE w = ? ORDER BY id", "A");
+    mysql.check(
+        """
+        SELECT count(*) FROM words WHERE w = 'A' ==> 2
+        SELECT count(*) FROM words WHERE w IN ('A', 'x') ==> 2
+        SELECT count(*) FROM words WHERE w BETWEEN 'A' AND 'A' ==> 2
+        SELECT count(DISTINCT w) FROM words ==> 2
+        SELECT count(*) FROM words WHERE lower(w) COLLATE utf8mb4_bin LIKE 'a%' ==> 2
+        SELECT id FROM words WHERE w = 'A' COLLATE utf8mb4_bin ==> 2
+        """);
+  }
+
+  @Test
   void longListsAndNullArguments() {
-    String list = IntStream.range(2, 1_500).mapToObj(Integer::toString).collect(Collectors.joining(","));
-    assertThat(mysql.rows("SELECT id FROM t WHERE id IN (" + list + ") ORDER BY id")).containsExactly("2", "5");
+    String list =
+        IntStream.range(2, 1_500).mapToObj(Integer::toString).collect(Collectors.joining(","));
+    assertThat(mysql.rows("SELECT id FROM t WHERE id IN (" + list + ") ORDER BY id"))
+        .containsExactly("2", "5");
     assertThat(mysql.rows("SELECT id FROM t WHERE c <=> ?", "a  ")).containsExactly("1");
-    assertThat(mysql.rows("SELECT id FROM t WHERE c <=> ?", (Object) null)).containsExactly("-2147483648");
+    assertThat(mysql.rows("SELECT id FROM t WHERE c <=> ?", (Object) null))
+        .containsExactly("-2147483648");
     assertThat(mysql.outcome("SELECT id FROM t LIMIT ?", "1; --")).startsWith("INVALID_ARGUMENT");
   }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.plan.dml.DmlPlanner;
+import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SqlUser;
@@ -62,11 +62,15 @@ class PlanCacheTest {
 
   @Test
   void rowsOfAnInsertShareAPlan() {
-    SqlText text = SqlText.parse("INSERT INTO t VALUES (1, 'a', 1.5), (5000000000, NULL, -10.5), (3, 'c', NULL)");
+    SqlText text =
+        SqlText.parse(
+            "INSERT INTO t VALUES (1, 'a', 1.5), (5000000000, NULL, -10.5), (3, 'c', NULL)");
     List<String> keys = new ArrayList<>();
     StatementTemplate.of(text, List.of(), null).forEachRemaining(row -> keys.add(row.key()));
     SqlText single = SqlText.parse("INSERT INTO t VALUES (9, 'z', 0.1)");
-    assertThat(keys).hasSize(3).containsOnly(StatementTemplate.of(single, List.of(), null).next().key());
+    assertThat(keys)
+        .hasSize(3)
+        .containsOnly(StatementTemplate.of(single, List.of(), null).next().key());
   }
 
   @Test
@@ -101,7 +105,8 @@ class PlanCacheTest {
   @Test
   void doesNotCacheADateThatSparkEvaluatesDuringPlanning() {
     try (PlanSession spark = session.spark()) {
-      for (String query : List.of("SELECT TIMESTAMP 'now'", "SELECT CAST('n' || 'ow' AS TIMESTAMP)")) {
+      for (String query :
+          List.of("SELECT TIMESTAMP 'now'", "SELECT CAST('n' || 'ow' AS TIMESTAMP)")) {
         assertThat(spark.plan(query)).isNotSameAs(spark.plan(query));
       }
     }
@@ -112,7 +117,9 @@ class PlanCacheTest {
     session.sql().run("CREATE TABLE changing (a INT)", "CREATE VIEW v AS SELECT 1 AS a");
     assertThat(session.plan("SELECT * FROM changing").columns()).hasSize(1);
     assertThat(session.rows("SELECT * FROM v")).containsExactly("1");
-    session.sql().run("ALTER TABLE changing ADD b INT", "CREATE OR REPLACE VIEW v AS SELECT 2 AS a");
+    session
+        .sql()
+        .run("ALTER TABLE changing ADD b INT", "CREATE OR REPLACE VIEW v AS SELECT 2 AS a");
     assertThat(session.plan("SELECT * FROM changing").columns()).hasSize(2);
     assertThat(session.rows("SELECT * FROM v")).containsExactly("2");
   }
@@ -141,7 +148,8 @@ class PlanCacheTest {
     session.sql().run("CREATE VIEW codes AS SELECT code FROM secret");
     SqlUser user = userWithout(Set.of("secret", "absent"));
     SqlEngine engine = SqlFixture.engine();
-    try (TestSession ann = new TestSession(engine, engine.open(user, Dialect.MYSQL, "test", () -> {}))) {
+    try (TestSession ann =
+        new TestSession(engine, engine.open(user, Dialect.MYSQL, "test", () -> {}))) {
       ann.session().use(session.sql().namespace());
       for (String query :
           List.of(
@@ -163,7 +171,8 @@ class PlanCacheTest {
 
   @Test
   void describesAStatementWithoutArguments() {
-    String query = "SELECT name, id + ? AS next, round(d, ?) AS r FROM t WHERE name LIKE ? LIMIT ?, ?";
+    String query =
+        "SELECT name, id + ? AS next, round(d, ?) AS r FROM t WHERE name LIKE ? LIMIT ?, ?";
     assertThat(session.sql().session().prepare(query).columns())
         .extracting(ResultColumn::name)
         .containsExactly("name", "next", "r");
@@ -173,7 +182,8 @@ class PlanCacheTest {
   void warmUpAndStatementsWithoutTablesDoNotContactTheCluster() {
     EngineContext shared = SqlFixture.engine().context();
     SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    SqlPlanner planner = new SqlPlanner(new EngineContext(shared.settings(), null, null, meters), new DmlPlanner());
+    SqlPlanner planner =
+        new SqlPlanner(new EngineContext(shared.settings(), null, null, meters), new DmlPlanner());
     session.inStatement(
         context -> {
           StatementContext offline = withoutCluster(context);

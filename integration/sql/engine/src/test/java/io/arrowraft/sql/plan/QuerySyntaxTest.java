@@ -47,7 +47,7 @@ class QuerySyntaxTest {
         SELECT SQL_NO_CACHE DISTINCTROW g FROM t WHERE g = 10 ==> 10
         SELECT id FROM t FORCE INDEX FOR ORDER BY (PRIMARY) STRAIGHT_JOIN k ON b = id AND b = 2 ==> 2
         SELECT größe FROM T WHERE name = 'a' COLLATE utf8mb4_bin ==> 5
-        SELECT id FROM t WHERE name = 'A' COLLATE utf8mb4_general_ci ==> UNSUPPORTED
+        SELECT id FROM t WHERE name = 'A' COLLATE utf8mb4_general_ci ==> 1
         SELECT id FROM t WHERE ROW(g, id) > (10, 1) ==> 2
         SELECT id AS x FROM t HAVING x > 2 ==> 3
         SELECT count(*) FROM t HAVING count(*) > 2 ==> 3
@@ -113,8 +113,16 @@ class QuerySyntaxTest {
     assertThat(plan.columns())
         .extracting(ResultColumn::name)
         .containsExactly(
-            "1  +id", "x", "ID", "a b", "CONVERT(g, CHAR)", "(SELECT 1 FROM DUAL)", "?",
-            "@@autocommit", "CURRENT_USER", "current_timestamp");
+            "1  +id",
+            "x",
+            "ID",
+            "a b",
+            "CONVERT(g, CHAR)",
+            "(SELECT 1 FROM DUAL)",
+            "?",
+            "@@autocommit",
+            "CURRENT_USER",
+            "current_timestamp");
     assertThat(plan.columns().subList(0, 4))
         .extracting(column -> column.source().map(ResultColumn.Source::column).orElse(""))
         .containsExactly("", "", "id", "name");

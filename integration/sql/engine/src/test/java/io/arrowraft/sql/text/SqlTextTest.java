@@ -18,8 +18,9 @@ class SqlTextTest {
   private static final int CASES = Integer.getInteger("lexer.cases", 3_000);
   private static final List<String> PIECES =
       List.of(
-          "'", "\"", "`", "\\", "/*", "*/", "/*!", "/*+", "--", "#", "\n", " ", ";", "?", "@", ".", "x",
-          "b", "r", "0", "1", "e", "-", "(", ")", "%", "_binary", "é", "😀", "\0", "<", "=", ":p1");
+          "'", "\"", "`", "\\", "/*", "*/", "/*!", "/*+", "--", "#", "\n", " ", ";", "?", "@", ".",
+          "x", "b", "r", "0", "1", "e", "-", "(", ")", "%", "_binary", "é", "😀", "\0", "<", "=",
+          ":p1");
 
   private static String tokens(String sql, Dialect dialect) {
     return SqlText.parse(sql, dialect).tokens().stream()
@@ -69,7 +70,8 @@ class SqlTextTest {
   @Test
   void followsSparksRulesInItsDialect() {
     assertThat(tokens("r'\\' '\\u0041' 1L 1.5BD /* a /* b */ c */ /*+ h */ 1--1", Dialect.SPARK))
-        .isEqualTo("STRING:\\ STRING:A NUMBER:1L NUMBER:1.5BD SYMBOL:/*+ WORD:h SYMBOL:*/ NUMBER:1");
+        .isEqualTo(
+            "STRING:\\ STRING:A NUMBER:1L NUMBER:1.5BD SYMBOL:/*+ WORD:h SYMBOL:*/ NUMBER:1");
   }
 
   @Test
@@ -82,7 +84,12 @@ class SqlTextTest {
 
   @Test
   void recognizesWritesAndLockingReads() {
-    assertThat(List.of("delete from t", "with a as (select 1) update t set b = 1", "(select 1 for share)", "select 1 lock in share mode"))
+    assertThat(
+            List.of(
+                "delete from t",
+                "with a as (select 1) update t set b = 1",
+                "(select 1 for share)",
+                "select 1 lock in share mode"))
         .allMatch(sql -> SqlText.parse(sql).needsTransaction());
     assertThat(List.of("select 'for update'", "with a as (select 1) select replace(b, 1, 2)"))
         .noneMatch(sql -> SqlText.parse(sql).needsTransaction());
@@ -158,7 +165,8 @@ class SqlTextTest {
         sql.writeBytes(each == '\'' || each == '\\' ? new byte[] {'\\', each} : new byte[] {each});
       }
       sql.write('\'');
-      assertThat(SqlText.parse(SqlBytes.decode(sql.toByteArray())).token(0).bytes()).isEqualTo(value);
+      assertThat(SqlText.parse(SqlBytes.decode(sql.toByteArray())).token(0).bytes())
+          .isEqualTo(value);
     }
   }
 }
