@@ -57,6 +57,13 @@ public final class CatalystSetup {
     return settings;
   }
 
+  /** The optimizer filters constant rows once, which does not repay generating code. */
+  static SQLConf planningSettings(ZoneId timeZone) {
+    SQLConf settings = settings(timeZone);
+    settings.setConfString("spark.sql.codegen.factoryMode", "NO_CODEGEN");
+    return settings;
+  }
+
   /**
    * Creates an analyzer for one query.
    *

@@ -1,7 +1,6 @@
 package io.arrowraft.sql.plan;
 
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.session.EngineContext;
@@ -30,15 +29,6 @@ public final class SqlPlanner {
   private final PlanCache cache;
   private final Counter hits;
   private final Counter misses;
-
-  /** Creates a planner without DML. */
-  public SqlPlanner(EngineContext engine) {
-    this(
-        engine,
-        (tokens, planning) -> {
-          throw SqlError.UNSUPPORTED.exception("This planner supports only queries.");
-        });
-  }
 
   public SqlPlanner(EngineContext engine, WritePlanner writes) {
     this.writes = writes;
@@ -94,7 +84,7 @@ public final class SqlPlanner {
             new Parameters(List.of(), new BitSet(), context),
             context);
     return SQLConf.withExistingConf(
-        CatalystSetup.settings(context.session().timeZone()),
+        CatalystSetup.planningSettings(context.session().timeZone()),
         () -> planning.query(planning.parseQuery(query.tokens())));
   }
 
@@ -121,7 +111,7 @@ public final class SqlPlanner {
       Parameters parameters = new Parameters(template.parameters(), new BitSet(), context);
       Planning planning = new Planning(text, relations, parameters, context);
       SQLConf.withExistingConf(
-          CatalystSetup.settings(context.session().timeZone()),
+          CatalystSetup.planningSettings(context.session().timeZone()),
           () -> plan(template.tokens(), planning));
     }
   }
@@ -151,7 +141,7 @@ public final class SqlPlanner {
     try {
       planned =
           SQLConf.withExistingConf(
-              CatalystSetup.settings(session.timeZone()),
+              CatalystSetup.planningSettings(session.timeZone()),
               () -> planWithFewestConstants(text, template, pinned, context));
     } catch (StackOverflowError tooDeep) {
       // The parser recurses for prefix operators, which no earlier check counts.

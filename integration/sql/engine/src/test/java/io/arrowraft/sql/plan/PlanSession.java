@@ -1,6 +1,7 @@
 package io.arrowraft.sql.plan;
 
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.plan.dml.DmlPlanner;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.SqlCommand;
@@ -19,7 +20,8 @@ import org.assertj.core.api.SoftAssertions;
 
 /** A session whose statements can also be planned without running them. */
 record PlanSession(TestSession sql) implements AutoCloseable {
-  private static final SqlPlanner PLANNER = new SqlPlanner(SqlFixture.engine().context());
+  private static final SqlPlanner PLANNER =
+      new SqlPlanner(SqlFixture.engine().context(), new DmlPlanner());
 
   static PlanSession open(String... statements) {
     TestSession session = SqlFixture.session();
