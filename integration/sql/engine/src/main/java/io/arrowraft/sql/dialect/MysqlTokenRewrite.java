@@ -18,6 +18,7 @@ final class MysqlTokenRewrite {
 
   private static final Set<String> PREFIX_OPERATORS = Set.of("-", "+", "~", "!", "BINARY");
   private static final Set<String> ARITHMETIC = Set.of("+", "-", "*", "/", "%", "DIV", "MOD");
+  private static final Set<String> PREDICATES = Set.of("IN", "LIKE", "REGEXP", "RLIKE", "BETWEEN");
   private static final Set<String> CHARACTER_SETS = Set.of("UTF8", "UTF8MB3", "UTF8MB4");
 
   private final List<Token> in;
@@ -58,6 +59,7 @@ final class MysqlTokenRewrite {
       case "INTERVAL" -> interval(i);
       case "->", "->>" -> jsonArrow(i);
       case "BINARY" -> binaryOperator(i);
+      case "=", "<>", "!=", "<", "<=", ">", ">=", "<=>" -> checkPrecedence(i);
       case "!" -> not(i);
       case "&&" -> emit(i + 1, "AND");
       case "XOR" -> emit(i + 1, "OR", INTERNAL_PREFIX + "xor", "(", ")", "OR");
@@ -134,6 +136,25 @@ final class MysqlTokenRewrite {
     }
     i = at(i).is("(") ? closing(i) + 1 : i + 1;
     return Math.min(at(i).is("->") || at(i).is("->>") ? i + 2 : i, in.size());
+  }
+
+  private int arithmeticEnd(int start) {
+    int end = operandEnd(start);
+    while (ARITHMETIC.contains(at(end).keyword())) {
+      end = operandEnd(end + 1);
+    }
+    return end;
+  }
+
+  /** MySQL reads {@code a = b IN (1)} as {@code a = (b IN (1))}, and Spark the other way. */
+  private int checkPrecedence(int comparison) {
+    int end = arithmeticEnd(comparison + 1);
+    Token next = at(at(end).is("NOT") ? end + 1 : end);
+    if (PREDICATES.contains(next.keyword())) {
+      throw SqlError.UNSUPPORTED.exception(
+          "A comparison before %s needs parentheses, as in a = (b %<s ...).", next.keyword());
+    }
+    return comparison;
   }
 
   private int castOrConvert(int start) {
@@ -287,10 +308,7 @@ final class MysqlTokenRewrite {
 
   /** Handles {@code INTERVAL value unit}, and leaves Spark's other forms of intervals unchanged. */
   private int interval(int start) {
-    int unit = operandEnd(start + 1);
-    while (ARITHMETIC.contains(at(unit).keyword())) {
-      unit = operandEnd(unit + 1);
-    }
+    int unit = arithmeticEnd(start + 1);
     Token next = at(unit + 1);
     if (!MysqlDateFunctions.UNITS.contains(at(unit).keyword())
         || next.kind() == Kind.NUMBER

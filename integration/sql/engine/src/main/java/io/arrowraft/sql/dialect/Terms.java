@@ -6,11 +6,13 @@ import java.util.List;
 import org.apache.spark.sql.catalyst.analysis.AnsiTypeCoercion;
 import org.apache.spark.sql.catalyst.analysis.TypeCoercionRule;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction$;
+import org.apache.spark.sql.catalyst.expressions.BoundReference;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.EvalMode;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Literal$;
+import org.apache.spark.sql.catalyst.expressions.OuterReference;
 import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.AnsiIntervalType;
@@ -121,7 +123,9 @@ final class Terms {
 
   /** Returns whether an expression has one value for all rows, as a literal or parameter does. */
   static boolean isConstant(Expression value) {
-    return value.references().isEmpty() && value.deterministic();
+    return value.references().isEmpty()
+        && value.deterministic()
+        && !value.exists(part -> part instanceof OuterReference || part instanceof BoundReference);
   }
 
   /** Returns whether this is the literal NULL, which has no type. */

@@ -21,6 +21,7 @@ import org.apache.spark.sql.catalyst.analysis.FunctionRegistry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -109,6 +110,18 @@ class MysqlExpressionsIT {
   void returnsTheValuesThatMariaDbReturns() throws IOException {
     compareInBatches(compared().stream().filter(line -> !isStatement(line)).toList(), BATCH_SIZE);
     compareInBatches(compared().stream().filter(MysqlExpressionsIT::isStatement).toList(), 1);
+  }
+
+  /** Spark generates code for the expressions, whereas the server interprets them. */
+  @Test
+  @Tag("nightly")
+  void returnsTheSameValuesOnSpark() throws IOException {
+    ours.run("SET arrowraft_route = 'spark'");
+    try {
+      returnsTheValuesThatMariaDbReturns();
+    } finally {
+      ours.run("SET arrowraft_route = DEFAULT");
+    }
   }
 
   private void compareInBatches(List<String> lines, int size) {

@@ -1,0 +1,133 @@
+package io.arrowraft.sql.dialect;
+
+import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.sql.text.Dialect;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.spark.sql.catalyst.FunctionIdentifier;
+import org.apache.spark.sql.catalyst.analysis.FunctionRegistry;
+import org.junit.jupiter.api.Test;
+
+/** The behaviour of the dialects that a comparison of values with MariaDB cannot show. */
+class DialectRulesTest {
+  @Test
+  void offersNoFunctionThatReadsFilesOrLoadsCode() {
+    for (Dialect dialect : Dialect.values()) {
+      try (TestSession sql =
+          SqlFixture.session(SqlFixture.engine(), dialect, SqlFixture.newNamespace())) {
+        for (String query :
+            List.of(
+                "SELECT reflect('java.lang.System', 'getenv', 'PATH')",
+                "SELECT system.builtin.java_method('java.lang.System', 'getenv', 'PATH')",
+                "SELECT IDENTIFIER('try_' || 'reflect')('java.lang.System', 'getenv', 'PATH')",
+                "SELECT spark_reflect('java.lang.System', 'getenv', 'PATH')",
+                "SELECT xpath_string('<!DOCTYPE a SYSTEM \"file:///etc/passwd\"><a/>', 'a')",
+                "SELECT from_xml('<a/>', 'a INT', map('rowValidationXSDPath', '/etc/passwd'))",
+                "SELECT from_avro(x'00', '{}', map('avroSchemaUrl', '/etc/passwd'))",
+                "SELECT from_protobuf(x'00', 'M', '/etc/passwd')",
+                "SELECT * FROM python_worker_logs()")) {
+          sql.fails(SqlError.UNKNOWN_FUNCTION, query);
+        }
+      }
+    }
+  }
+
+  @Test
+  void keepsSparksMeaningInSparksDialect() {
+    try (TestSession sql =
+        SqlFixture.session(SqlFixture.engine(), Dialect.SPARK, SqlFixture.newNamespace())) {
+      assertThat(sql.rows("SELECT length('é'), CAST(2.5 AS INT), greatest(1, NULL), 7 / 2"))
+          .containsExactly("1|2|1|3.5");
+    }
+  }
+
+  @Test
+  void usesTheTimeZoneOfTheSession() {
+    try (TestSession sql = SqlFixture.session()) {
+      sql.run("SET time_zone = '+02:00'");
+      assertThat(
+              sql.rows(
+                  "SELECT from_unixtime(0), unix_timestamp('1970-01-02 02:00:00'),"
+                      + " timestampdiff(HOUR, utc_timestamp(), now()),"
+                      + " CAST('2020-01-01 00:00:00Z' AS DATETIME)"))
+          .containsExactly("1970-01-01 02:00:00|86400|2|2020-01-01 02:00:00");
+    }
+  }
+
+  @Test
+  void stopsSleepingWhenTheStatementTimesOut() {
+    try (TestSession sql = SqlFixture.session()) {
+      sql.run("SET max_execution_time = 200");
+      sql.fails(SqlError.STATEMENT_TIMEOUT, "SELECT sleep(3600)");
+    }
+  }
+
+  @Test
+  void labelsRewrittenExpressionsWithTheirOriginalText() {
+    List<String> items =
+        List.of(
+            "CAST(1 AS CHAR)",
+            "CURRENT_TIMESTAMP",
+            "!1",
+            "now() + INTERVAL 1 DAY",
+            "GROUP_CONCAT(1)");
+    try (TestSession sql = SqlFixture.session()) {
+      assertThat(sql.session().prepare("SELECT " + String.join(", ", items)).columns())
+          .extracting(ResultColumn::name)
+          .isEqualTo(items);
+    }
+  }
+
+  @Test
+  void readsOnlyTheMatchingKeysWhenAConstantHasAnotherType() {
+    try (TestSession sql = SqlFixture.session()) {
+      sql.run(
+          "CREATE TABLE t (id INT PRIMARY KEY, flag BOOLEAN, day DATE, at DATETIME, name VARCHAR(9),"
+              + " KEY (flag), KEY (day), KEY (at), KEY (name))",
+          "INSERT INTO t SELECT id, id = 7, DATE '2024-01-01' + INTERVAL id DAY,"
+              + " DATE '2024-01-01' + INTERVAL id HOUR, CONCAT('n', id) FROM range(100)");
+      for (String condition :
+          List.of(
+              "id = '7'",
+              "id IN ('7', '700')",
+              "flag = 1",
+              "day = '2024-01-08'",
+              "day > '2024-01-07 12:00:00' AND day < '2024-01-08 12:00:00'",
+              "at = '2024-01-01 06:00:00' + INTERVAL 1 HOUR",
+              "name = BINARY 'n7'")) {
+        double before = rowsRead();
+        assertThat(sql.rows("SELECT id FROM t WHERE " + condition))
+            .as(condition)
+            .containsExactly("7");
+        assertThat(rowsRead() - before).as(condition).isBetween(1.0, 2.0);
+      }
+    }
+  }
+
+  private static double rowsRead() {
+    return SqlFixture.engine().context().meters().get("arrowraft_sql_local_rows_read_total").counter().count();
+  }
+
+  @Test
+  void listsEveryAddedFunctionInTheManual() throws IOException {
+    String manual = Files.readString(Path.of("../../docs/sql/mysql-differences.md"));
+    FunctionRegistry spark = DialectRules.of(Dialect.SPARK).functions();
+    assertThat(list(DialectRules.of(Dialect.MYSQL).functions().listFunction()))
+        .filteredOn(name -> !spark.functionExists(name))
+        .extracting(FunctionIdentifier::funcName)
+        .filteredOn(
+            name ->
+                !name.startsWith(Terms.INTERNAL_PREFIX)
+                    && !name.startsWith(FunctionTable.SPARK_PREFIX))
+        .isNotEmpty()
+        .allMatch(name -> manual.contains("`" + name + "`"));
+  }
+}
