@@ -111,6 +111,7 @@ final class NamespaceStatements {
     tables.forEach(table -> schemas.foreignKeys().requireUnreferenced(table, "drop", names));
     schemas.change(schemas.tables().dropNamespaceWithTables(name));
     tables.forEach(schemas.foreignKeys()::release);
+    names.forEach(table -> schemas.change(schemas.tables().awaitDropped(table)));
   }
 
   private static Optional<String> existing(

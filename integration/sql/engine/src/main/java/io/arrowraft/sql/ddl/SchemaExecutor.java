@@ -296,6 +296,7 @@ final class SchemaExecutor {
         .forEach(table -> foreignKeys.requireUnreferenced(table, "drop", dropped.keySet()));
     dropped.keySet().forEach(name -> change(tables().dropTable(name.toString())));
     dropped.values().forEach(foreignKeys::release);
+    dropped.keySet().forEach(name -> change(tables().awaitDropped(name)));
   }
 
   void truncate(List<String> parts) {

@@ -9,9 +9,7 @@ import static io.arrowraft.sql.dialect.Conversions.number;
 import static io.arrowraft.sql.dialect.Conversions.text;
 import static io.arrowraft.sql.dialect.Conversions.time;
 import static io.arrowraft.sql.dialect.Terms.BINARY;
-import static io.arrowraft.sql.dialect.Terms.DATETIME;
 import static io.arrowraft.sql.dialect.Terms.INT;
-import static io.arrowraft.sql.dialect.Terms.TIME;
 import static io.arrowraft.sql.dialect.Terms.cast;
 import static io.arrowraft.sql.dialect.Terms.invoke;
 import static io.arrowraft.sql.dialect.Terms.isBinary;
@@ -22,6 +20,7 @@ import static io.arrowraft.sql.dialect.Terms.isInterval;
 import static io.arrowraft.sql.dialect.Terms.isNested;
 import static io.arrowraft.sql.dialect.Terms.isNumber;
 import static io.arrowraft.sql.dialect.Terms.isString;
+import static io.arrowraft.sql.dialect.Terms.isTime;
 import static io.arrowraft.sql.dialect.Terms.literal;
 import static io.arrowraft.sql.dialect.Terms.sessionZone;
 
@@ -45,6 +44,7 @@ final class MysqlCasts {
 
   static void define(FunctionTable table) {
     table.defineInternal("cast", 2, 3, MysqlCasts::toMysqlType);
+    table.defineInternal("round_time", 2, 2, a -> roundTime(a.get(0), a.get(1)));
     // The second argument is a NULL of the target type.
     table.defineInternal("cast_as", 2, 2, a -> toSparkType(a.get(0), a.get(1)));
   }
@@ -60,11 +60,20 @@ final class MysqlCasts {
           sized ? invoke(MysqlStrings.class, "resize", BINARY, bytes(value), size) : bytes(value);
       case "SIGNED" -> MysqlArithmetic.bits(isBinary(value) ? number(value) : value);
       case "UNSIGNED" -> MysqlArithmetic.unsigned(integer(value));
-      case "DATETIME" -> invoke(MysqlDates.class, "roundDatetime", DATETIME, datetime(value), size);
-      case "TIME" -> invoke(MysqlDates.class, "roundTime", TIME, time(value), size);
+      case "DATETIME" -> roundTime(datetime(value), size);
+      case "TIME" -> roundTime(time(value), size);
       case "JSON" -> jsonDocument(value);
       default -> throw SqlError.SYNTAX.exception("%s is not a type.", call.keyword(1));
     };
+  }
+
+  static Expression roundTime(Expression value, Expression digits) {
+    return invoke(
+        MysqlDates.class,
+        isTime(value) ? "roundTime" : "roundDatetime",
+        value.dataType(),
+        value,
+        digits);
   }
 
   private static Expression toSparkType(Expression value, Expression target) {

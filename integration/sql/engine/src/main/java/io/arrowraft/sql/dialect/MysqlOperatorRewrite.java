@@ -6,6 +6,7 @@ import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
 import static io.arrowraft.sql.dialect.Terms.INT;
 import static io.arrowraft.sql.dialect.Terms.INTERNAL_PREFIX;
 import static io.arrowraft.sql.dialect.Terms.deferred;
+import static io.arrowraft.sql.dialect.Terms.isBoolean;
 import static io.arrowraft.sql.dialect.Terms.isInterval;
 import static io.arrowraft.sql.dialect.Terms.isNumber;
 import static io.arrowraft.sql.dialect.Terms.literal;
@@ -187,7 +188,11 @@ final class MysqlOperatorRewrite {
       // This is the parse of "a = 'x' || b = 'y'".
       throw MysqlStringFunctions.pipesAreNotOr();
     }
-    boolean isTrueOrFalse = node instanceof EqualNullSafe && samePosition(node, node.right());
+    boolean isTrueOrFalse =
+        node instanceof EqualNullSafe
+            && node.right() instanceof Literal constant
+            && isBoolean(constant)
+            && samePosition(node, constant);
     Expression left = isTrueOrFalse ? condition(node.left()) : rewrite(node.left());
     return deferred(node.symbol(), List.of(left, rewrite(node.right())));
   }

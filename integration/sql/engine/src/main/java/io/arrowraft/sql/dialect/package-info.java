@@ -20,8 +20,8 @@
  * <p>Invariants:
  *
  * <ol>
- *   <li>An analyzed plan contains only Spark's expressions. Those that Spark lacks are static calls
- *       into the package {@code runtime}, which stores cannot evaluate.
+ *   <li>An analyzed plan contains only Spark's expressions. Functions that Spark lacks are static
+ *       calls into the package {@code runtime}, which stores cannot evaluate.
  *   <li>A comparison of a column with a constant converts the constant wherever that gives the same
  *       result, so that the comparison can use a key.
  *   <li>Where MySQL truncates an invalid value and adds a warning, the statement fails.

@@ -221,7 +221,7 @@ public record DeclaredType(String name, List<String> arguments, boolean unsigned
   }
 
   /** Returns the number of fractional digits of the seconds, or null if there are no seconds. */
-  Integer timePrecision() {
+  public Integer timePrecision() {
     return Set.of("time", "datetime", "timestamp").contains(name) ? argument(0, 0) : null;
   }
 }

@@ -24,7 +24,9 @@ import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.expressions.OrderUtils;
 import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
+import org.apache.spark.sql.catalyst.expressions.aggregate.First;
 import org.apache.spark.sql.catalyst.plans.InnerLike;
 import org.apache.spark.sql.catalyst.plans.LeftOuter$;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
@@ -66,6 +68,65 @@ final class GroupingRules {
       return plan;
     }
     return plan.resolveOperatorsUp(everywhere(GroupingRules::withDependentColumns));
+  }
+
+  /**
+   * Catalyst cannot group by a JSON column, but any value of a dependent column is its only one.
+   */
+  static LogicalPlan aggregateUngroupableColumns(LogicalPlan plan) {
+    return plan.resolveOperatorsUp(
+        everywhere(
+            node ->
+                node instanceof Aggregate grouped && grouped.resolved()
+                    ? aggregateUngroupable(grouped)
+                    : node));
+  }
+
+  private static Aggregate aggregateUngroupable(Aggregate grouped) {
+    List<Expression> grouping = new ArrayList<>(list(grouped.groupingExpressions()));
+    List<Expression> ungroupable =
+        grouping.stream()
+            .filter(each -> each instanceof Attribute && !OrderUtils.isOrderable(each.dataType()))
+            .toList();
+    grouping.removeAll(ungroupable);
+    if (ungroupable.isEmpty() || grouping.isEmpty()) {
+      return grouped;
+    }
+    Set<ExprId> known = new HashSet<>();
+    grouping.stream()
+        .filter(Attribute.class::isInstance)
+        .forEach(column -> known.add(((Attribute) column).exprId()));
+    for (int before = 0; before < known.size(); ) {
+      before = known.size();
+      addDetermined(grouped.child(), known);
+    }
+    if (!ungroupable.stream().allMatch(column -> known.contains(((Attribute) column).exprId()))) {
+      return grouped;
+    }
+    List<NamedExpression> results = new ArrayList<>();
+    for (NamedExpression result : list(grouped.aggregateExpressions())) {
+      Expression value = firstValues((Expression) result, ungroupable);
+      results.add(
+          value instanceof NamedExpression named
+              ? named
+              : new Alias(
+                  value,
+                  result.name(),
+                  result.exprId(),
+                  result.qualifier(),
+                  Option.empty(),
+                  seq(List.of())));
+    }
+    return new Aggregate(seq(grouping), seq(results), grouped.child(), grouped.hint());
+  }
+
+  private static Expression firstValues(Expression node, List<Expression> columns) {
+    if (Trees.indexOf(node, columns) >= 0 && node instanceof Attribute) {
+      return new First(node).toAggregateExpression();
+    }
+    return node instanceof AggregateExpression
+        ? node
+        : node.mapChildren(child -> firstValues(child, columns));
   }
 
   private static LogicalPlan withDependentColumns(LogicalPlan node) {

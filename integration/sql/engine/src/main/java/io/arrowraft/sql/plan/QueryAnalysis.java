@@ -109,7 +109,12 @@ final class QueryAnalysis {
         .analyzer(
             this::resolveNames,
             plan -> mysql ? GroupingRules.addDependentColumns(plan) : plan,
-            plan -> CharComparisons.pad(mysql ? GroupingRules.removeEmptyGrouping(plan) : plan))
+            plan ->
+                CharComparisons.pad(
+                    mysql
+                        ? GroupingRules.aggregateUngroupableColumns(
+                            GroupingRules.removeEmptyGrouping(plan))
+                        : plan))
         .executeAndCheck(rewritten, new QueryPlanningTracker(Option.empty()));
   }
 

@@ -177,6 +177,7 @@ final class TokenParser {
       if (token.kind() != Kind.PARAMETER) {
         throw text.syntaxError(token, "a placeholder is not allowed here");
       }
+      // Without a position of its own, the parameter would get that of its operator.
       return ParserUtils.withOrigin(
           node, Option.empty(), () -> parameters.slot(Integer.parseInt(token.text())));
     }

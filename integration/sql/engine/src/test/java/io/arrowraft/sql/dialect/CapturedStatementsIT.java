@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -31,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * <p>{@code statements.jsonl} has one statement of each form, in the order in which the clients
  * first sent them. If MariaDB lacks the syntax of a statement, the field {@code mariadb} has an
  * equivalent. The field {@code kind} determines what must be equal, besides the error number.
- * Statements of the kind {@code seed} were not captured: they replace the repeated inserts.
+ * Statements of the kind {@code seed} were not captured: they replace repeated statements. So do
+ * those of the kind {@code reference}, which only MariaDB runs.
  */
 class CapturedStatementsIT {
   private static final double AGREEING_SHARE_MIN = 0.98;
@@ -53,8 +55,8 @@ class CapturedStatementsIT {
       return switch (kind) {
         case "query", "dml", "seed" ->
             ours.agreesWith(theirs, sql.toUpperCase(Locale.ROOT).matches("(?s).*ORDER BY [^)]*"));
-        // The two servers describe types differently.
-        case "metadata" -> sameError && ours.rows().size() == theirs.rows().size();
+        // The two servers describe types differently, and draw different random numbers.
+        case "metadata", "random" -> sameError && ours.rows().size() == theirs.rows().size();
         default -> sameError;
       };
     }
@@ -83,21 +85,26 @@ class CapturedStatementsIT {
       threads.shutdownNow();
     }
 
-    long total = statements.stream().filter(captured -> !captured.kind().equals("seed")).count();
-    long rejected = differences.keySet().stream().filter(key -> key.endsWith("rejected")).count();
+    long total =
+        statements.stream()
+            .filter(captured -> !Set.of("seed", "reference").contains(captured.kind()))
+            .count();
+    List<String> differing =
+        differences.keySet().stream().filter(key -> Character.isDigit(key.charAt(0))).toList();
+    long rejected = differing.stream().filter(key -> key.endsWith("rejected")).count();
     LoggerFactory.getLogger(getClass())
         .warn(
             "Of {} captured statements, {} were accepted and {} agreed; {} queries returned rows",
             total,
             total - rejected,
-            total - differences.size(),
+            total - differing.size(),
             queriesWithRows);
     List<String> failures = compareWithListedExceptions();
     if (!failures.isEmpty()) {
       LoggerFactory.getLogger(getClass()).error("Differences:\n{}", String.join("\n", failures));
       throw new AssertionError(String.join("\n", failures));
     }
-    assertThat(1 - (double) differences.size() / total).isGreaterThanOrEqualTo(AGREEING_SHARE_MIN);
+    assertThat(1 - (double) differing.size() / total).isGreaterThanOrEqualTo(AGREEING_SHARE_MIN);
   }
 
   private List<String> compareWithListedExceptions() throws IOException {
@@ -138,12 +145,13 @@ class CapturedStatementsIT {
       try (TestSession ours = SqlFixture.session(SqlFixture.engine(), Dialect.MYSQL, database);
           Connection theirs = server.connect(database)) {
         for (Captured captured : statements) {
-          if (captured.client().equals(client)) {
+          if (captured.client().equals(client) && captured.kind().equals("reference")) {
+            ComparedOutcome.of(theirs, captured.sql());
+          } else if (captured.client().equals(client)) {
             compare("" + captured.line(), captured, ours, theirs);
           }
         }
-        ours.run("COMMIT");
-        ComparedOutcome.of(theirs, "COMMIT");
+        compare(client, new Captured(0, client, "session", "COMMIT", "COMMIT"), ours, theirs);
       }
       compareTables(server, database);
     }

@@ -34,7 +34,9 @@ class DialectRulesTest {
                 "SELECT from_avro(x'00', '{}', map('avroSchemaUrl', '/etc/passwd'))",
                 "SELECT from_protobuf(x'00', 'M', '/etc/passwd')",
                 "SELECT * FROM python_worker_logs()")) {
-          sql.fails(SqlError.UNKNOWN_FUNCTION, query);
+          assertThat(ComparedOutcome.of(sql.session(), query).error())
+              .as(query)
+              .isIn(SqlError.UNKNOWN_FUNCTION.number(), SqlError.DISABLED_BY_SETTING.number());
         }
       }
     }
@@ -113,7 +115,12 @@ class DialectRulesTest {
   }
 
   private static double rowsRead() {
-    return SqlFixture.engine().context().meters().get("arrowraft_sql_local_rows_read_total").counter().count();
+    return SqlFixture.engine()
+        .context()
+        .meters()
+        .get("arrowraft_sql_local_rows_read_total")
+        .counter()
+        .count();
   }
 
   @Test

@@ -188,6 +188,14 @@ public final class Tables {
         .thenAccept(id -> reclaims.onTaskAdded());
   }
 
+  /**
+   * Waits until no client can still read or write a table that was dropped. Until then, a client
+   * may use its cached schema for the rest of its lease.
+   */
+  public CompletableFuture<Void> awaitDropped(TableName name) {
+    return transactions.retrying(transaction -> dropped.awaitReusable(transaction, name));
+  }
+
   private CompletableFuture<Long> dropTable(OptimisticTransaction transaction, TableName name) {
     return schema(transaction, name)
         .thenCompose(

@@ -8,6 +8,7 @@ import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.types.SparkTypes;
 import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.metadata.DeclaredType;
 import io.arrowraft.sql.plan.PlanTrees;
 import io.arrowraft.sql.plan.Planning;
 import io.arrowraft.sql.plan.QueryPlan;
@@ -32,6 +33,7 @@ import org.apache.spark.sql.catalyst.expressions.UnresolvedWindowExpression;
 import org.apache.spark.sql.catalyst.expressions.WindowExpression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.types.DataType;
 
 /**
  * Builds the select list of a DML statement's query.
@@ -83,8 +85,17 @@ final class SelectList {
   /** Adds the value of a column. */
   ColumnInput add(TableSchema table, int column, Expression value) {
     Column target = table.columns().get(column);
+    DataType type = SparkTypes.toSpark(target.type());
+    Integer digits =
+        planning.text().dialect() == Dialect.MYSQL
+            ? DeclaredType.of(table, target).timePrecision()
+            : null;
     return new ColumnInput(
-        column, add(DialectRules.assign(value, SparkTypes.toSpark(target.type()))));
+        column,
+        add(
+            digits == null
+                ? DialectRules.assign(value, type)
+                : DialectRules.assignTime(value, type, digits)));
   }
 
   /** Adds the value of a column, which is an expression or {@code DEFAULT}. */
