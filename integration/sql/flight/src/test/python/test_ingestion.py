@@ -159,12 +159,12 @@ def test_result_can_be_ingested_on_the_same_connection(connection, cursor):
         assert cursor.adbc_ingest("u", reader) == 200
 
 
-def test_pandas_round_trip(connection):
+def test_pandas_round_trip(connection, database):
     frame = pd.DataFrame(
         {"n": [1, 2], "color": pd.Categorical(["a", None]), "at": pd.to_datetime([NOON, None])}
     )
-    frame.to_sql("t", connection, index=False)
-    frame.to_sql("t", connection, index=False, if_exists="replace")
+    frame.to_sql("t", connection, schema=database, index=False)
+    frame.to_sql("t", connection, schema=database, index=False, if_exists="replace")
     result = pd.read_sql_query("SELECT * FROM t ORDER BY n", connection)
     pd.testing.assert_frame_equal(result, frame.astype({"color": "str"}), check_dtype=False)
 

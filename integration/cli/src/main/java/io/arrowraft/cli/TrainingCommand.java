@@ -1,6 +1,7 @@
 package io.arrowraft.cli;
 
 import io.arrowraft.cli.process.ProcessMeters;
+import io.arrowraft.cli.sql.ShellTraining;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.embedded.EmbeddedCluster;
@@ -53,6 +54,7 @@ final class TrainingCommand implements Callable<Integer> {
       QuickstartCommand.deleteTree(directory);
     }
     ProcessMeters.prometheus();
+    ShellTraining.run();
     return 0;
   }
 

@@ -3,6 +3,7 @@ package io.arrowraft.cli.sql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import io.arrowraft.cli.ArrowraftCommand;
 import io.arrowraft.sql.flight.FlightSqlServer;
 import io.arrowraft.sql.testing.SqlFixture;
@@ -81,6 +82,11 @@ class SqlShellIT {
     } finally {
       System.setOut(original);
     }
+  }
+
+  @Test
+  void trainingRunNeedsNoSqlServer() {
+    assertThatNoException().isThrownBy(ShellTraining::run);
   }
 
   @Test
