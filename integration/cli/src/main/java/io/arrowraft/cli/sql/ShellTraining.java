@@ -37,7 +37,8 @@ public final class ShellTraining {
   public static void run() throws IOException, InterruptedException {
     try (BufferAllocator allocator = new RootAllocator();
         FlightServer server =
-            FlightServer.builder(allocator, Location.forGrpcInsecure(HOST, 0), new OneRow(allocator))
+            FlightServer.builder(
+                    allocator, Location.forGrpcInsecure(HOST, 0), new OneRow(allocator))
                 .build()
                 .start();
         SqlConnection connection =

@@ -2,8 +2,8 @@ package io.arrowraft.cli.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-
 import static org.assertj.core.api.Assertions.assertThatNoException;
+
 import io.arrowraft.cli.ArrowraftCommand;
 import io.arrowraft.sql.flight.FlightSqlServer;
 import io.arrowraft.sql.testing.SqlFixture;
@@ -145,7 +145,7 @@ class SqlShellIT {
     }
     Outcome absent = sql(unused, "-e", "SELECT 1");
     Outcome plain = sql("--tls", "-e", "SELECT 1");
-    Outcome denied = sql("--user=nobody", "-e", "SELECT 1");
+    Outcome denied = sql("--user=unknown", "-e", "SELECT 1");
     assertThat(absent.err()).contains("No SQL server is listening", "arrowraft up");
     assertThat(plain.err()).contains("that it uses TLS");
     assertThat(denied.err()).contains("ERROR 1045");

@@ -26,8 +26,7 @@ final class PreparedStatements {
   synchronized ByteString add(SqlText text) {
     if (statements.size() == STATEMENTS_MAX) {
       throw SqlError.MEMORY_LIMIT.exception(
-          "The session has %d prepared statements. Close those that are no longer needed.",
-          STATEMENTS_MAX);
+          "The session has %d prepared statements. Close the unused ones.", STATEMENTS_MAX);
     }
     ByteString handle = Handles.next();
     put(handle, new Statement(text, List.of(), 0), 0);

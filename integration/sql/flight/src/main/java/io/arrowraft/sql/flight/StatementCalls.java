@@ -8,8 +8,10 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.StatementResult;
+import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.SqlValue;
+import io.arrowraft.sql.text.Token;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -73,7 +75,7 @@ record StatementCalls(FlightSession session) {
   }
 
   ActionCreatePreparedStatementResult prepare(SqlSession sql, String source) {
-    PreparedSql statement = sql.prepare(source);
+    PreparedSql statement = sql.prepare(acceptQuotedTableName(source));
     Schema result = describe(sql, statement);
     // An argument can have any type. Drivers that insist on the declared one can send strings.
     Schema parameters =
@@ -86,6 +88,25 @@ record StatementCalls(FlightSession session) {
         .setParameterSchema(ByteString.copyFrom(parameters.serializeAsMessage()))
         .setPreparedStatementHandle(session.prepared().add(statement.text()))
         .build();
+  }
+
+  /**
+   * Rewrites {@code DROP TABLE "a"."b"}, which pandas prepares to replace a table. In Spark SQL
+   * these are strings, but no string is valid in that statement.
+   */
+  private static String acceptQuotedTableName(String source) {
+    if (!source.startsWith("DROP TABLE \"")) {
+      return source;
+    }
+    return SqlText.join(
+        SqlText.parse(source, Dialect.SPARK).tokens().stream()
+            .map(token -> token.kind() == Token.Kind.STRING ? asName(token, source) : token)
+            .toList());
+  }
+
+  private static Token asName(Token string, String source) {
+    String quoted = source.substring(string.start() + 1, string.end() - 1);
+    return string.with(Token.Kind.QUOTED_NAME, quoted.replace("\"\"", "\""));
   }
 
   /** Stores the arguments for the next execution of a prepared statement as a query. */
