@@ -1,4 +1,5 @@
 package io.arrowraft.sql.write;
+import org.apache.spark.sql.internal.SQLConf;
 
 import io.arrowraft.spark.types.SparkTypes;
 import io.arrowraft.spark.types.SparkValues;
@@ -46,6 +47,8 @@ final class IngestedRows {
     this.positions = new int[schema.size()];
     this.types = new DataType[schema.size()];
     this.conversions = new Expression[schema.size()];
+    SQLConf settings = new SQLConf();
+    settings.setConfString("spark.sql.session.timeZone", context.session().timeZone().getId());
     boolean[] given = new boolean[table.columns().size()];
     for (int i = 0; i < positions.length; i++) {
       StructField field = schema.fields()[i];
@@ -56,14 +59,22 @@ final class IngestedRows {
             "The input has two columns named %s. Rename or omit one.", field.name());
       }
       given[positions[i]] = true;
-      types[i] = SparkTypes.toSpark(column.type());
-      conversions[i] = DialectRules.assign(new BoundReference(i, field.dataType(), true), types[i]);
-      if (conversions[i].exists(part -> !part.resolved())) {
-        throw SqlError.INVALID_VALUE.exception(
-            "Column %s has type %s, to which the input's type %s cannot be converted. Convert the input first.",
-            column.name(), column.declared().sql(), field.dataType().sql());
-      }
+      types[i] = SparkTypes.toSpark(column.type()).asNullable();
+      int ordinal = i;
+      conversions[i] = SQLConf.withExistingConf(settings, () -> conversion(ordinal, field.dataType(), column));
     }
+  }
+
+  private Expression conversion(int ordinal, DataType from, Column column) {
+    DataType to = types[ordinal];
+    Expression conversion = DialectRules.assign(new BoundReference(ordinal, from, true), to);
+    // A cast matches the fields of structs by position, which would silently swap their values.
+    if (!conversion.resolved() || !DataType.equalsStructurallyByName(from, to, (a, b) -> a.equalsIgnoreCase(b))) {
+      throw SqlError.INVALID_VALUE.exception(
+          "Column %s has type %s, to which the input's type %s cannot be converted. Convert the input first.",
+          column.name(), column.declared().sql(), from.sql());
+    }
+    return conversion;
   }
 
   private RuntimeException unknownColumn(String name) {
@@ -92,8 +103,16 @@ final class IngestedRows {
     return readAhead.isEmpty() ? read() : readAhead.remove();
   }
 
-  /** Passes on up to {@code limit} rows, and returns whether more may follow. */
+  /**
+   * Passes on up to {@code limit} rows, and returns whether more may follow. A failure of {@code
+   * sink} is attributed to the row that it was given.
+   */
   boolean forEach(long limit, Consumer<Object[]> sink) {
+    return forEach(limit, sink, row -> {});
+  }
+
+  /** Also passes each row to {@code batching}, whose failures can stem from earlier rows. */
+  boolean forEach(long limit, Consumer<Object[]> sink, Consumer<Object[]> batching) {
     for (long i = 0; i < limit; i++) {
       Object[] row = next();
       if (row == null) {
@@ -105,6 +124,7 @@ final class IngestedRows {
       } catch (RuntimeException failure) {
         throw WriteErrors.atRow(rowsPassed, failure);
       }
+      batching.accept(row);
     }
     return true;
   }

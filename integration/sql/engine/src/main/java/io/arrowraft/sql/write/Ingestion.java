@@ -203,13 +203,8 @@ public final class Ingestion implements SqlCommand {
     RowTransaction transaction = cluster.write(rules.schema(), cluster.timestamp(), 1);
     try {
       TaskWriter writer = transaction.additions().open(0, 0);
-      input.forEach(
-          Long.MAX_VALUE,
-          row -> {
-            // The writer validates rows only in batches, where it cannot name the invalid one.
-            rules.complete(rules.draft(row), 1);
-            writer.insert(row);
-          });
+      // The writer validates rows only in batches, where it cannot name the invalid one.
+      input.forEach(Long.MAX_VALUE, row -> rules.complete(rules.draft(row), 1), writer::insert);
       writer.finish();
       context.checkCancelled();
       transaction.commit();

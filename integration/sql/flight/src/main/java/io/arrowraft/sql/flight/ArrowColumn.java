@@ -1,4 +1,8 @@
 package io.arrowraft.sql.flight;
+import io.arrowraft.table.Variant;
+import org.apache.spark.unsafe.types.VariantVal;
+import org.apache.arrow.vector.IntervalYearVector;
+import org.apache.spark.sql.util.ArrowUtils;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -100,7 +104,11 @@ record ArrowColumn(DataType type, IntFunction<Object> values) {
                 ((ArrowType.Duration) type).getUnit());
         case List, LargeList, FixedSizeList -> list(vector);
         case Map -> map((MapVector) vector);
-        case Struct -> struct((StructVector) vector);
+        case Struct ->
+            ArrowUtils.isVariantField(vector.getField())
+                ? variant((StructVector) vector)
+                : struct((StructVector) vector);
+        case Interval -> months(vector);
         default -> throw unsupported(type, "Convert it to another type.");
       };
     }
@@ -278,6 +286,29 @@ record ArrowColumn(DataType type, IntFunction<Object> values) {
         values[i] = elements.get(start + i);
       }
       return new GenericArrayData(values);
+    }
+
+    private ArrowColumn months(FieldVector vector) {
+      if (vector instanceof IntervalYearVector months) {
+        return new ArrowColumn(DataTypes.createYearMonthIntervalType(), months::get);
+      }
+      throw unsupported(vector.getField().getType(), "Convert it to a duration.");
+    }
+
+    /** Reads Spark's representation of a variant. */
+    private ArrowColumn variant(StructVector vector) {
+      ArrowColumn values = nullable(vector.getChild("value"));
+      ArrowColumn metadata = nullable(vector.getChild("metadata"));
+      return new ArrowColumn(
+          DataTypes.VariantType,
+          i -> {
+            if (values.get(i) instanceof byte[] value && metadata.get(i) instanceof byte[] keys) {
+              // The table's validation rejects corrupt bytes, which Spark's readers would trust.
+              Variant valid = Variant.of(keys, value);
+              return new VariantVal(valid.value(), valid.metadata());
+            }
+            throw invalid("a variant without its two binary parts", "Send it as JSON text.");
+          });
     }
 
     private ArrowColumn struct(StructVector vector) {

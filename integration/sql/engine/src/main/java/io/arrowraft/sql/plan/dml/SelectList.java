@@ -85,7 +85,7 @@ final class SelectList {
   /** Adds the value of a column. */
   ColumnInput add(TableSchema table, int column, Expression value) {
     Column target = table.columns().get(column);
-    DataType type = SparkTypes.toSpark(target.type());
+    DataType type = SparkTypes.toSpark(target.type()).asNullable();
     Integer digits =
         planning.text().dialect() == Dialect.MYSQL
             ? DeclaredType.of(table, target).timePrecision()
