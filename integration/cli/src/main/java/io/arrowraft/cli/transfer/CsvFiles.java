@@ -35,6 +35,12 @@ final class CsvFiles {
 
   private static final int SHOWN_CHARACTERS_MAX = 60;
 
+  /**
+   * An unpaired surrogate, which is appended to the input as a line. The parser accepts a quote
+   * that is never closed, but this line then becomes part of a field instead of a row.
+   */
+  private static final char END = 0xDC01;
+
   private CsvFiles() {}
 
   /** Reads a CSV file. */
@@ -63,7 +69,7 @@ final class CsvFiles {
       this.file = new TextFile(path);
       this.parser = new CsvParser(settings);
       this.hasHeader = hasHeader;
-      parser.beginParsing(file.reader());
+      parser.beginParsing(file.followedBy(END));
     }
 
     @Override
@@ -164,6 +170,15 @@ final class CsvFiles {
       }
       if (fields != null && fields.length == 0) {
         return new String[1];
+      }
+      String last = fields == null ? null : fields[fields.length - 1];
+      if (last != null && last.length() == 1 && last.charAt(0) == END) {
+        return null;
+      }
+      if (last != null
+          && last.endsWith(String.valueOf(END))
+          && last.codePointBefore(last.length()) == END) {
+        throw new IllegalArgumentException("A field's quotes are not closed.");
       }
       for (int i = 0; fields != null && i < fields.length; i++) {
         String field = TextFile.requireValid(fields[i]);

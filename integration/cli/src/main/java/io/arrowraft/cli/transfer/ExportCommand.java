@@ -79,7 +79,7 @@ public final class ExportCommand implements Callable<Integer> {
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
       spec.commandLine()
           .getOut()
-          .printf(Locale.ROOT, "Exported %,d rows to %s.%n", rows, file)
+          .printf(Locale.ROOT, "Exported %,d %s to %s.%n", rows, rows == 1 ? "row" : "rows", file)
           .flush();
       return 0;
     } finally {

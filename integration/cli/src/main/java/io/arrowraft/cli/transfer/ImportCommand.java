@@ -100,7 +100,8 @@ public final class ImportCommand implements Callable<Integer> {
         out.printf(Locale.ROOT, "Parsed %,d rows. Nothing was imported.%n", parse(schema));
       } else {
         long rows = upload(connection, request(existing.isPresent()), schema);
-        out.printf(Locale.ROOT, "Imported %,d rows into %s.%n", rows, table);
+        out.printf(
+            Locale.ROOT, "Imported %,d %s into %s.%n", rows, rows == 1 ? "row" : "rows", table);
       }
       out.flush();
       return 0;

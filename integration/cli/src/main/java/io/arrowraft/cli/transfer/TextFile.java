@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.Reader;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.CharsetDecoder;
@@ -37,6 +38,31 @@ final class TextFile implements Closeable {
 
   BufferedReader reader() {
     return reader;
+  }
+
+  /** Returns a reader of the text that is followed by one more line. */
+  Reader followedBy(char lastLine) {
+    return new Reader() {
+      private char previous = '\n';
+      private boolean ended;
+
+      @Override
+      public int read(char[] buffer, int offset, int length) throws IOException {
+        int count = ended ? -1 : reader.read(buffer, offset, length);
+        if (count < 0 && !ended) {
+          ended = previous == '\n' || previous == '\r';
+          buffer[offset] = ended ? lastLine : '\n';
+          count = 1;
+        }
+        previous = count > 0 ? buffer[offset + count - 1] : previous;
+        return count;
+      }
+
+      @Override
+      public void close() throws IOException {
+        reader.close();
+      }
+    };
   }
 
   /** Fails if text from this file was not valid UTF-8. */

@@ -59,7 +59,13 @@ class ImportExportIT {
   /** Runs a command on a file in the directory, and returns its output. */
   private String run(int code, String command, String file, String... options) {
     List<String> words =
-        new ArrayList<>(List.of(command, directory.resolve(file).toString(), "--port=" + SERVER.port(), "-D", sql.namespace()));
+        new ArrayList<>(
+            List.of(
+                command,
+                directory.resolve(file).toString(),
+                "--port=" + SERVER.port(),
+                "-D",
+                sql.namespace()));
     words.addAll(List.of(options));
     String[] arguments = words.toArray(String[]::new);
     StringWriter output = new StringWriter();
@@ -69,9 +75,14 @@ class ImportExportIT {
     return output.toString();
   }
 
-  private String importText(int code, String file, String text, String... options) throws IOException {
+  private String importText(int code, String file, String text, String... options)
+      throws IOException {
     Files.writeString(directory.resolve(file), text);
-    return run(code, "import", file, Stream.concat(Stream.of("--table=t"), Stream.of(options)).toArray(String[]::new));
+    return run(
+        code,
+        "import",
+        file,
+        Stream.concat(Stream.of("--table=t"), Stream.of(options)).toArray(String[]::new));
   }
 
   @ParameterizedTest
@@ -90,7 +101,8 @@ class ImportExportIT {
         "INSERT INTO t (id, fl, db, st, bn, ar, va) VALUES (2, float('-inf'), double('NaN'), '', X'', array(), parse_json('\"s\"'))",
         "INSERT INTO t (id, st) VALUES (3, NULL), (4, '\"\"'), (5, 'a\"b'), (6, '\\r')");
     assertThat(run(0, "export", file, "--table=t")).contains("Exported 6 rows");
-    assertThat(run(0, "import", file, "--table=" + sql.namespace() + ".copy")).contains("Imported 6 rows");
+    assertThat(run(0, "import", file, "--table=" + sql.namespace() + ".copy"))
+        .contains("Imported 6 rows");
     List<String> expected = sql.rows("SELECT *, hex(bn) FROM t ORDER BY id");
     assertThat(sql.rows("SELECT *, hex(bn) FROM copy ORDER BY id")).isEqualTo(expected);
     if (file.endsWith("parquet")) {
@@ -107,20 +119,26 @@ class ImportExportIT {
     assertThat(importText(0, "a.csv", text, "--primary-key=id"))
         .containsPattern("id +BIGINT\\s+price +DOUBLE\\s+day +DATE\\s+note +STRING");
     importText(0, "b.tsv", "3\t1\t\t\n", "--no-header");
+    importText(0, "c.csv", "id,note\r\n4,\"🐁\"");
     assertThat(sql.rows("SELECT * FROM t ORDER BY id"))
-        .containsExactly("1|2.0|2024-01-02|7", "2|2.5|NULL|a\r\nb", "3|1.0|NULL|NULL");
+        .containsExactly(
+            "1|2.0|2024-01-02|7", "2|2.5|NULL|a\r\nb", "3|1.0|NULL|NULL", "4|NULL|NULL|🐁");
   }
 
   @Test
   void infersColumnsFromJsonInTheOrderOfTheirFirstOccurrence() throws IOException {
     importText(0, "a.jsonl", "{\"z\":1,\"n\":null}\n\n{\"z\":1.5,\"a\":[{\"x\":true}]}\n");
-    assertThat(sql.rows("SELECT * FROM t ORDER BY z")).containsExactly("1.0|NULL|NULL", "1.5|NULL|[{true}]");
+    assertThat(sql.rows("SELECT * FROM t ORDER BY z"))
+        .containsExactly("1.0|NULL|NULL", "1.5|NULL|[{true}]");
     assertThat(importText(1, "b.jsonl", "{}\n{\"a\":[{\"y\":1}]}")).contains("line 2", "a.y");
   }
 
   @Test
   void anEmptyLineIsNullInAFileWithOneColumn() throws IOException {
-    sql.run("CREATE TABLE t (s STRING)", "CREATE TABLE u (s STRING)", "INSERT INTO u VALUES (NULL), (''), ('#'), (NULL)");
+    sql.run(
+        "CREATE TABLE t (s STRING)",
+        "CREATE TABLE u (s STRING)",
+        "INSERT INTO u VALUES (NULL), (''), ('#'), (NULL)");
     run(0, "export", "a.csv", "--table=u");
     run(0, "import", "a.csv", "--table=t");
     assertThat(sql.rows("SELECT * FROM t ORDER BY s")).containsExactly("NULL", "NULL", "", "#");
@@ -130,15 +148,18 @@ class ImportExportIT {
   void reportsTheLineOfABadRowAndImportsNothing() throws IOException {
     sql.run("CREATE TABLE t (id INT PRIMARY KEY, s VARCHAR(3))");
     String start = "id,s\n1,\"a\nb\"\n\n";
-    assertThat(importText(1, "a.csv", start + "x,c\n")).contains("line 5", "'x'", "Nothing was imported");
+    assertThat(importText(1, "a.csv", start + "x,c\n"))
+        .contains("line 5", "'x'", "Nothing was imported");
     assertThat(importText(1, "a.csv", start + "2,c,d\n")).contains("line 5", "3 fields");
     assertThat(importText(1, "a.csv", start + "2,\"c\"d\n")).contains("line 5", "quotes");
     assertThat(importText(1, "a.csv", start + "2,\"c\n")).contains("line 5", "quotes");
     assertThat(importText(1, "a.csv", start + "2,long\n3,c\n")).contains("line 5", "1406");
     assertThat(importText(1, "a.csv", start + "1,c\n")).contains("line 5", "Duplicate entry '1'");
     assertThat(importText(1, "a.csv", "id,other\n")).contains("line 1", "no column 'other'");
-    assertThat(importText(1, "a.jsonl", "{\"id\":1}\n{\"id\":1.5}")).contains("line 2", "Column id");
-    assertThat(importText(1, "a.jsonl", "{\"id\":1}\n{\"id\":2")).contains("line 2", "Invalid JSON");
+    assertThat(importText(1, "a.jsonl", "{\"id\":1}\n{\"id\":1.5}"))
+        .contains("line 2", "Column id");
+    assertThat(importText(1, "a.jsonl", "{\"id\":1}\n{\"id\":2"))
+        .contains("line 2", "Invalid JSON");
     assertThat(importText(1, "a.jsonl", "{\"id\":1} {\"id\":2}")).contains("line 1");
     Files.writeString(directory.resolve("a.csv"), start + "2,é\n", ISO_8859_1);
     assertThat(run(1, "import", "a.csv", "--table=t")).contains("line 5", "UTF-8");
@@ -156,10 +177,14 @@ class ImportExportIT {
 
   @Test
   void readsTheNanosecondTimestampsOfOtherParquetWriters() throws IOException {
-    MessageType type = MessageTypeParser.parseMessageType("message m { optional int64 at (TIMESTAMP(NANOS,false)); }");
+    MessageType type =
+        MessageTypeParser.parseMessageType(
+            "message m { optional int64 at (TIMESTAMP(NANOS,false)); }");
     for (long nanos : new long[] {1_000, 1_001}) {
       try (ParquetWriter<Group> writer =
-          ExampleParquetWriter.builder(new LocalOutputFile(directory.resolve(nanos + ".parquet"))).withType(type).build()) {
+          ExampleParquetWriter.builder(new LocalOutputFile(directory.resolve(nanos + ".parquet")))
+              .withType(type)
+              .build()) {
         writer.write(new SimpleGroup(type).append("at", nanos));
       }
     }

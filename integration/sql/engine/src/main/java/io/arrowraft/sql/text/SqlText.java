@@ -15,7 +15,8 @@ public final class SqlText {
   public static final int NESTING_MAX = 64;
 
   private static final int EXCERPT_LENGTH = 60;
-  private static final Set<String> WRITES = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE");
+  private static final Set<String> WRITES =
+      Set.of("INSERT", "REPLACE", "UPDATE", "DELETE", "MERGE");
 
   private final String source;
   private final Dialect dialect;

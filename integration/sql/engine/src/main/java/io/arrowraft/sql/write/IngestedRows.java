@@ -1,5 +1,4 @@
 package io.arrowraft.sql.write;
-import org.apache.spark.sql.internal.SQLConf;
 
 import io.arrowraft.spark.types.SparkTypes;
 import io.arrowraft.spark.types.SparkValues;
@@ -19,6 +18,7 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.BoundReference;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
@@ -61,7 +61,8 @@ final class IngestedRows {
       given[positions[i]] = true;
       types[i] = SparkTypes.toSpark(column.type()).asNullable();
       int ordinal = i;
-      conversions[i] = SQLConf.withExistingConf(settings, () -> conversion(ordinal, field.dataType(), column));
+      conversions[i] =
+          SQLConf.withExistingConf(settings, () -> conversion(ordinal, field.dataType(), column));
     }
   }
 
@@ -69,7 +70,8 @@ final class IngestedRows {
     DataType to = types[ordinal];
     Expression conversion = DialectRules.assign(new BoundReference(ordinal, from, true), to);
     // A cast matches the fields of structs by position, which would silently swap their values.
-    if (!conversion.resolved() || !DataType.equalsStructurallyByName(from, to, (a, b) -> a.equalsIgnoreCase(b))) {
+    if (!conversion.resolved()
+        || !DataType.equalsStructurallyByName(from, to, (a, b) -> a.equalsIgnoreCase(b))) {
       throw SqlError.INVALID_VALUE.exception(
           "Column %s has type %s, to which the input's type %s cannot be converted. Convert the input first.",
           column.name(), column.declared().sql(), from.sql());

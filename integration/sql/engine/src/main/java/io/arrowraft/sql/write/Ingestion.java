@@ -42,7 +42,7 @@ public final class Ingestion implements SqlCommand {
   /** The heap for one buffer that is being filled, one in flight, and their encoded copies. */
   private static final long BULK_MEMORY_BYTES = 3 * STAGE_BUFFER_BYTES;
 
-  /** What happens depending on whether the table exists. */
+  /** The behaviour for an existing and for a missing table. */
   public enum Mode {
     /** Creates the table, and fails if it exists. */
     CREATE,

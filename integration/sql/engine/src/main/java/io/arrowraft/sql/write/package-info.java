@@ -4,7 +4,7 @@
  * <p>Read {@code WriteExecutor}, then {@code InsertExecution} with {@code RowInserter}, and {@code
  * ChangeExecution}. They change rows through a {@code TableWriter}, which calls the {@code
  * ForeignKeyEnforcer}. {@code Ingestion} loads streams of rows, and {@code ForeignKeyReferences} is
- * what DDL must maintain.
+ * maintained by DDL.
  *
  * <ol>
  *   <li>Rows change one after another, as in MySQL, but their locks are acquired in batches. The

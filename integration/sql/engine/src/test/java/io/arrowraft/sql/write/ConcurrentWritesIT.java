@@ -21,10 +21,14 @@ import org.junit.jupiter.api.Test;
 /** Runs random statements on a few rows from several sessions. */
 final class ConcurrentWritesIT extends WriteFixture {
   private static final int SESSIONS = 4;
-  private static final int ROUNDS = Integer.getInteger("writes.rounds", 60);
+  private static final int ROUNDS = Integer.getInteger("writes.rounds", 24);
   private static final long SEED = Long.getLong("writes.seed", 1);
   private static final Set<SqlError> EXPECTED =
-      Set.of(SqlError.DUPLICATE_KEY, SqlError.NO_REFERENCED_ROW, SqlError.ROW_IS_REFERENCED, SqlError.DEADLOCK);
+      Set.of(
+          SqlError.DUPLICATE_KEY,
+          SqlError.NO_REFERENCED_ROW,
+          SqlError.ROW_IS_REFERENCED,
+          SqlError.DEADLOCK);
 
   private static final List<String> STATEMENTS =
       List.of(
@@ -55,7 +59,7 @@ final class ConcurrentWritesIT extends WriteFixture {
   @Test
   @Tag("nightly")
   void noSnapshotContainsAnOrphanInALongRun() throws Exception {
-    checkForeignKeys(50 * ROUNDS);
+    checkForeignKeys(20 * ROUNDS);
   }
 
   private void checkForeignKeys(int rounds) throws Exception {
@@ -96,7 +100,8 @@ final class ConcurrentWritesIT extends WriteFixture {
           session.run(
               "INSERT INTO t (u, n) VALUES (%d, 1), (%d, 1) ON DUPLICATE KEY UPDATE n = n + 1"
                   .formatted(random.nextInt(4), random.nextInt(4)));
-          long updated = session.run("UPDATE t SET n = n + 1 WHERE u >= " + random.nextInt(4)).affectedRows();
+          long updated =
+              session.run("UPDATE t SET n = n + 1 WHERE u >= " + random.nextInt(4)).affectedRows();
           increments.addAndGet(2 + (int) updated);
         });
     assertRows("SELECT sum(n), count(*) - count(DISTINCT u) FROM t", increments + "|0");

@@ -30,7 +30,8 @@ final class IngestionIT extends WriteFixture {
   private static List<InternalRow> rows(long from, long to, int length) {
     List<InternalRow> rows = new ArrayList<>();
     for (long id = from; id < to; id++) {
-      rows.add(new GenericInternalRow(new Object[] {id, UTF8String.fromString("x".repeat(length))}));
+      rows.add(
+          new GenericInternalRow(new Object[] {id, UTF8String.fromString("x".repeat(length))}));
     }
     return rows;
   }
@@ -64,11 +65,16 @@ final class IngestionIT extends WriteFixture {
     assertThat(ingest(Mode.CREATE_OR_APPEND, rows(0, 3, 1))).isEqualTo(3);
     fails(SqlError.TABLE_EXISTS, Mode.CREATE, rows(5, 6, 1));
     assertThat(ingest(Mode.CREATE_OR_APPEND, rows(3, 2000, 1))).isEqualTo(1997);
-    assertThat(fails(SqlError.DUPLICATE_KEY, Mode.APPEND, followedBy(rows(2000, 3500, 1), 7))).endsWith("(row 1501)");
+    assertThat(fails(SqlError.DUPLICATE_KEY, Mode.APPEND, followedBy(rows(2000, 3500, 1), 7)))
+        .endsWith("(row 1501)");
     fails(SqlError.DUPLICATE_KEY, Mode.REPLACE, followedBy(rows(0, 3, 1), 1));
     assertRows("SELECT count(*) FROM t", "2000");
-    try (TestSession user = RestrictedUser.session(sql, (privilege, table) -> privilege != Privilege.DROP)) {
-      assertThat(assertThrows(SqlException.class, () -> ingest(user, Mode.REPLACE, SCHEMA, rows(0, 1, 1))).error())
+    try (TestSession user =
+        RestrictedUser.session(sql, (privilege, table) -> privilege != Privilege.DROP)) {
+      assertThat(
+              assertThrows(
+                      SqlException.class, () -> ingest(user, Mode.REPLACE, SCHEMA, rows(0, 1, 1)))
+                  .error())
           .isEqualTo(SqlError.TABLE_ACCESS_DENIED);
     }
     ingest(Mode.REPLACE, rows(8, 9, 2));
@@ -77,13 +83,20 @@ final class IngestionIT extends WriteFixture {
 
   @Test
   void largeAppendsAreAtomicWhetherOrNotTheTableIsEmpty() {
-    sql.run("CREATE TABLE t (n INT DEFAULT 7, id INT AUTO_INCREMENT PRIMARY KEY, s LONGTEXT, KEY (n), CHECK (id <> 500))");
+    sql.run(
+        "CREATE TABLE t (n INT DEFAULT 7, id INT AUTO_INCREMENT PRIMARY KEY, s LONGTEXT, KEY (n), CHECK (id <> 500))");
     for (int first : new int[] {1, 51}) {
-      assertThat(fails(SqlError.CHECK_VIOLATED, Mode.APPEND, followedBy(rows(first, first + 50, WIDE), 500))).endsWith("(row 51)");
+      assertThat(
+              fails(
+                  SqlError.CHECK_VIOLATED,
+                  Mode.APPEND,
+                  followedBy(rows(first, first + 50, WIDE), 500)))
+          .endsWith("(row 51)");
       fails(SqlError.DUPLICATE_KEY, Mode.APPEND, followedBy(rows(first, first + 50, WIDE), 1));
       assertThat(ingest(Mode.APPEND, rows(first, first + 50, WIDE))).isEqualTo(50);
     }
-    assertThat(fails(SqlError.OUT_OF_RANGE, Mode.APPEND, rows(1L << 40, (1L << 40) + 1, 1))).endsWith("(row 1)");
+    assertThat(fails(SqlError.OUT_OF_RANGE, Mode.APPEND, rows(1L << 40, (1L << 40) + 1, 1)))
+        .endsWith("(row 1)");
     assertThat(sql.run("INSERT INTO t () VALUES ()").generatedKey()).isGreaterThan(100);
     assertRows("SELECT count(*) FROM t WHERE n = 7", "101");
   }
@@ -94,7 +107,8 @@ final class IngestionIT extends WriteFixture {
         "CREATE TABLE p (id INT PRIMARY KEY)",
         "INSERT INTO p SELECT id FROM range(50)",
         "CREATE TABLE t (id INT, s LONGTEXT, FOREIGN KEY (id) REFERENCES p (id))");
-    assertThat(fails(SqlError.NO_REFERENCED_ROW, Mode.APPEND, rows(0, 51, WIDE))).endsWith("(row 51)");
+    assertThat(fails(SqlError.NO_REFERENCED_ROW, Mode.APPEND, rows(0, 51, WIDE)))
+        .endsWith("(row 51)");
     assertRows("SELECT count(*) FROM t", "0");
   }
 
@@ -102,7 +116,8 @@ final class IngestionIT extends WriteFixture {
   void convertsInTheSessionsTimeZoneAndRejectsReorderedFields() {
     sql.run("CREATE TABLE t (at TIMESTAMP, s STRUCT<a: INT, b: INT>)", "SET time_zone = '+02:00'");
     Object[] time = {UTF8String.fromString("2024-01-01 10:00:00")};
-    ingest(sql, Mode.APPEND, StructType.fromDDL("at STRING"), List.of(new GenericInternalRow(time)));
+    ingest(
+        sql, Mode.APPEND, StructType.fromDDL("at STRING"), List.of(new GenericInternalRow(time)));
     assertRows("SELECT at FROM t", "2024-01-01 08:00:00");
     StructType swapped = StructType.fromDDL("s STRUCT<b: INT, a: INT>");
     assertThat(assertThrows(SqlException.class, () -> ingest(sql, Mode.APPEND, swapped, List.of())))

@@ -128,6 +128,7 @@ final class UpdateAndDeleteTest extends WriteFixture {
   void rejectsTargetsAndValuesThatItCannotWrite() {
     sql.run("CREATE VIEW v AS SELECT * FROM t");
     sql.fails(SqlError.UNSUPPORTED, "UPDATE v SET a = 1");
+    sql.fails(SqlError.UNSUPPORTED, "MERGE INTO t USING v ON t.id = v.id WHEN MATCHED THEN DELETE");
     sql.fails(SqlError.NOT_UPDATABLE, "WITH t AS (SELECT 1 a) DELETE FROM t");
     sql.fails(SqlError.NOT_UPDATABLE, "UPDATE t, (SELECT 1 c) d SET c = 2");
     sql.fails(SqlError.NOT_UPDATABLE, "DELETE t FROM t AS x");

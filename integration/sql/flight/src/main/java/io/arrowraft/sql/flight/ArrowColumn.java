@@ -1,11 +1,8 @@
 package io.arrowraft.sql.flight;
-import io.arrowraft.table.Variant;
-import org.apache.spark.unsafe.types.VariantVal;
-import org.apache.arrow.vector.IntervalYearVector;
-import org.apache.spark.sql.util.ArrowUtils;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.table.Variant;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -22,6 +19,7 @@ import org.apache.arrow.vector.FixedSizeBinaryVector;
 import org.apache.arrow.vector.Float2Vector;
 import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.Float8Vector;
+import org.apache.arrow.vector.IntervalYearVector;
 import org.apache.arrow.vector.UInt8Vector;
 import org.apache.arrow.vector.VariableWidthFieldVector;
 import org.apache.arrow.vector.complex.FixedSizeListVector;
@@ -44,7 +42,9 @@ import org.apache.spark.sql.types.Decimal;
 import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.types.TimeType;
+import org.apache.spark.sql.util.ArrowUtils;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.apache.spark.unsafe.types.VariantVal;
 
 /**
  * Reads the values of an Arrow vector that a client sent, in Catalyst's representation. Each Arrow

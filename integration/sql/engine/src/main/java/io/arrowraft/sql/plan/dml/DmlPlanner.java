@@ -1,5 +1,6 @@
 package io.arrowraft.sql.plan.dml;
 
+import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.Planning;
 import io.arrowraft.sql.plan.WritePlan;
 import io.arrowraft.sql.plan.WritePlanner;
@@ -14,6 +15,10 @@ public final class DmlPlanner implements WritePlanner {
 
   @Override
   public WritePlan plan(TokenCursor tokens, Planning planning) {
+    if (tokens.at("MERGE")) {
+      throw SqlError.UNSUPPORTED.exception(
+          "MERGE INTO is not supported in the SQL server. Use INSERT ... ON DUPLICATE KEY UPDATE, an UPDATE or DELETE with a join, or a Spark application.");
+    }
     List<Token> with = new ArrayList<>(tokens.until(VERBS));
     // A WITH query may be named like a verb.
     while (!with.isEmpty() && !tokens.peek(-1).is(")")) {
