@@ -1,5 +1,9 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.sql.plan.ParameterSlot;
+import org.apache.spark.sql.catalyst.expressions.AttributeReference;
+import org.apache.spark.sql.catalyst.expressions.CurrentTimestamp;
+import org.apache.spark.sql.types.TimestampType;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
@@ -137,7 +141,7 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
               .map(alias -> alias.children().head())
               .findFirst()
               .orElse(column);
-      columns.add(value.sql() + " AS " + SqlQuoting.identifier(column.name()));
+      columns.add(sql(value) + " AS " + SqlQuoting.identifier(column.name()));
     }
     tokens.until("FROM");
     String from = SqlText.join(tokens.until("WHERE"));
@@ -153,9 +157,22 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
                   .map(node -> ((Filter) node).condition())
                   .findFirst()
                   .filter(condition -> !SubqueryExpression.hasSubquery(condition))
-                  .map(Expression::sql)
+                  .map(ViewQuery::sql)
                   .orElse(written);
     }
     return (start + columns + " " + from + " " + SqlText.join(tokens.rest())).strip();
+  }
+
+  private static String sql(Expression resolved) {
+    return resolved.transformUp(Trees.everywhere(ViewQuery::portable)).sql();
+  }
+
+  private static Expression portable(Expression node) {
+    if (node instanceof AttributeReference column) {
+      // A Spark session may have another name for the catalog.
+      List<String> qualifier = Trees.list(column.qualifier());
+ return column.withQualifier(Trees.seq(qualifier.subList(Math.max(0, qualifier.size() - 1), qualifier.size())));
+    }
+    return node instanceof ParameterSlot && node.dataType() instanceof TimestampType ? new CurrentTimestamp() : node;
   }
 }

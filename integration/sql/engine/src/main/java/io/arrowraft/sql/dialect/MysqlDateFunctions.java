@@ -38,6 +38,7 @@ import org.apache.spark.sql.catalyst.expressions.Add;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
 import org.apache.spark.sql.catalyst.expressions.CurrentTimestamp;
+import org.apache.spark.sql.catalyst.expressions.TruncTimestamp;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Multiply;
@@ -97,6 +98,11 @@ final class MysqlDateFunctions {
 
   /** Returns the start of the statement, with the requested number of fractional digits. */
   private static Expression clock(String zone, CallArguments call) {
+    if (call.size() == 0) {
+      // Spark SQL can express this form, so a view can store it.
+      Expression second = new TruncTimestamp(literal("second"), new CurrentTimestamp(), Option.apply(zone));
+      return new Cast(second, DATETIME, Option.apply(zone));
+    }
     Expression now = new Cast(new CurrentTimestamp(), DATETIME, Option.apply(zone));
     return call("truncateFraction", DATETIME, now, integer(call.get(0, 0)));
   }

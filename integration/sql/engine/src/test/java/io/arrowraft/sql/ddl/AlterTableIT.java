@@ -1,5 +1,6 @@
 package io.arrowraft.sql.ddl;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.error.SqlError;
@@ -184,5 +185,18 @@ class AlterTableIT {
           "CREATE TABLE u (a STRING DEFAULT reflect('java.lang.System', 'getenv', 'HOME'))");
       spark.fails(SqlError.UNKNOWN_COLUMN, "ALTER TABLE t ALTER COLUMN missing TYPE BIGINT");
     }
+  }
+
+  @Test
+  @Tag("nightly")
+  void listsAndDeletesPartitionsOnSpark() {
+    sql.run(
+        "CREATE TABLE t (day DATE, n INT) PARTITIONED BY (day)",
+        "INSERT INTO t VALUES ('2026-01-01', 1), ('2026-01-02', 2), ('2026-01-03', 3)",
+        "ALTER TABLE t DROP PARTITION (day = '2026-01-01')",
+        "TRUNCATE TABLE t PARTITION (day = DATE '2026-01-02')");
+
+    assertThat(sql.rows("SHOW PARTITIONS t")).containsExactly("day=2026-01-03");
+    assertThat(sql.rows("CALL system.analyze('t', columns => 'n')")).hasSize(2);
   }
 }

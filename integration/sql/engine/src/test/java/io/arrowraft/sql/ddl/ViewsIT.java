@@ -1,5 +1,6 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.spark.TikvCatalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.error.SqlError;
@@ -10,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.apache.spark.sql.SparkSession;
 
 class ViewsIT {
   private final TestSession sql = SqlFixture.session();
@@ -82,5 +84,22 @@ class ViewsIT {
     sql.fails(SqlError.WRONG_OBJECT, "DROP VIEW w, t");
     sql.run("DROP VIEW w");
     assertThat(sql.rows("SHOW VIEWS")).isEmpty();
+  }
+
+  @Test
+  void sparkAndTheServerReadEachOthersViews() {
+    sql.run("CREATE VIEW v AS SELECT length(s), id * id AS square, now() - INTERVAL 1 DAY > '2020-01-01' AS late FROM t WHERE active = 1");
+    // This starts the server's Spark application.
+    assertThat(sql.rows("ANALYZE TABLE t")).containsExactly(sql.namespace() + ".t|analyze|status|OK");
+    SparkSession spark = SparkSession.getDefaultSession().get().newSession();
+    spark.conf().set("spark.sql.catalog.other", TikvCatalog.class.getName());
+    spark.conf().set("spark.sql.catalog.other.pd.addresses", SqlFixture.cluster().pdAddress());
+    spark.sql("USE other." + sql.namespace());
+
+    spark.sql("CREATE VIEW w AS SELECT length(s) FROM t WHERE active");
+
+    assertThat(spark.sql("SELECT * FROM v").first().mkString("|")).isEqualTo("2|10000000000|true");
+    assertThat(sql.rows("SELECT * FROM w")).containsExactly("1");
+    assertThat(sql.rows("CALL system.statistics('t')")).isNotEmpty();
   }
 }
