@@ -1,5 +1,8 @@
 package io.arrowraft.sql.ddl;
 
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.RuntimeReplaceable;
+import org.apache.spark.sql.catalyst.expressions.Unevaluable;
 import io.arrowraft.sql.plan.ParameterSlot;
 import org.apache.spark.sql.catalyst.expressions.AttributeReference;
 import org.apache.spark.sql.catalyst.expressions.CurrentTimestamp;
@@ -164,7 +167,15 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
   }
 
   private static String sql(Expression resolved) {
-    return resolved.transformUp(Trees.everywhere(ViewQuery::portable)).sql();
+    // Constants may have been converted by functions that only the server has.
+    return resolved
+        .transformDown(Trees.everywhere(node -> isConstant(node) ? new Literal(node.eval(null), node.dataType()) : node))
+        .transformUp(Trees.everywhere(ViewQuery::portable))
+        .sql();
+  }
+
+  private static boolean isConstant(Expression node) {
+    return node.foldable() && !node.exists(part -> part instanceof RuntimeReplaceable || part instanceof Unevaluable);
   }
 
   private static Expression portable(Expression node) {

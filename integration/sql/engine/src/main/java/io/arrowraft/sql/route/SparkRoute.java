@@ -18,6 +18,7 @@ import io.arrowraft.sql.session.StatementContext;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.Iterator;
+import io.arrowraft.sql.text.Token;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -146,10 +147,7 @@ final class SparkRoute implements AutoCloseable {
               .database()
               .ifPresent(
                   name ->
-                      session
-                          .sessionState()
-                          .catalogManager()
-                          .setCurrentNamespace(new String[] {name}));
+                      session.sql("USE " + CATALOG + "." + Token.quoteName(name)));
           return session.sql(sql).queryExecution();
         });
   }
