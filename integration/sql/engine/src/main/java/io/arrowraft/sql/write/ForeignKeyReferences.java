@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import io.arrowraft.client.internal.table.schema.CatalogNames;
 
 /**
  * The back-references from a parent table to the tables whose enforced foreign keys refer to it.
@@ -103,8 +105,9 @@ public final class ForeignKeyReferences {
    */
   public Map<String, String> propertiesOfNewTable(TableName parent) {
     Map<String, String> properties = new TreeMap<>();
-    for (Referrer each : referrers(parent, context.await(client.tables().tables()))) {
-      properties.put(PREFIX + each.child().tableName(), "foreign key");
+    Predicate<TableSchema> refers = child -> enforcedKeys(child).stream().anyMatch(key -> key.parent().equals(parent));
+    for (TableSchema child : context.await(client.snapshot().thenCompose(now -> CatalogNames.schemas(now, refers)))) {
+      properties.put(PREFIX + child.tableName(), "foreign key");
     }
     return properties;
   }

@@ -11,6 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import io.arrowraft.table.TableSchema;
+import io.arrowraft.client.data.KeyValue;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +37,14 @@ public final class CatalogNames {
   public static CompletableFuture<List<TableName>> tables(
       TransactionalReader reader, String namespace) {
     return scan(reader, MetaKeys.tables(namespace), MetaKeys::tableOf);
+  }
+
+  /** Reads the schemas of all tables that satisfy a filter, with one request for each page. */
+  public static CompletableFuture<List<TableSchema>> schemas(TransactionalReader reader, Predicate<TableSchema> filter) {
+    Function<KeyValue, Optional<TableSchema>> decode =
+        pair -> Optional.of(SchemaRecords.decode(MetaKeys.tableOf(pair.key()), pair.value())).filter(filter);
+    return scan(reader, ScanRange.of(MetaKeys.tables(), MetaKeys.endOf(MetaKeys.tables())), decode, new ArrayList<>())
+        .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
   }
 
   /** Lists the views of a namespace, sorted by name. */
@@ -135,18 +146,17 @@ public final class CatalogNames {
       TransactionalReader reader, Bytes prefix, Function<Bytes, T> decode) {
     return scan(
         reader,
-        ScanRange.of(prefix, MetaKeys.endOf(prefix)).withoutValues(),
-        decode,
+        ScanRange.of(prefix, MetaKeys.endOf(prefix)).withoutValues(), pair -> decode.apply(pair.key()),
         new ArrayList<>());
   }
 
   private static <T> CompletableFuture<List<T>> scan(
-      TransactionalReader reader, ScanRange range, Function<Bytes, T> decode, List<T> names) {
+      TransactionalReader reader, ScanRange range, Function<KeyValue, T> decode, List<T> names) {
     return reader
         .scan(range, PAGE)
         .thenCompose(
             page -> {
-              page.pairs().forEach(pair -> names.add(decode.apply(pair.key())));
+              page.pairs().forEach(pair -> names.add(decode.apply(pair)));
               return page.continuation()
                   .map(next -> scan(reader, range.continuedAt(next), decode, names))
                   .orElseGet(() -> CompletableFuture.completedFuture(names));
