@@ -1,5 +1,6 @@
 package io.arrowraft.sql.ddl;
 
+import org.apache.spark.sql.internal.SQLConf;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
@@ -113,7 +114,8 @@ final class SchemaExecutor {
 
   /** Runs Spark SQL without any check. */
   StatementResult executeOnSpark(String sql) {
-    return queries.executeOnSpark(sql, context);
+    // Settings that are bound to this thread would hide those of the Spark session.
+    return SQLConf.withExistingConf(null, () -> queries.executeOnSpark(sql, context));
   }
 
   /** Returns the stored name of a table or view, on which the user must have some privileges. */
