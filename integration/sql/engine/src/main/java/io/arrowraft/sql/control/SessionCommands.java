@@ -53,7 +53,13 @@ public final class SessionCommands {
       case "KILL" -> Optional.of(parseKill(tokens));
       case "SHOW" -> new ServerListings(session, registry, planned).parse(text);
       case "EXPLAIN", "DESCRIBE", "DESC" -> parseExplain(text, tokens, arguments);
-      case "LOCK", "UNLOCK" ->
+      // No table is ever locked. mysqldump sends this even with --single-transaction.
+      case "UNLOCK" -> {
+        tokens.expectAny("TABLE", "TABLES");
+        tokens.expectEnd();
+        yield Optional.of(context -> UpdateResult.NONE);
+      }
+      case "LOCK" ->
           throw SqlError.UNSUPPORTED.exception(
               "Table locks are not supported. Use a transaction with SELECT ... FOR UPDATE. For"
                   + " mysqldump, pass --single-transaction and --skip-add-locks.");

@@ -1,6 +1,5 @@
 package io.arrowraft.sql.ddl;
 
-import org.apache.spark.sql.internal.SQLConf;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
@@ -42,6 +41,7 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableInfo;
 import org.apache.spark.sql.connector.catalog.constraints.Constraint;
+import org.apache.spark.sql.internal.SQLConf;
 
 /**
  * Runs the table operations of one statement, whichever syntax it has: resolves names, checks

@@ -1,17 +1,11 @@
 package io.arrowraft.sql.ddl;
 
-import org.apache.spark.sql.catalyst.expressions.Literal;
-import org.apache.spark.sql.catalyst.expressions.RuntimeReplaceable;
-import org.apache.spark.sql.catalyst.expressions.Unevaluable;
-import io.arrowraft.sql.plan.ParameterSlot;
-import org.apache.spark.sql.catalyst.expressions.AttributeReference;
-import org.apache.spark.sql.catalyst.expressions.CurrentTimestamp;
-import org.apache.spark.sql.types.TimestampType;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.InformationSchema;
 import io.arrowraft.sql.metadata.SqlQuoting;
+import io.arrowraft.sql.plan.ParameterSlot;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.text.Dialect;
@@ -26,13 +20,19 @@ import java.util.Set;
 import java.util.StringJoiner;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.AttributeReference;
+import org.apache.spark.sql.catalyst.expressions.CurrentTimestamp;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.RuntimeReplaceable;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
+import org.apache.spark.sql.catalyst.expressions.Unevaluable;
 import org.apache.spark.sql.catalyst.parser.CatalystSqlParser;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
+import org.apache.spark.sql.types.TimestampType;
 
 /**
  * The query of a view as Spark SQL, which is how Spark and the SQL server both read it.
@@ -169,21 +169,27 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
   private static String sql(Expression resolved) {
     // Constants may have been converted by functions that only the server has.
     return resolved
-        .transformDown(Trees.everywhere(node -> isConstant(node) ? new Literal(node.eval(null), node.dataType()) : node))
+        .transformDown(
+            Trees.everywhere(
+                node -> isConstant(node) ? new Literal(node.eval(null), node.dataType()) : node))
         .transformUp(Trees.everywhere(ViewQuery::portable))
         .sql();
   }
 
   private static boolean isConstant(Expression node) {
-    return node.foldable() && !node.exists(part -> part instanceof RuntimeReplaceable || part instanceof Unevaluable);
+    return node.foldable()
+        && !node.exists(part -> part instanceof RuntimeReplaceable || part instanceof Unevaluable);
   }
 
   private static Expression portable(Expression node) {
     if (node instanceof AttributeReference column) {
       // A Spark session may have another name for the catalog.
       List<String> qualifier = Trees.list(column.qualifier());
- return column.withQualifier(Trees.seq(qualifier.subList(Math.max(0, qualifier.size() - 1), qualifier.size())));
+      return column.withQualifier(
+          Trees.seq(qualifier.subList(Math.max(0, qualifier.size() - 1), qualifier.size())));
     }
-    return node instanceof ParameterSlot && node.dataType() instanceof TimestampType ? new CurrentTimestamp() : node;
+    return node instanceof ParameterSlot && node.dataType() instanceof TimestampType
+        ? new CurrentTimestamp()
+        : node;
   }
 }

@@ -38,11 +38,11 @@ import org.apache.spark.sql.catalyst.expressions.Add;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
 import org.apache.spark.sql.catalyst.expressions.CurrentTimestamp;
-import org.apache.spark.sql.catalyst.expressions.TruncTimestamp;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Multiply;
 import org.apache.spark.sql.catalyst.expressions.MultiplyDTInterval;
+import org.apache.spark.sql.catalyst.expressions.TruncTimestamp;
 import org.apache.spark.sql.catalyst.expressions.UnaryMinus;
 import org.apache.spark.sql.catalyst.expressions.UnixSeconds;
 import org.apache.spark.sql.types.CalendarIntervalType;
@@ -100,7 +100,8 @@ final class MysqlDateFunctions {
   private static Expression clock(String zone, CallArguments call) {
     if (call.size() == 0) {
       // Spark SQL can express this form, so a view can store it.
-      Expression second = new TruncTimestamp(literal("second"), new CurrentTimestamp(), Option.apply(zone));
+      Expression second =
+          new TruncTimestamp(literal("second"), new CurrentTimestamp(), Option.apply(zone));
       return new Cast(second, DATETIME, Option.apply(zone));
     }
     Expression now = new Cast(new CurrentTimestamp(), DATETIME, Option.apply(zone));

@@ -15,10 +15,10 @@ import io.arrowraft.sql.route.spark.SparkApplication;
 import io.arrowraft.sql.route.spark.SparkJob;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.text.Token;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.Iterator;
-import io.arrowraft.sql.text.Token;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,9 +145,7 @@ final class SparkRoute implements AutoCloseable {
           context
               .session()
               .database()
-              .ifPresent(
-                  name ->
-                      session.sql("USE " + CATALOG + "." + Token.quoteName(name)));
+              .ifPresent(name -> session.sql("USE " + CATALOG + "." + Token.quoteName(name)));
           return session.sql(sql).queryExecution();
         });
   }

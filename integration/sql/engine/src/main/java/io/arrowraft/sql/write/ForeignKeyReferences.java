@@ -3,6 +3,7 @@ package io.arrowraft.sql.write;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.table.schema.CatalogNames;
 import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.TableKey;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import io.arrowraft.client.internal.table.schema.CatalogNames;
 
 /**
  * The back-references from a parent table to the tables whose enforced foreign keys refer to it.
@@ -105,8 +105,10 @@ public final class ForeignKeyReferences {
    */
   public Map<String, String> propertiesOfNewTable(TableName parent) {
     Map<String, String> properties = new TreeMap<>();
-    Predicate<TableSchema> refers = child -> enforcedKeys(child).stream().anyMatch(key -> key.parent().equals(parent));
-    for (TableSchema child : context.await(client.snapshot().thenCompose(now -> CatalogNames.schemas(now, refers)))) {
+    Predicate<TableSchema> refers =
+        child -> enforcedKeys(child).stream().anyMatch(key -> key.parent().equals(parent));
+    for (TableSchema child :
+        context.await(client.snapshot().thenCompose(now -> CatalogNames.schemas(now, refers)))) {
       properties.put(PREFIX + child.tableName(), "foreign key");
     }
     return properties;

@@ -1,6 +1,5 @@
 package io.arrowraft.sql.ddl;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.error.SqlError;
@@ -9,6 +8,7 @@ import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AlterTableIT {

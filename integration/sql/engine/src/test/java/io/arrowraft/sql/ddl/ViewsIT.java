@@ -1,17 +1,17 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.spark.TikvCatalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
 import java.util.List;
+import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.apache.spark.sql.SparkSession;
 
 class ViewsIT {
   private final TestSession sql = SqlFixture.session();
@@ -88,9 +88,11 @@ class ViewsIT {
 
   @Test
   void sparkAndTheServerReadEachOthersViews() {
-    sql.run("CREATE VIEW v AS SELECT length(s), id * id AS square, now() - INTERVAL 1 DAY > '2020-01-01' AS late FROM t WHERE active = 1");
+    sql.run(
+        "CREATE VIEW v AS SELECT length(s), id * id AS square, now() - INTERVAL 1 DAY > '2020-01-01' AS late FROM t WHERE active = 1");
     // This starts the server's Spark application.
-    assertThat(sql.rows("ANALYZE TABLE t")).containsExactly(sql.namespace() + ".t|analyze|status|OK");
+    assertThat(sql.rows("ANALYZE TABLE t"))
+        .containsExactly(sql.namespace() + ".t|analyze|status|OK");
     SparkSession spark = SparkSession.getDefaultSession().get().newSession();
     spark.conf().set("spark.sql.catalog.other", TikvCatalog.class.getName());
     spark.conf().set("spark.sql.catalog.other.pd.addresses", SqlFixture.cluster().pdAddress());

@@ -1,19 +1,19 @@
 package io.arrowraft.client.internal.table.schema;
 
+import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.keyvalue.ScanRange;
 import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import io.arrowraft.table.TableSchema;
-import io.arrowraft.client.data.KeyValue;
 import java.util.stream.Stream;
 
 /**
@@ -40,10 +40,17 @@ public final class CatalogNames {
   }
 
   /** Reads the schemas of all tables that satisfy a filter, with one request for each page. */
-  public static CompletableFuture<List<TableSchema>> schemas(TransactionalReader reader, Predicate<TableSchema> filter) {
+  public static CompletableFuture<List<TableSchema>> schemas(
+      TransactionalReader reader, Predicate<TableSchema> filter) {
     Function<KeyValue, Optional<TableSchema>> decode =
-        pair -> Optional.of(SchemaRecords.decode(MetaKeys.tableOf(pair.key()), pair.value())).filter(filter);
-    return scan(reader, ScanRange.of(MetaKeys.tables(), MetaKeys.endOf(MetaKeys.tables())), decode, new ArrayList<>())
+        pair ->
+            Optional.of(SchemaRecords.decode(MetaKeys.tableOf(pair.key()), pair.value()))
+                .filter(filter);
+    return scan(
+            reader,
+            ScanRange.of(MetaKeys.tables(), MetaKeys.endOf(MetaKeys.tables())),
+            decode,
+            new ArrayList<>())
         .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
   }
 
@@ -146,7 +153,8 @@ public final class CatalogNames {
       TransactionalReader reader, Bytes prefix, Function<Bytes, T> decode) {
     return scan(
         reader,
-        ScanRange.of(prefix, MetaKeys.endOf(prefix)).withoutValues(), pair -> decode.apply(pair.key()),
+        ScanRange.of(prefix, MetaKeys.endOf(prefix)).withoutValues(),
+        pair -> decode.apply(pair.key()),
         new ArrayList<>());
   }
 
