@@ -9,7 +9,7 @@ import java.util.function.Supplier;
  * One execution of an analytical statement: its slot in the {@link AnalyticsQueue}, and the
  * cancellation of its calls into Spark and the connector.
  *
- * <p>The statement has a slot only while it computes. It gives the slot up whenever it returns a
+ * <p>The statement has a slot only while it computes. It releases the slot whenever it returns a
  * row, so a client that reads slowly does not delay other statements. Confined to the statement's
  * thread, except for the cancellation.
  */
@@ -49,7 +49,7 @@ final class AnalyticalRun {
     return interruptibly(call);
   }
 
-  /** Gives up the slot, if the statement has one or waits for one. */
+  /** Releases the slot, if the statement has one or waits for one. */
   void pause() {
     if (ticket != null) {
       queue.leave(ticket);

@@ -93,7 +93,7 @@ record PushedPlan(LogicalPlan plan) {
    *
    * @param read by the stores
    * @param sent by the stores
-   * @param merged those that the server joins, sorts or aggregates, and does not just pass on
+   * @param merged the rows that the server joins, sorts or aggregates, and does not just pass on
    */
   record Estimate(long read, long sent, long merged) {}
 

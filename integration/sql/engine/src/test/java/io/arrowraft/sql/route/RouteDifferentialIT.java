@@ -36,6 +36,23 @@ class RouteDifferentialIT {
     assertThat(comparison.nonEmpty()).isEqualTo(2);
   }
 
+  @Test
+  void nestedValuesAndVariantsAreTheSameOnAllRoutes() {
+    RouteComparison comparison = new RouteComparison();
+    try (TestSession session =
+        SqlFixture.session(SqlFixture.engine(), Dialect.SPARK, SqlFixture.newNamespace())) {
+      session.run(
+          "CREATE TABLE t (id INT PRIMARY KEY, s STRUCT<a: INT, b: STRING>, l ARRAY<STRING>, m MAP<STRING, INT>, v VARIANT)",
+          "INSERT INTO t VALUES (1, named_struct('a', 1, 'b', 'x'), array('p', NULL), map('k', 1), parse_json('{\"n\": 7}'))",
+          "INSERT INTO t (id) VALUES (2)");
+      comparison.compare(session, "SELECT * FROM t ORDER BY -id", true);
+      comparison.compare(
+          session, "SELECT s.b, variant_get(v, '$.n', 'int') FROM t WHERE s.a = 1", false);
+    }
+    assertThat(comparison.differences()).isEmpty();
+    assertThat(comparison.nonEmpty()).isEqualTo(2);
+  }
+
   @Tag("nightly")
   @ParameterizedTest
   @MethodSource("seeds")

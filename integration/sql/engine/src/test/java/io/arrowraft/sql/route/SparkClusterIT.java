@@ -71,7 +71,7 @@ class SparkClusterIT {
 
       assertThat(
               session.rows(
-                  "SELECT count(*), max(date_format(DATE '2024-01-01' + a.kind, '%W %D'))"
+                  "SELECT count(*), max(date_format(date_add(DATE '2024-01-01', INTERVAL a.kind DAY), '%W %D'))"
                       + " FROM events a JOIN events b ON a.note = b.note"))
           .containsExactly("1000|Wednesday 3rd");
       assertThat(SparkContext$.MODULE$.getActive().get().master()).isEqualTo(master);

@@ -22,7 +22,7 @@ final class SparkProperties {
   private SparkProperties() {}
 
   /**
-   * Returns the properties. Those of the user override the defaults.
+   * Returns the properties. The user's properties override the defaults.
    *
    * @param scratch a private directory
    */
