@@ -1,5 +1,6 @@
 package io.arrowraft.sql.route.spark;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.net.JarURLConnection;
 import java.net.URISyntaxException;
@@ -52,8 +53,10 @@ final class ExecutorJar {
   }
 
   static void write(Path file) throws IOException {
-    try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(file))) {
-      jar.setLevel(Deflater.BEST_SPEED);
+    try (ZipOutputStream jar =
+        new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
+      // The first query on Spark waits for this jar.
+      jar.setLevel(Deflater.NO_COMPRESSION);
       ExecutorJar content = new ExecutorJar(jar);
       for (Path element : elements()) {
         if (Files.isDirectory(element)) {
