@@ -14,6 +14,7 @@ import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet$;
+import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
@@ -116,7 +117,13 @@ final class HintPropagation {
 
   /** Keeps the join keys that select whole groups. */
   private static ScanHints lookupBy(Seq<Expression> groups, ScanHints lookup) {
-    return lookup.map(key -> Trees.indexOf(key, Trees.list(groups)) >= 0 ? key : null);
+    return lookup.map(
+        key -> {
+          Expression uncast = key instanceof Cast cast ? cast.child() : key;
+          boolean whole =
+              groups.exists(group -> group.semanticEquals(key) || group.semanticEquals(uncast));
+          return whole ? key : null;
+        });
   }
 
   /** Returns the hints for a child of a union, whose columns correspond by position. */

@@ -191,7 +191,7 @@ public final class LocalExecutor {
         conf, () -> new OperatorCompiler(optimized, leaves, sizes, recursionDepthMax).compile());
   }
 
-  /** One execution. It gives up its tree as soon as it ends, in whichever way. */
+  /** One execution. It returns its tree to the pool when it completes or is closed. */
   private final class Result implements RowStream {
     private final SQLConf conf;
     private final Pool pool;

@@ -157,7 +157,7 @@ final class OperatorCompiler {
   }
 
   /**
-   * @param hints those for the input of the node
+   * @param hints the hints for the input of the node
    */
   private LocalOperator unary(LogicalPlan node, ScanHints hints) {
     if (node instanceof Aggregate aggregate) {

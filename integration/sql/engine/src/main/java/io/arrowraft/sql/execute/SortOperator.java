@@ -36,7 +36,7 @@ final class SortOperator extends LocalOperator {
   private final BufferMemory memory;
 
   /**
-   * @param hints those that the input was compiled with
+   * @param hints the hints that the input was compiled with
    */
   SortOperator(LocalOperator input, ScanHints hints, CatalystBinder binder) {
     super(binder.run(), input.output(), List.of(input));

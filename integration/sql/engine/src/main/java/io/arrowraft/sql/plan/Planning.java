@@ -95,7 +95,7 @@ public final class Planning {
   /** Optimizes a resolved query. */
   public QueryPlan optimize(LogicalPlan resolved) {
     CatalystSetup catalyst = CatalystSetup.of(text.dialect());
-    LogicalPlan analyzed = parameters.replaceSessionValues(resolved);
+    LogicalPlan analyzed = CorrelatedLimits.rewrite(parameters.replaceSessionValues(resolved));
     if (relations.readsSystemTables()) {
       analyzed = parameters.bind(analyzed);
       analyzed = SystemTableRows.substitute(analyzed, catalyst.optimize(analyzed), context);

@@ -9,7 +9,7 @@
  *   <li>{@code QueryRewrites} and the dialect on the parsed plan;
  *   <li>the analyzer, with {@code QueryAnalysis} for tables and views, {@code GroupingRules} and
  *       {@code CharComparisons};
- *   <li>the optimizer.
+ *   <li>{@code CorrelatedLimits} and the optimizer.
  * </ol>
  *
  * <p>Invariants:

@@ -71,6 +71,8 @@ class AccessPathTest {
             5 |   6 | 3 | SELECT * FROM posts p JOIN users u ON u.id = p.author WHERE email = 'u0007'
            20 |  25 | 4 | SELECT * FROM posts p, users a, users b WHERE p.author = a.id AND a.team = b.team AND b.id = 9
             4 |  24 | 3 | SELECT id, (SELECT count(*) FROM posts WHERE author = id) FROM users WHERE team = 2
+            4 |  24 | 2 | SELECT id, (SELECT score FROM posts WHERE author = id ORDER BY n DESC LIMIT 1) FROM users WHERE team = 2
+            5 |  20 | 2 | SELECT n, (SELECT count(*) FROM users WHERE team = author) FROM posts WHERE author = 2
             5 |  10 | 2 | SELECT * FROM users WHERE id IN (SELECT score FROM posts WHERE author = 4)
             1 | 103 | 2 | SELECT * FROM users u JOIN (SELECT * FROM users ORDER BY id LIMIT 100) f ON f.team = u.id WHERE u.id IN (25, 26, 27) AND u.id > 0
             3 |   4 | 2 | SELECT * FROM posts p LEFT JOIN users u ON u.id = p.author ORDER BY author, n LIMIT 3

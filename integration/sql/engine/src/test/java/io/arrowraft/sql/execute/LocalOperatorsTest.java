@@ -53,6 +53,10 @@ class LocalOperatorsTest {
           50 # WITH r AS (SELECT id, rand() x FROM range(50)) SELECT count(*) FROM r a JOIN r b ON a.x = b.x
           1;2;3 # WITH RECURSIVE c(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM c) SELECT n FROM c LIMIT 3
           NULL;true # SELECT x FROM (SELECT id IN (1, 2, 3, 4, 5, 6, 7, 8, NULL) x FROM range(2))
+          false;true # SELECT 2 IN (count(*), 3, 4, 5, 6, 7, 8, 9) FROM range(3) GROUP BY id > 0
+          1|7;2|9 # SELECT k, (SELECT v FROM VALUES (1, 5, 2), (1, 7, 1), (2, 9, 3) b(k, v, o) WHERE b.k = a.k ORDER BY o LIMIT 1) FROM VALUES (1L), (2L) a(k)
+          0|4;1|5 # SELECT a.id, z.id FROM range(2) a, LATERAL (SELECT id FROM range(9) b WHERE b.id % 2 = a.id ORDER BY id LIMIT 1 OFFSET 2) z ORDER BY 1
+          0|0;1|1;2|NULL # SELECT id, (SELECT k - 1 FROM VALUES (1), (1), (2) b(k) WHERE k = id + 1 LIMIT 1) FROM range(3)
           NULL # SELECT (SELECT id FROM range(3) WHERE id > 5)
           0 # SELECT id FROM range(1000000000000) LIMIT 1
           """)

@@ -30,7 +30,7 @@ import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 
-/** Reads the rows of a stored table that its {@link ScanHints} ask for. */
+/** Reads the rows of a stored table that its {@link ScanHints} select. */
 public final class TableScanOperator extends LocalOperator {
   private static final List<Object[]> NO_LOOKUP = List.<Object[]>of(new Object[0]);
   private static final int FIRST_PAGE_ROWS = 256;

@@ -62,7 +62,10 @@ public final class CatalystBinder {
     return expression.deterministic()
         && expression.references().isEmpty()
         && !expression.exists(
-            part -> part instanceof NamedLambdaVariable || part instanceof BoundReference);
+            part ->
+                part instanceof NamedLambdaVariable
+                    || part instanceof BoundReference
+                    || part instanceof CallbackExpression);
   }
 
   public Expression[] bind(List<? extends Expression> expressions, List<Attribute> input) {
