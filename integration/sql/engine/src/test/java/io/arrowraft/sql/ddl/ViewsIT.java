@@ -98,7 +98,7 @@ class ViewsIT {
     spark.conf().set("spark.sql.catalog.other.pd.addresses", SqlFixture.cluster().pdAddress());
     spark.sql("USE other." + sql.namespace());
 
-    spark.sql("CREATE VIEW w AS SELECT length(s) FROM t WHERE active");
+    spark.sql("CREATE VIEW w AS SELECT length(s) AS n FROM t WHERE active");
 
     assertThat(spark.sql("SELECT * FROM v").first().mkString("|")).isEqualTo("2|10000000000|true");
     assertThat(sql.rows("SELECT * FROM w")).containsExactly("1");
