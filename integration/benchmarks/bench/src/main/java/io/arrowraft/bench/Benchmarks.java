@@ -17,6 +17,9 @@ import java.util.concurrent.CompletableFuture;
 public final class Benchmarks {
   private static final String ALL = "all";
 
+  /** Runs only when named explicitly, because it needs programs that may not be installed. */
+  private static final String SYSBENCH = "sysbench";
+
   /** The timeout for one benchmark. The longest take a few minutes. */
   private static final Duration TIMEOUT = Duration.ofHours(1);
 
@@ -61,6 +64,8 @@ public final class Benchmarks {
       }
     } else if (WITH_SPARK.containsKey(name)) {
       status = withSpark(WITH_SPARK.get(name), Arrays.copyOfRange(args, 1, args.length));
+    } else if (name.equals(SYSBENCH)) {
+      status = run(SysbenchBench.class, Arrays.copyOfRange(args, 1, args.length));
     } else if (benchmarks.containsKey(name)) {
       status = run(benchmarks.get(name), Arrays.copyOfRange(args, 1, args.length));
     } else {
@@ -71,6 +76,8 @@ public final class Benchmarks {
               + benchmarks.keySet()
               + ", "
               + WITH_SPARK.keySet()
+              + ", "
+              + SYSBENCH
               + " and "
               + ALL);
       status = 2;

@@ -1,0 +1,44 @@
+package io.arrowraft.bench;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Runs the program {@code sysbench} as root against a server on this machine. */
+record Sysbench(int port, String namespace, int rows, int clients) {
+  private static final Pattern THROUGHPUT =
+      Pattern.compile("transactions: +\\d+ +\\(([\\d.]+) per sec");
+
+  /** Creates and fills the table {@code sbtest1}, with the ids from 1. */
+  void prepare() throws IOException, InterruptedException {
+    execute("oltp_read_write", "--auto-inc=off", "prepare");
+  }
+
+  /** Returns the transactions per second. */
+  double run(String workload, int seconds) throws IOException, InterruptedException {
+    String output = execute(workload, "--threads=" + clients, "--time=" + seconds, "run");
+    Matcher throughput = THROUGHPUT.matcher(output);
+    if (!throughput.find()) {
+      throw new IOException("sysbench reported no throughput: " + output);
+    }
+    return Double.parseDouble(throughput.group(1));
+  }
+
+  private String execute(String... arguments) throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "sysbench",
+                "--db-driver=mysql",
+                "--mysql-host=127.0.0.1",
+                "--mysql-port=" + port,
+                "--mysql-user=root",
+                "--mysql-db=" + namespace,
+                "--table-size=" + rows,
+                "--rand-type=uniform"));
+    command.addAll(List.of(arguments));
+    return SqlProcess.output(command);
+  }
+}
