@@ -28,7 +28,7 @@ public final class Benchmarks {
    * at scale factor 10.
    */
   private static final Map<String, String> WITH_SPARK =
-      new TreeMap<>(Map.of("olap", "OlapBench", "htap", "HtapBench", "nested", "NestedBench"));
+      new TreeMap<>(Map.of("olap", "OlapBench", "htap", "HtapBench", "nested", "NestedBench", "sql-olap", "SqlOlapBench"));
 
   private static final Duration OLAP_TIMEOUT = Duration.ofHours(12);
 
