@@ -30,6 +30,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Distinct;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.GlobalLimit;
+import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LocalLimit;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
@@ -55,7 +56,7 @@ final class QueryRewrites {
     return PlanTrees.transform(
         parsed,
         node ->
-            (mysql ? selectedIn(orderAfterDistinct(node)) : node)
+            (mysql ? inAsValue(orderAfterDistinct(node)) : node)
                 .transformExpressionsDown(everywhere(QueryRewrites::expression)));
   }
 
@@ -79,26 +80,35 @@ final class QueryRewrites {
     return expression;
   }
 
-  /**
-   * Makes a selected {@code IN (query)} unknown if a NULL prevents a match. Spark returns false.
-   */
-  private static LogicalPlan selectedIn(LogicalPlan node) {
-    if (!(node instanceof Project)) {
-      return node;
+  /** Makes {@code IN (query)} unknown if a NULL prevents a match, wherever it is used as a value. */
+  private static LogicalPlan inAsValue(LogicalPlan node) {
+    if (node instanceof Project || node instanceof Aggregate) {
+      return node.transformExpressionsUp(everywhere(QueryRewrites::threeValued));
     }
-    return node.transformExpressionsUp(
-        everywhere(
-            part -> {
-              if (!(part instanceof InSubquery in) || in.values().size() != 1) {
-                return part;
-              }
-              LogicalPlan rows = asValues(in.query().plan());
-              Expression hasNull = exists(new Filter(new IsNull(value()), rows));
-              Expression comparesNull = new And(new IsNull(in.values().head()), exists(rows));
-              Expression unmatched = new And(new Or(hasNull, comparesNull), UNKNOWN);
-              // Unlike OR, this hides the IN from a NOT around it, which Spark treats specially.
-              return new If(in, PlanTrees.literal(true), unmatched);
-            }));
+    return node instanceof Filter || node instanceof UnresolvedHaving || node instanceof Join
+        ? node.mapExpressions(QueryRewrites::operandsOfCondition)
+        : node;
+  }
+
+  /** Leaves an {@code IN} that is itself a condition, which Spark evaluates correctly. */
+  private static Expression operandsOfCondition(Expression condition) {
+    if (condition instanceof And || condition instanceof Or || condition instanceof Not) {
+      return condition.mapChildren(QueryRewrites::operandsOfCondition);
+    }
+    return condition instanceof InSubquery ? condition : condition.transformUp(everywhere(QueryRewrites::threeValued));
+  }
+
+  /** Spark returns false instead of NULL. */
+  private static Expression threeValued(Expression expression) {
+    if (!(expression instanceof InSubquery in) || in.values().size() != 1) {
+      return expression;
+    }
+    LogicalPlan rows = asValues(in.query().plan());
+    Expression hasNull = exists(new Filter(new IsNull(value()), rows));
+    Expression comparesNull = new And(new IsNull(in.values().head()), exists(rows));
+    Expression unmatched = new And(new Or(hasNull, comparesNull), UNKNOWN);
+    // Unlike OR, this hides the IN from a NOT around it, which Spark treats specially.
+    return new If(in, PlanTrees.literal(true), unmatched);
   }
 
   private static Expression exists(LogicalPlan rows) {
