@@ -1,5 +1,7 @@
 package io.arrowraft.sql;
 
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.error.SqlException;
@@ -94,8 +96,13 @@ class SqlManualTest {
     StringBuilder rowFormat = new StringBuilder("|");
     for (int i = 0; i < result.columns().size(); i++) {
       int column = i;
+      DataType type = result.columns().get(i).type();
+      boolean flag = type.equals(DataTypes.BooleanType);
+      if (flag) {
+        rows.stream().skip(1).forEach(row -> row.set(column, row.get(column).replace("true", "1").replace("false", "0")));
+      }
       int width = rows.stream().mapToInt(row -> row.get(column).length()).max().orElseThrow();
-      boolean number = result.columns().get(i).type() instanceof NumericType;
+      boolean number = flag || type instanceof NumericType;
       rule.append("-".repeat(width + 2)).append('+');
       headerFormat.append(" %-").append(width).append("s |");
       rowFormat.append(number ? " %" : " %-").append(width).append("s |");
