@@ -1,7 +1,5 @@
 package io.arrowraft.sql;
 
-import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.DataTypes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.error.SqlException;
@@ -19,6 +17,8 @@ import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.NumericType;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -99,7 +99,10 @@ class SqlManualTest {
       DataType type = result.columns().get(i).type();
       boolean flag = type.equals(DataTypes.BooleanType);
       if (flag) {
-        rows.stream().skip(1).forEach(row -> row.set(column, row.get(column).replace("true", "1").replace("false", "0")));
+        rows.stream()
+            .skip(1)
+            .forEach(
+                row -> row.set(column, row.get(column).replace("true", "1").replace("false", "0")));
       }
       int width = rows.stream().mapToInt(row -> row.get(column).length()).max().orElseThrow();
       boolean number = flag || type instanceof NumericType;

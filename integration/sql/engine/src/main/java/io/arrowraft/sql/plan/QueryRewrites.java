@@ -80,7 +80,9 @@ final class QueryRewrites {
     return expression;
   }
 
-  /** Makes {@code IN (query)} unknown if a NULL prevents a match, wherever it is used as a value. */
+  /**
+   * Makes {@code IN (query)} unknown if a NULL prevents a match, wherever it is used as a value.
+   */
   private static LogicalPlan inAsValue(LogicalPlan node) {
     if (node instanceof Project || node instanceof Aggregate) {
       return node.transformExpressionsUp(everywhere(QueryRewrites::threeValued));
@@ -95,7 +97,9 @@ final class QueryRewrites {
     if (condition instanceof And || condition instanceof Or || condition instanceof Not) {
       return condition.mapChildren(QueryRewrites::operandsOfCondition);
     }
-    return condition instanceof InSubquery ? condition : condition.transformUp(everywhere(QueryRewrites::threeValued));
+    return condition instanceof InSubquery
+        ? condition
+        : condition.transformUp(everywhere(QueryRewrites::threeValued));
   }
 
   /** Spark returns false instead of NULL. */
