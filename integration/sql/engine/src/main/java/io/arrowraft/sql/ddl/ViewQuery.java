@@ -50,6 +50,18 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
   private static final Set<String> SERVER_FUNCTIONS =
       Set.of("DATABASE", "SCHEMA", "SYSTEM_USER", "CONNECTION_ID", "LAST_INSERT_ID");
 
+  /** Spark reads the stored text without the server's rewrites. */
+  ViewQuery {
+    List<Token> tokens = SqlText.parse(sql, Dialect.SPARK).tokens();
+    StringBuilder unambiguous = new StringBuilder(sql);
+    for (int at = tokens.size() - 1; at >= 0; at--) {
+      if (SqlText.resemblesAlias(tokens, at)) {
+        unambiguous.insert(tokens.get(at + 3).start(), ')').insert(tokens.get(at + 1).start(), '(');
+      }
+    }
+    sql = unambiguous.toString();
+  }
+
   static ViewQuery of(SchemaExecutor schemas, TableName view, SqlText query) {
     QueryPlan plan = schemas.planAsWritten(query);
     requireReadableBySpark(view, query, plan.analyzed());

@@ -25,7 +25,7 @@ public final class SqlErrors {
   /** The parts of Spark's messages that repeat the SQLSTATE or recommend a Spark setting. */
   private static final Pattern SPARK_ADVICE =
       Pattern.compile(
-          " If necessary set \"?spark[^ ]* to [^ ]+ to bypass this error\\.| SQLSTATE: \\w{5};?");
+          " If necessary set \"?spark[^ ]* to [^ ]+ to bypass this error[^.]*\\.| SQLSTATE: \\w{5};?");
 
   private SqlErrors() {}
 

@@ -33,12 +33,14 @@ final class SyntaxRewrites {
   private static final Set<String> COMPARISONS = Set.of("=", "<>", "!=", "<", "<=", ">", ">=");
 
   private final SqlText text;
+  private final List<Token> tokens;
   private final TokenCursor in;
   private final boolean readsInformationSchema;
   private final List<Token> out = new ArrayList<>();
 
   private SyntaxRewrites(SqlText text, List<Token> tokens) {
     this.text = text;
+    this.tokens = tokens;
     this.readsInformationSchema =
         tokens.stream()
             .anyMatch(token -> token.isName() && InformationSchema.isNamed(token.text()));
@@ -64,6 +66,9 @@ final class SyntaxRewrites {
     if (COMPARISONS.contains(in.peek().keyword())) {
       return quantifiedComparison();
     }
+    if (SqlText.resemblesAlias(tokens, in.position())) {
+      return doubledParentheses();
+    }
     if (text.dialect() != Dialect.MYSQL) {
       return false;
     }
@@ -79,6 +84,13 @@ final class SyntaxRewrites {
       case "ROW" -> in.peek(1).is("(") && !in.peek(-1).is("CURRENT") && in.accept("ROW");
       default -> false;
     };
+  }
+
+  private boolean doubledParentheses() {
+    out.add(in.next());
+    out.addAll(SqlText.fragment("(("));
+    out.addAll(apply(text, in.parenthesized()));
+    return out.addAll(SqlText.fragment("))"));
   }
 
   private boolean selectModifiers() {

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.plan;
 
+import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
@@ -22,11 +23,15 @@ import org.apache.spark.sql.catalyst.parser.AbstractSqlParser;
 import org.apache.spark.sql.catalyst.parser.AstBuilder;
 import org.apache.spark.sql.catalyst.parser.ParseException;
 import org.apache.spark.sql.catalyst.parser.ParserUtils;
+import org.apache.spark.sql.catalyst.parser.SqlBaseParser.AliasedQueryContext;
+import org.apache.spark.sql.catalyst.parser.SqlBaseParser.AliasedRelationContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.FunctionCallContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.NamedExpressionContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.NamedParameterLiteralContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.PosParameterLiteralContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.SelectClauseContext;
+import org.apache.spark.sql.catalyst.parser.SqlBaseParser.TableAliasContext;
+import org.apache.spark.sql.catalyst.parser.SqlBaseParser.TableNameContext;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import scala.Option;
 
@@ -48,6 +53,9 @@ final class TokenParser {
           "json_tuple");
 
   private static final Set<String> AFTER_SELECT_ITEM = Set.of(",", ")", "FROM", "FOR", "LOCK");
+
+  /** Spark's parser would take an incomplete clause for an alias, as in "DELETE FROM t WHERE". */
+  private static final Set<String> CLAUSES = Set.of("WHERE", "GROUP", "HAVING", "ORDER", "LIMIT");
 
   private final SqlText text;
   private final List<Token> tokens;
@@ -170,7 +178,34 @@ final class TokenParser {
     return found >= 0 ? found : Math.max(0, -found - 2);
   }
 
+  private void rejectClauseAsAlias(TableAliasContext alias) {
+    if (alias != null && alias.strictIdentifier() != null) {
+      Token first = tokens.get(tokenAt(alias.getStart().getStartIndex()));
+      if (CLAUSES.contains(first.keyword())) {
+        throw text.syntaxError(first, "the " + first.keyword() + " clause is incomplete");
+      }
+    }
+  }
+
   private final class Builder extends AstBuilder {
+    @Override
+    public LogicalPlan visitTableName(TableNameContext node) {
+      rejectClauseAsAlias(node.tableAlias());
+      return super.visitTableName(node);
+    }
+
+    @Override
+    public LogicalPlan visitAliasedQuery(AliasedQueryContext node) {
+      rejectClauseAsAlias(node.tableAlias());
+      return super.visitAliasedQuery(node);
+    }
+
+    @Override
+    public LogicalPlan visitAliasedRelation(AliasedRelationContext node) {
+      rejectClauseAsAlias(node.tableAlias());
+      return super.visitAliasedRelation(node);
+    }
+
     @Override
     public Expression visitPosParameterLiteral(PosParameterLiteralContext node) {
       Token token = tokens.get(tokenAt(node.getStart().getStartIndex()));
@@ -192,11 +227,14 @@ final class TokenParser {
     public Expression visitFunctionCall(FunctionCallContext node) {
       Expression parsed = super.visitFunctionCall(node);
       if (parsed instanceof UnresolvedFunction call
-          && call.arguments().isEmpty()
           && call.nameParts().size() == 1
           && text.dialect() == Dialect.MYSQL) {
         SessionValue value = SessionValue.ofFunction(call.nameParts().head(), text.dialect());
-        return value == null
+        if (value == SessionValue.LAST_INSERT_ID && !call.arguments().isEmpty()) {
+          throw SqlError.UNSUPPORTED.exception(
+              "LAST_INSERT_ID with an argument is not supported. Select the value in the same transaction instead.");
+        }
+        return value == null || !call.arguments().isEmpty()
             ? parsed
             : ParserUtils.withOrigin(node, Option.empty(), () -> parameters.of(value));
       }

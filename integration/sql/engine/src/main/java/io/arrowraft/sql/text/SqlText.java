@@ -230,4 +230,16 @@ public final class SqlText {
   public String toString() {
     return source;
   }
+
+  /**
+   * Returns whether a clause such as {@code WHERE (active)} starts at a position. After a table,
+   * Spark's parser reads it as an alias with one column, unless its parentheses are doubled.
+   */
+  public static boolean resemblesAlias(List<Token> tokens, int position) {
+    Token keyword = at(tokens, position);
+    return (keyword.is("WHERE") || keyword.is("HAVING") || keyword.is("QUALIFY"))
+        && at(tokens, position + 1).is("(")
+        && at(tokens, position + 2).isName()
+        && at(tokens, position + 3).is(")");
+  }
 }

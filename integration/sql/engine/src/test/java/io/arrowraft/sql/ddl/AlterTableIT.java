@@ -48,6 +48,18 @@ class AlterTableIT {
   }
 
   @Test
+  void doesNotWaitForAnOpenTransactionThatHasWrittenToTheTable() {
+    sql.run("CREATE TABLE t (id INT PRIMARY KEY, a INT)", "INSERT INTO t VALUES (1, 1)");
+    try (TestSession writer = sql.another()) {
+      for (String change : List.of("ALTER TABLE t ADD b INT", "TRUNCATE t", "DROP TABLE t")) {
+        writer.run("BEGIN", "REPLACE INTO t (id, a) VALUES (1, 2)");
+        sql.run(change);
+        writer.fails(SqlError.DEADLOCK, "COMMIT");
+      }
+    }
+  }
+
+  @Test
   void leavesTheTableUnchangedIfAnActionFails() {
     sql.run(
         "CREATE TABLE t (a INT, e ENUM('x', 'y'), s VARCHAR(5))",

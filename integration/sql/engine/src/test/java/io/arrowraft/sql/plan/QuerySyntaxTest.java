@@ -68,6 +68,23 @@ class QuerySyntaxTest {
   }
 
   @Test
+  void neverReadsAClauseAsATableAlias() {
+    String cases =
+        """
+        SELECT * FROM (SELECT id > 2 AS big FROM t) WHERE (big) ==> true
+        SELECT count(*) FROM t WHERE (false) ==> 0
+        SELECT count(*) FROM t HAVING (false) ==>
+        SELECT count(*) FROM t AS where ==> 3
+        SELECT * FROM t WHERE ==> SYNTAX
+        SELECT * FROM t WHERE LIMIT 1 ==> SYNTAX
+        SELECT * FROM (SELECT 1) ORDER ==> SYNTAX
+        SELECT * FROM (t JOIN k) GROUP ==> SYNTAX
+        """;
+    mysql.check(cases);
+    spark.check(cases);
+  }
+
+  @Test
   void selectsOnlyColumnsThatTheGroupingDetermines() {
     mysql.check(
         """

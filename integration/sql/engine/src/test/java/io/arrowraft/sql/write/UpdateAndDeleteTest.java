@@ -30,6 +30,37 @@ final class UpdateAndDeleteTest extends WriteFixture {
   }
 
   @Test
+  void changesNothingIfAClauseIsIncomplete() {
+    sql.fails(SqlError.SYNTAX, "DELETE FROM t WHERE");
+    sql.fails(SqlError.SYNTAX, "DELETE FROM t LIMIT");
+    sql.fails(SqlError.SYNTAX, "DELETE FROM t WHERE ORDER BY id");
+    sql.fails(SqlError.SYNTAX, "UPDATE t SET a = 0 WHERE");
+    assertRows(ALL, "1|10|1", "2|20|2", "3|30|3");
+  }
+
+  @Test
+  void filtersByOneColumnInParentheses() {
+    sql.run(
+        "CREATE TABLE f (flag BOOL)",
+        "INSERT INTO f VALUES (true), (false)",
+        "CREATE VIEW v AS SELECT count(*) AS n FROM f WHERE (flag)");
+
+    assertRows("SELECT * FROM v", "1");
+    assertThat(sql.rows("SHOW CREATE VIEW v").get(0)).contains("WHERE ((flag))");
+    assertCounts("DELETE FROM f WHERE (flag)", 1, 1);
+  }
+
+  @Test
+  void explainsRejectedValuesWithRemediesThatTheServerOffers() {
+    sql.run("CREATE TABLE u (d DECIMAL(3, 1), j JSON)");
+
+    assertThat(sql.fails(SqlError.OUT_OF_RANGE, "INSERT INTO u (d) VALUES (99.95)"))
+        .doesNotContain("spark.sql");
+    sql.fails(SqlError.INVALID_JSON, "INSERT INTO u (j) VALUES ('[1e400]')");
+    sql.fails(SqlError.UNSUPPORTED, "UPDATE t SET a = last_insert_id(a + 1)");
+  }
+
+  @Test
   void evaluatesAssignmentsFromLeftToRightOnlyInMysqlsDialect() {
     sql.run("UPDATE t SET a = a + 1, b = a, a = a * 2 WHERE id = 1");
     sql.run("UPDATE t SET a = rand() * 1e9, b = a WHERE id = 3");

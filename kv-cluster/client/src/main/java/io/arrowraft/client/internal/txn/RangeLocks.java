@@ -9,6 +9,7 @@ import io.arrowraft.client.internal.retry.Backoff;
 import io.arrowraft.client.internal.retry.BackoffKind;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.kvrpcpb.LockInfo;
+import io.arrowraft.proto.kvrpcpb.Op;
 import io.arrowraft.proto.kvrpcpb.ScanLockRequest;
 import io.arrowraft.proto.kvrpcpb.ScanLockResponse;
 import java.util.List;
@@ -19,8 +20,9 @@ import java.util.function.Consumer;
  * Resolves the locks in a key range that belong to transactions started at or before a given
  * timestamp. It commits locks whose primary key is committed, rolls back expired locks, and waits
  * for the rest. Afterwards nothing can commit in the range at or below that timestamp, because a
- * store that has served the lock scan assigns only higher commit timestamps. Confined to the
- * client's event loop.
+ * store that has served the lock scan assigns only higher commit timestamps. For the same reason it
+ * skips pessimistic locks, whose keys have yet to be prewritten. Confined to the client's event
+ * loop.
  */
 final class RangeLocks {
   private static final int PAGE = 1024;
@@ -36,7 +38,12 @@ final class RangeLocks {
   }
 
   /** One lock scan response, and the end key of the range that it covers. */
-  private record Page(ScanLockResponse response, Bytes end) {}
+  private record Page(ScanLockResponse response, Bytes end) {
+    /** Returns the key at which the scan continues. */
+    Bytes next() {
+      return response.getLocksCount() < PAGE ? end : Wire.of(response.getLocks(PAGE - 1).getKey());
+    }
+  }
 
   CompletableFuture<Void> clear(Bytes start, Bytes end, Backoff backoff) {
     return page(start, end, backoff).thenCompose(page -> clear(page, start, end, backoff));
@@ -51,10 +58,9 @@ final class RangeLocks {
               if (page.response().hasError()) {
                 throw KeyErrors.failure(page.response().getError(), maxTs);
               }
-              List<LockInfo> locks = page.response().getLocksList();
-              locks.forEach(visitor);
+              page.response().getLocksList().forEach(visitor);
 
-              Bytes next = locks.size() < PAGE ? page.end() : Wire.of(locks.get(PAGE - 1).getKey());
+              Bytes next = page.next();
               return next.equals(end)
                   ? CompletableFuture.completedFuture(null)
                   : forEach(next, end, visitor, backoff);
@@ -108,7 +114,9 @@ final class RangeLocks {
     List<LockInfo> locks =
         response.hasError() && response.getError().hasLocked()
             ? List.of(response.getError().getLocked())
-            : response.getLocksList();
+            : response.getLocksList().stream()
+                .filter(lock -> lock.getLockType() != Op.PessimisticLock)
+                .toList();
     if (!locks.isEmpty()) {
       // Scan again afterwards, to confirm that the locks that were waited for are gone.
       return resolver
@@ -118,8 +126,7 @@ final class RangeLocks {
     if (response.hasError()) {
       return CompletableFuture.failedFuture(KeyErrors.failure(response.getError(), maxTs));
     }
-    return page.end().equals(end)
-        ? CompletableFuture.completedFuture(null)
-        : clear(page.end(), end, backoff);
+    Bytes next = page.next();
+    return next.equals(end) ? CompletableFuture.completedFuture(null) : clear(next, end, backoff);
   }
 }

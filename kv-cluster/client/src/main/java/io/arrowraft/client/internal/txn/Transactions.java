@@ -170,7 +170,7 @@ public final class Transactions {
   /**
    * Resolves the locks in {@code [start, end)} of all transactions that started at or before {@code
    * newest}. Afterwards nothing can commit in the range at or below that timestamp. Fails with
-   * {@link LockConflictException} if one of these transactions stays alive until the deadline.
+   * {@link LockConflictException} if one of these transactions is still committing at the deadline.
    */
   public CompletableFuture<Void> resolveLocks(Bytes start, Bytes end, Timestamp newest) {
     return calls.operation(

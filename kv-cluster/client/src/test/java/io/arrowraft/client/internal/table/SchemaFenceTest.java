@@ -206,6 +206,23 @@ class SchemaFenceTest {
     assertThat(fixture.world.wallMillis() - begun).isLessThan(SchemaLease.LENGTH.toMillis() / 2);
   }
 
+  @Test
+  void changesSchemaWithoutWaitingForAnOpenPessimisticTransaction() {
+    fixture.people(5, BY_MAIL);
+    AsyncClient writer = writer(CommitModes.twoPhase());
+    TableHandle people = fixture.world.await(writer.tables().open(PEOPLE));
+    PessimisticTransaction transaction = fixture.world.await(writer.beginPessimistic());
+    // The locks fill more than one page of the lock scan.
+    for (int id = 500; id < 1600; id++) {
+      fixture.world.await(people.upsert(transaction, person(id, "m" + id, "late")));
+    }
+
+    fixture.finish(fixture.tables.dropIndex(PEOPLE, "by_mail"));
+
+    assertThat(fixture.cluster.locks()).isGreaterThan(1024);
+    assertFails(() -> fixture.world.await(transaction.commit()), ErrorCode.SCHEMA_CHANGED);
+  }
+
   /**
    * A dropped index is no longer maintained, so a missing entry does not prove that the row is
    * absent.

@@ -3,6 +3,7 @@ package io.arrowraft.sql.dialect.runtime;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
@@ -47,9 +48,25 @@ final class JsonTrees {
 
   private JsonTrees() {}
 
+  /** Rejects a number such as 1e400, which would be stored as infinity and could not be read. */
+  private static final class FiniteNumbers extends JsonParserDelegate {
+    FiniteNumbers(JsonParser parser) {
+      super(parser);
+    }
+
+    @Override
+    public double getDoubleValue() throws IOException {
+      double value = super.getDoubleValue();
+      if (Double.isInfinite(value)) {
+        throw new JsonParseException(this, "A number is too large");
+      }
+      return value;
+    }
+  }
+
   /** Parses a document. If a name occurs twice in an object, its last value counts. */
   static VariantVal parse(String text) throws IOException {
-    try (JsonParser parser = PARSERS.createParser(text)) {
+    try (JsonParser parser = new FiniteNumbers(PARSERS.createParser(text))) {
       parser.nextToken();
       Variant variant = VariantBuilder.parseJson(parser, true);
       if (parser.nextToken() != null) {

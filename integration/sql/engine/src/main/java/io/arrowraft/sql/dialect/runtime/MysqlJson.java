@@ -25,7 +25,8 @@ public final class MysqlJson {
       return JsonTrees.parse(text.toString());
     } catch (IOException invalid) {
       throw SqlError.INVALID_JSON.exception(
-          "'%s' is not valid JSON. A JSON string needs double quotes.", MysqlStrings.excerpt(text));
+          "'%s' is not valid JSON. Strings need double quotes, and numbers must fit a DOUBLE.",
+          MysqlStrings.excerpt(text));
     }
   }
 
