@@ -53,6 +53,7 @@ final class StatementRun implements RowStream {
         (kind == StatementMeters.Kind.QUERY || kind == StatementMeters.Kind.WRITE)
             && statement.session().transaction().isAutocommit();
     remainingRows = rowsMax;
+    Duration retryUntil = Duration.ZERO;
     for (int attempt = 0; ; attempt++) {
       try {
         if (attempt > 1) {
@@ -63,9 +64,13 @@ final class StatementRun implements RowStream {
       } catch (Exception | StackOverflowError | OutOfMemoryError thrown) {
         // Scala code throws checked exceptions, such as AnalysisException, without declaring them.
         SqlException error = undo(thrown);
+        if (attempt == 0) {
+          // The first attempt may have waited for a lock for longer than the period.
+          retryUntil = statement.elapsed().plus(RETRY_PERIOD);
+        }
         if (!retryable
             || error.error() != SqlError.DEADLOCK
-            || statement.elapsed().compareTo(RETRY_PERIOD) > 0) {
+            || statement.elapsed().compareTo(retryUntil) > 0) {
           throw fail(error);
         }
         meters.onRetry();

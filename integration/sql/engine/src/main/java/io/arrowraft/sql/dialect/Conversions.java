@@ -31,7 +31,6 @@ import static io.arrowraft.sql.dialect.Terms.literal;
 import static io.arrowraft.sql.dialect.Terms.nullOf;
 import static io.arrowraft.sql.dialect.Terms.sessionZone;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.sql.dialect.runtime.MysqlDatePatterns;
 import io.arrowraft.sql.dialect.runtime.MysqlDateText;
 import io.arrowraft.sql.dialect.runtime.MysqlDates;
@@ -102,9 +101,9 @@ final class Conversions {
       return invoke(MysqlNumbers.class, "parseDouble", DOUBLE, numberText(value));
     }
     throw SqlError.UNSUPPORTED.exception(
-        "The value %s of type %s cannot be used as a number. For dates, use INTERVAL, DATEDIFF,"
+        "A value of type %s cannot be used as a number. For dates, use INTERVAL, DATEDIFF,"
             + " TIMESTAMPDIFF or UNIX_TIMESTAMP.",
-        Trees.sql(value), value.dataType().sql());
+        value.dataType().sql());
   }
 
   private static Expression numberText(Expression value) {

@@ -7,6 +7,7 @@ import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,23 @@ class AlterTableIT {
         writer.fails(SqlError.DEADLOCK, "COMMIT");
       }
     }
+  }
+
+  @Test
+  @Tag("nightly")
+  void retriesAnAutocommitStatementThatMeetsANewSchemaAfterALongLockWait() throws Exception {
+    sql.run("CREATE TABLE t (id INT PRIMARY KEY, a INT)", "INSERT INTO t VALUES (1, 1)");
+    try (TestSession holder = sql.another();
+        TestSession waiter = sql.another()) {
+      holder.run("BEGIN", "DELETE FROM t");
+      FutureTask<?> update = new FutureTask<>(() -> waiter.run("UPDATE t SET a = 2 WHERE id = 1"));
+      new Thread(update).start();
+      sql.rows("SELECT sleep(11)");
+      sql.run("ALTER TABLE t ADD b INT");
+      holder.run("ROLLBACK");
+      update.get();
+    }
+    assertThat(sql.rows("SELECT * FROM t")).containsExactly("1|2|NULL");
   }
 
   @Test

@@ -28,6 +28,9 @@ public final class Backoff {
   private String lostRequest;
   private boolean throttled;
 
+  /** The lock that caused the latest backoff; null if that had another cause. */
+  private String awaitedLock;
+
   Backoff(Retries retries, TimeBudget budget) {
     this(retries, budget, new OperationTrace(), new Cancellation());
   }
@@ -158,6 +161,7 @@ public final class Backoff {
     if (wait.compareTo(deadline().remaining(retries.time())) >= 0) {
       return CompletableFuture.failedFuture(exhausted(kind, reason));
     }
+    awaitedLock = kind == BackoffKind.LOCK ? reason : null;
     retries.count(kind);
     trace.waited(kind, wait);
     CompletableFuture<Void> over = new CompletableFuture<>();
@@ -227,6 +231,11 @@ public final class Backoff {
           ErrorCode.STALLED,
           "The cluster is overloaded and the operation made no progress for %d s. Last error: %s"
               .formatted(budget.stallTimeout().toSeconds(), reason));
+    }
+    if (awaitedLock != null
+        && (kind == BackoffKind.STORE_UNREACHABLE || kind == BackoffKind.PLACEMENT)) {
+      // The wait for the lock left the last request too little time.
+      return exhausted(BackoffKind.LOCK, awaitedLock + ". Last error: " + reason);
     }
     return switch (kind) {
       case NOT_LEADER, REGION_MOVED, STORE_UNREACHABLE, NOT_READY ->
