@@ -1,5 +1,7 @@
 package io.arrowraft.sql.execute.runtime;
 
+import org.apache.spark.sql.catalyst.expressions.LambdaFunction;
+import io.arrowraft.sql.dialect.BoundedPattern;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.sql.dialect.runtime.MysqlSleep;
 import io.arrowraft.sql.error.SqlError;
@@ -115,8 +117,7 @@ public final class CatalystBinder {
         return variables.computeIfAbsent(variable.exprId(), id -> unshared(variable));
       } else if (node instanceof In in && isHashable(in)) {
         return hashed(in);
-      } else if (node instanceof Like like && isConstant(like.right())) {
-        return precompiled(like);
+      } else if (node instanceof Like like) { return bounded(like); } else if (node instanceof LambdaFunction lambda) { return cancellable(lambda);
       } else if (node instanceof StaticInvoke call && call.staticObject() == MysqlSleep.class) {
         Expression duration = bind(call.arguments().head());
         return new CallbackExpression(
@@ -185,20 +186,20 @@ public final class CatalystBinder {
           });
     }
 
-    /** Catalyst compiles a pattern for each row unless the pattern is a literal. */
-    private Expression precompiled(Like like) {
-      Expression text = bind(like.left());
-      Expression pattern = bind(like.right());
-      Supplier<Expression> compiled =
-          oncePerRun(
-              () ->
-                  new Like(
-                      text,
-                      new Literal(pattern.eval(LocalRow.EMPTY), pattern.dataType()),
-                      like.escapeChar()));
-      return new CallbackExpression(DataTypes.BooleanType, row -> compiled.get().eval(row));
-    }
-  }
+/** Catalyst's {@code LIKE} backtracks, and compiles a pattern that is no literal for each row. */
+private Expression bounded(Like like) {
+Expression text = bind(like.left()); Expression pattern = bind(like.right());
+Supplier<BoundedPattern> matcher = oncePerRun(() -> new BoundedPattern(like));
+return new CallbackExpression(DataTypes.BooleanType, row -> { Object value = text.eval(row);
+Object wanted = value == null ? null : pattern.eval(row);
+return wanted == null ? null : matcher.get().matches(value, wanted); }); }
+
+/** Nested higher-order functions can run for any time without returning a row. */
+private Expression cancellable(LambdaFunction lambda) {
+LambdaFunction bound = (LambdaFunction) copy(lambda);
+Expression body = new CallbackExpression(bound.dataType(), row -> { run.context().checkCancelled(); return bound.function().eval(row); });
+return new LambdaFunction(body, bound.arguments(), bound.hidden()); }
+}
 
   private static boolean isHashable(In in) {
     return in.list().size() >= HASHED_LIST_MIN
