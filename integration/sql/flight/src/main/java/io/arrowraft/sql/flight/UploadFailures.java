@@ -1,5 +1,9 @@
 package io.arrowraft.sql.flight;
 
+import org.apache.arrow.vector.ipc.message.MessageMetadataResult;
+import org.apache.arrow.flatbuf.MessageHeader;
+import org.apache.arrow.flatbuf.DictionaryBatch;
+import java.lang.reflect.Method;
 import io.arrowraft.sql.error.SqlError;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -13,13 +17,24 @@ import org.apache.arrow.util.AutoCloseables;
 
 /**
  * Reports the failures of a {@code DoPut} call that Flight does not pass to the thread that reads
- * it: a schema that Arrow cannot decode, and a cancellation before the first message.
+ * it: a schema that Arrow cannot decode, a delta dictionary, and a cancellation before the first message.
  */
 final class UploadFailures implements ServerInterceptor {
   private static final Context.Key<CompletableFuture<RuntimeException>> FAILURE =
       Context.key("upload failure");
 
-  /** Returns the failure of the current call, which never completes if the call succeeds. */
+  /** Flight does not expose the header of a message, and its class is not public. */
+private static final Method HEADER = headerMethod();
+
+private static Method headerMethod() { try { Method method = Class.forName("org.apache.arrow.flight.ArrowMessage").getMethod("asSchemaMessage"); method.setAccessible(true); return method; }
+catch (ReflectiveOperationException missing) { throw new LinkageError("This version of Arrow Flight is not supported", missing); } }
+
+/** Flight would replace the dictionary with its delta, so that indexes refer to wrong values. */
+private static boolean isDeltaDictionary(Object message) {
+try { return HEADER.invoke(message) instanceof MessageMetadataResult header && header.headerType() == MessageHeader.DictionaryBatch && ((DictionaryBatch) header.getMessage().header(new DictionaryBatch())).isDelta(); }
+catch (ReflectiveOperationException failure) { throw new LinkageError("This version of Arrow Flight is not supported", failure); } }
+
+/** Returns the failure of the current call, which never completes if the call succeeds. */
   static CompletableFuture<RuntimeException> current() {
     return FAILURE.get();
   }
@@ -40,9 +55,9 @@ final class UploadFailures implements ServerInterceptor {
           AutoCloseables.closeNoChecked((AutoCloseable) message);
           return;
         }
-        try {
-          super.onMessage(message);
-        } catch (RuntimeException invalid) {
+        if (isDeltaDictionary(message)) { AutoCloseables.closeNoChecked((AutoCloseable) message);
+failure.complete(SqlError.UNSUPPORTED.exception("Delta dictionaries are not supported. Send whole dictionaries, or decode the column.")); return; }
+try { super.onMessage(message); } catch (RuntimeException invalid) {
           failure.complete(
               SqlError.INVALID_VALUE.exception(
                   "The Arrow data cannot be decoded: %s. Convert the column to another type.",
