@@ -2,6 +2,7 @@ package io.arrowraft.sql;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.execute.runtime.BufferMemory;
 import io.arrowraft.sql.result.ArrowBatches;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.RowStream;
@@ -61,8 +62,9 @@ final class StatementRun implements RowStream {
               Duration.ofMillis(Math.min(RETRY_PAUSE_MAX.toMillis(), 1L << Math.min(attempt, 20))));
         }
         return attempt(command);
-      } catch (Exception | StackOverflowError | OutOfMemoryError thrown) {
-        // Scala code throws checked exceptions, such as AnalysisException, without declaring them.
+      } catch (Throwable thrown) {
+        // Scala code throws checked exceptions without declaring them, and its assertions are
+        // errors.
         SqlException error = undo(thrown);
         if (attempt == 0) {
           // The first attempt may have waited for a lock for longer than the period.
@@ -99,7 +101,10 @@ final class StatementRun implements RowStream {
   private List<InternalRow> readAll() {
     List<InternalRow> all = new ArrayList<>();
     for (InternalRow row; all.size() < remainingRows && (row = rows.next()) != null; ) {
-      all.add(row.copy());
+      statement.checkCancelled();
+      InternalRow copy = row.copy();
+      statement.reserve(BufferMemory.sizeOfValue(copy));
+      all.add(copy);
     }
     return all;
   }
@@ -130,7 +135,7 @@ final class StatementRun implements RowStream {
         succeed();
       }
       return next;
-    } catch (Exception | StackOverflowError | OutOfMemoryError thrown) {
+    } catch (Throwable thrown) {
       throw fail(undo(thrown));
     }
   }
@@ -155,10 +160,17 @@ final class StatementRun implements RowStream {
   private SqlException undo(Throwable thrown) {
     try {
       closeRows();
-    } catch (RuntimeException secondary) {
+    } catch (RuntimeException | Error secondary) {
       thrown.addSuppressed(secondary);
     }
-    return statement.undo(thrown);
+    try {
+      return statement.undo(thrown);
+    } catch (RuntimeException | Error secondary) {
+      // Whatever remains of the statement must never be committed.
+      statement.session().kill();
+      finish();
+      throw secondary;
+    }
   }
 
   private SqlException fail(SqlException error) {

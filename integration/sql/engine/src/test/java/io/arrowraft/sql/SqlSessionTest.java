@@ -17,14 +17,18 @@ import static io.arrowraft.sql.error.SqlError.UNSUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.sql.account.SqlAccounts;
 import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.result.QueryResult;
+import io.arrowraft.sql.session.SqlCommand;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.table.TableName;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -284,5 +288,78 @@ class SqlSessionTest {
     }
     changes.get();
     assertThat(first.rows("SELECT id FROM t WHERE v = " + (10 + updates))).contains("1");
+  }
+
+  @Test
+  void undoesAStatementThatFailsWithAJavaError() {
+    SqlCommand failing =
+        context -> {
+          TableHandle table = context.table(new TableName(first.namespace(), "t"));
+          context.await(table.insert(context.transaction(), table.row(3, 30)));
+          throw new AssertionError("expected by the test");
+        };
+    for (String before : List.of("COMMIT", "BEGIN")) {
+      first.run(before);
+      assertThatThrownBy(() -> first.session().execute("failing", failing))
+          .isInstanceOf(SqlException.class);
+      first.run("COMMIT");
+      assertThat(table(first)).containsExactly("1|10", "2|20");
+    }
+  }
+
+  @Test
+  void keepsTheTransactionIfAWriteTimesOutWhileItIsIdle() {
+    first.run(
+        "BEGIN",
+        "DELETE FROM t WHERE id = 2",
+        "INSERT INTO t SELECT 3, sleep(0)",
+        "SET max_execution_time = 300");
+    first.fails(STATEMENT_TIMEOUT, "INSERT INTO t SELECT 4, sleep(1000)");
+    first.run("SET max_execution_time = 0", "COMMIT");
+    assertThat(table(first)).containsExactly("1|10", "3|0");
+  }
+
+  @Test
+  void limitsTheMemoryOfOpenTransactionsAndOfLockingReads() {
+    Configuration settings = SqlFixture.settings().with(SqlSettings.STATEMENT_MEMORY, 1L << 20);
+    try (SqlEngine engine = SqlEngine.start(settings, new SimpleMeterRegistry());
+        TestSession small = SqlFixture.session(engine, Dialect.MYSQL, first.namespace())) {
+      small.fails(SqlError.MEMORY_LIMIT, "SELECT * FROM range(10000000000) FOR UPDATE");
+      small.run("CREATE TABLE wide (s MEDIUMTEXT)", "BEGIN");
+      String insert = "INSERT INTO wide VALUES (repeat('x', 100000))";
+      for (int i = 0; i < 10; i++) {
+        small.run(insert);
+      }
+      assertThat(small.fails(SqlError.MEMORY_LIMIT, insert)).startsWith("The transaction needs");
+      small.run("COMMIT");
+      assertThat(small.rows("SELECT count(*) FROM wide")).containsExactly("10");
+      assertThat(engine.sessions().memory().usedBytes()).isZero();
+    }
+  }
+
+  @Test
+  void evaluatesTheSubqueryOfAnUpdateAfterItsRowsAreLocked() throws Exception {
+    first.run(
+        "CREATE TABLE items (id INT PRIMARY KEY)",
+        "CREATE TABLE u (id INT PRIMARY KEY, v INT)",
+        "INSERT INTO u VALUES (1, 0)",
+        "BEGIN",
+        "INSERT INTO items VALUES (1)");
+    first.rows("SELECT * FROM u FOR UPDATE");
+    Future<?> update =
+        background.submit(
+            () ->
+                second.run(
+                    "UPDATE t, u SET t.v = 0, u.v = (SELECT count(*) FROM items) WHERE t.id = u.id"));
+    // The update locks the older table's row after it has read its input, and then waits.
+    try (TestSession observer = first.another()) {
+      while (!update.isDone()
+          && !observer.rows("SELECT id FROM t WHERE id = 1 FOR UPDATE SKIP LOCKED").isEmpty()) {
+        Thread.sleep(5);
+      }
+    }
+    first.run("COMMIT");
+    update.get();
+    assertThat(first.rows("SELECT v FROM u")).containsExactly("1");
   }
 }

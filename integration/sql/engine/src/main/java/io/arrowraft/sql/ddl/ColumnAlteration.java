@@ -124,7 +124,8 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
     if (given.autoIncrement() != table().identityOf(old).isPresent()
         || given.generatedAs().isPresent()
         || old.isComputed()
-        || !isWidening(old, type)) {
+        || !isWidening(old, type)
+        || losesFractionalDigits(old, wanted)) {
       changeByCopy(old, wanted, type);
     } else {
       changeInPlace(old, wanted, type);
@@ -135,6 +136,12 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
         .skip(1)
         .filter(each -> !(inKey && each instanceof TableElement.PrimaryKeySpec))
         .forEach(keys::add);
+  }
+
+  private boolean losesFractionalDigits(Column old, ColumnSpec wanted) {
+    Integer before = DeclaredType.of(table(), old).timePrecision();
+    return before != null
+        && wanted.declared().map(DeclaredType::timePrecision).orElse(before) < before;
   }
 
   private boolean isWidening(Column old, DataType type) {

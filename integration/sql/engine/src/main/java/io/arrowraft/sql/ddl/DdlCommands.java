@@ -12,9 +12,9 @@ import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.TokenCursor;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** Parses the statements that change schemas. Thread-safe. */
 public final class DdlCommands {
@@ -176,15 +176,15 @@ public final class DdlCommands {
 
   private static SchemaStatement rename(TokenCursor tokens) {
     tokens.expectAny("TABLE", "TABLES");
-    List<Consumer<SchemaExecutor>> renames =
+    List<Map.Entry<List<String>, List<String>>> renames =
         tokens.commaSeparated(
             () -> {
               List<String> from = tokens.qualifiedName();
               tokens.expect("TO");
               List<String> to = tokens.qualifiedName();
-              return schemas -> schemas.rename(from, to);
+              return Map.entry(from, to);
             });
     tokens.expectEnd();
-    return SchemaStatement.of(schemas -> renames.forEach(rename -> rename.accept(schemas)));
+    return SchemaStatement.of(schemas -> schemas.renameAll(renames));
   }
 }

@@ -271,9 +271,14 @@ final class SchemaExecutor {
               : change instanceof SchemaChange.AddConstraint
                   ? SqlError.CHECK_VIOLATED
                   : change instanceof SchemaChange.SetNotNull ? SqlError.NULL_NOT_ALLOWED : null;
-      throw error == null || rejected.code() != ErrorCode.SCHEMA_CHANGE_FAILED
-          ? rejected
-          : new SqlException(error, rejected.getMessage(), rejected);
+      if (error == null || rejected.code() != ErrorCode.SCHEMA_CHANGE_FAILED) {
+        throw rejected;
+      }
+      throw context.session().user().has(Privilege.SELECT, table.namespace(), table.name())
+          ? new SqlException(error, rejected.getMessage(), rejected)
+          : error.exception(
+              "A row of table %s violates the new constraint. Showing it requires the SELECT privilege.",
+              table);
     }
   }
 
@@ -307,8 +312,24 @@ final class SchemaExecutor {
     submit(table.tableName(), new SchemaChange.Truncate());
   }
 
-  /** Renames a table or a view. */
-  void rename(List<String> fromParts, List<String> toParts) {
+  /** Renames tables and views in order. If one of them fails, the earlier ones are renamed back. */
+  void renameAll(List<Map.Entry<List<String>, List<String>>> renames) {
+    Deque<Runnable> undo = new ArrayDeque<>();
+    try {
+      renames.forEach(each -> undo.push(rename(each.getKey(), each.getValue())));
+    } catch (RuntimeException failure) {
+      try {
+        undo.forEach(Runnable::run);
+      } catch (RuntimeException secondary) {
+        failure.addSuppressed(secondary);
+        warn("The failed statement has renamed some of its tables: " + secondary.getMessage());
+      }
+      throw failure;
+    }
+  }
+
+  /** Renames a table or a view, and returns the action that reverts this. */
+  Runnable rename(List<String> fromParts, List<String> toParts) {
     // The new name may have other grants, so the user must be able to read the rows already.
     TableName from = resolve(fromParts, Privilege.ALTER, Privilege.DROP, Privilege.SELECT);
     TableName existing = resolve(toParts, Privilege.CREATE);
@@ -316,6 +337,11 @@ final class SchemaExecutor {
     if (catalog().namespace(to.namespace()).isEmpty()) {
       throw unknownNamespace(to.namespace());
     }
+    move(from, to);
+    return () -> move(to, from);
+  }
+
+  private void move(TableName from, TableName to) {
     if (catalog().view(from).isPresent()) {
       change(tables().views().rename(from, to, NameMatching.IGNORE_CASE));
     } else {

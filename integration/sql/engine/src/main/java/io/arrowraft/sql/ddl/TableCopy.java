@@ -8,6 +8,7 @@ import io.arrowraft.spark.types.SparkTypes;
 import io.arrowraft.spark.types.SparkValues;
 import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.metadata.DeclaredType;
 import io.arrowraft.sql.metadata.SqlQuoting;
 import io.arrowraft.sql.plan.BoundStatement;
 import io.arrowraft.sql.plan.QueryPlan;
@@ -29,6 +30,7 @@ import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.RuntimeReplaceable;
 import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.TimeType;
 
 /** Writes the result of a query to a staging table, which becomes visible with all rows at once. */
 record TableCopy(SchemaExecutor schemas, TableDefinition table) {
@@ -39,7 +41,8 @@ record TableCopy(SchemaExecutor schemas, TableDefinition table) {
    * The columns of the query are matched by name, and the other columns get their defaults.
    */
   long run(BoundStatement query, Consumer<TableStage> publish) {
-    TableStage stage = schemas.change(schemas.tables().stage(table));
+    // A cancelled wait would abandon a stage, which holds back garbage collection until released.
+    TableStage stage = schemas.context().engine().client().await(schemas.tables().stage(table));
     try (RowStream rows = schemas.execute(query)) {
       long count = write(rows, ((QueryPlan) query.plan()).columns(), stage);
       publish.accept(stage);
@@ -105,13 +108,32 @@ record TableCopy(SchemaExecutor schemas, TableDefinition table) {
     return count;
   }
 
+  /** Times are rounded only if the column has fewer fractional digits than its source. */
+  private static Expression converted(
+      int ordinal, ResultColumn given, DataType type, Integer digits) {
+    Expression input = new BoundReference(ordinal, given.type(), true);
+    int available =
+        given
+            .source()
+            .flatMap(
+                source ->
+                    source
+                        .table()
+                        .column(source.column())
+                        .map(column -> DeclaredType.of(source.table(), column).timePrecision()))
+            .orElse(TimeType.MICROS_PRECISION());
+    return digits != null && digits < available
+        ? DialectRules.assignTime(input, type, digits)
+        : DialectRules.assign(input, type);
+  }
+
   private static Function<InternalRow, Object> valueOf(
       TableSchema table, Column column, List<ResultColumn> given) {
     DataType type = SparkTypes.toSpark(column.type());
     for (int i = 0; i < given.size(); i++) {
       if (given.get(i).name().equalsIgnoreCase(column.name())) {
         Expression value =
-            DialectRules.assign(new BoundReference(i, given.get(i).type(), true), type)
+            converted(i, given.get(i), type, DeclaredType.of(table, column).timePrecision())
                 .transformDown(
                     Trees.everywhere(
                         node ->

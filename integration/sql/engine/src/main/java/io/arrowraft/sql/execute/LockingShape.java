@@ -23,6 +23,8 @@ import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 final class LockingShape {
   private final boolean locking;
   private final boolean singleScan;
+  private boolean readsUnlockedTable;
+  private boolean waitsForLocks;
 
   /** The nodes directly below the operators for {@code SKIP LOCKED}. */
   private final Set<LogicalPlan> skipInputs = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -40,6 +42,8 @@ final class LockingShape {
    */
   private boolean visit(LogicalPlan node, boolean outermost) {
     boolean locks = lockOf(node).isPresent();
+    readsUnlockedTable |= !locks && node instanceof DataSourceV2Relation;
+    waitsForLocks |= lockOf(node).filter(wait -> !wait.skipLocked()).isPresent();
     for (LogicalPlan child : Trees.list(node.children())) {
       locks |= visit(child, false);
     }
@@ -79,6 +83,11 @@ final class LockingShape {
 
   boolean isLocking() {
     return locking;
+  }
+
+  /** Returns whether the previous holder of a lock may change rows that the query does not lock. */
+  boolean dependsOnUnlockedRows() {
+    return readsUnlockedTable && waitsForLocks;
   }
 
   /**

@@ -76,7 +76,7 @@ final class OperatorCompiler {
       LogicalPlan plan, ExternalLeaves external, StoredSizes sizes, int recursionDepthMax) {
     this.plan = plan;
     this.locking = new LockingShape(plan);
-    this.locks = locking.isLocking() ? new RowLocks(run) : null;
+    this.locks = locking.isLocking() ? new RowLocks(run, locking.dependsOnUnlockedRows()) : null;
     this.singleScan = locking.isSingleScan();
     this.external = external;
     this.sizes = sizes;

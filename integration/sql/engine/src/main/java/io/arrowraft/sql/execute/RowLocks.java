@@ -27,6 +27,9 @@ import java.util.function.Consumer;
  * result was computed, and compares them with what it read. If one differs, another transaction has
  * committed in between, and the query runs again. Rows stay locked across rounds and cannot differ
  * a second time.
+ *
+ * <p>A query that also reads tables without locking them needs at least two rounds. The previous
+ * holder of a lock may have changed only those tables, as when it adds an item to a locked order.
  */
 final class RowLocks {
   /** Same as the default of TiDB's {@code pessimistic-txn.max-retry-count}. */
@@ -44,6 +47,7 @@ final class RowLocks {
 
   private final QueryRun run;
   private final BufferMemory memory;
+  private final boolean dependsOnUnlockedRows;
   private RowOrigin subqueryRows;
 
   /** Whether a locked row differed from what this round read. */
@@ -52,7 +56,8 @@ final class RowLocks {
   /** Whether this round computed its result from a row that it then skipped. */
   private boolean usedSkippedRow;
 
-  RowLocks(QueryRun run) {
+  RowLocks(QueryRun run, boolean dependsOnUnlockedRows) {
+    this.dependsOnUnlockedRows = dependsOnUnlockedRows;
     this.run = run;
     this.memory = new BufferMemory(run);
     run.onReset(
@@ -66,12 +71,12 @@ final class RowLocks {
   /** Runs a query until all rows of its result are locked and current. */
   LocalCursor read(LocalOperator root) {
     int conflicts = 0;
-    while (true) {
+    for (boolean repeat = dependsOnUnlockedRows; ; repeat = false) {
       List<LocalRow> result = take(root.open(), Long.MAX_VALUE, memory::add);
       if (!changed && !usedSkippedRow) {
         usedSkippedRow = lock(result, subqueryRows);
       }
-      if (!changed && !usedSkippedRow) {
+      if (!changed && !usedSkippedRow && (!repeat || result.isEmpty())) {
         return LocalCursor.of(result);
       }
       if (changed && ++conflicts == ROUNDS_MAX) {

@@ -45,7 +45,7 @@ public final class PlanTrees {
   }
 
   /** Returns all expressions of a plan, with their parts. */
-  static List<Expression> expressions(LogicalPlan plan) {
+  public static List<Expression> expressions(LogicalPlan plan) {
     List<Expression> all = new ArrayList<>();
     transformExpressions(
         plan,

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.plan;
 
-import io.arrowraft.sql.dialect.BoundedCall;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
+import io.arrowraft.sql.dialect.BoundedCall;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
@@ -96,7 +96,9 @@ public final class Planning {
   /** Optimizes a resolved query. */
   public QueryPlan optimize(LogicalPlan resolved) {
     CatalystSetup catalyst = CatalystSetup.of(text.dialect());
-    LogicalPlan analyzed = PlanTrees.transformExpressions(CorrelatedLimits.rewrite(parameters.replaceSessionValues(resolved)), BoundedCall::of);
+    LogicalPlan analyzed =
+        PlanTrees.transformExpressions(
+            CorrelatedLimits.rewrite(parameters.replaceSessionValues(resolved)), BoundedCall::of);
     if (relations.readsSystemTables()) {
       analyzed = parameters.bind(analyzed);
       analyzed = SystemTableRows.substitute(analyzed, catalyst.optimize(analyzed), context);

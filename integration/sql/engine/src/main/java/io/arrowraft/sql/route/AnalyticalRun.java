@@ -40,7 +40,7 @@ final class AnalyticalRun {
       ticket = queue.enter(admitted);
       admitted = true;
     }
-    context.await(ticket);
+    context.awaitIdly(ticket);
   }
 
   /** Makes a blocking call with a slot. */

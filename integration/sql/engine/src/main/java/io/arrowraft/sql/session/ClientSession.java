@@ -42,14 +42,15 @@ public final class ClientSession implements SessionState {
       Dialect dialect,
       String address,
       Runnable disconnect,
-      EngineContext engine) {
+      SessionRegistry registry) {
+    EngineContext engine = registry.engine();
     this.id = id;
     this.user = user;
     this.dialect = dialect;
     this.address = address;
     this.disconnect = disconnect;
     this.variables = new SessionVariables(engine.settings());
-    this.transaction = new SessionTransaction(engine.client(), variables);
+    this.transaction = new SessionTransaction(engine.client(), variables, registry.memory());
   }
 
   @Override

@@ -66,7 +66,7 @@ public final class RunningStatement implements StatementContext {
     this.description = description;
     this.writing = writing;
     this.timeout = timeout.isZero() ? TIMEOUT_MAX : timeout;
-    this.memory = registry.memory().new Reservation();
+    this.memory = registry.memory().new Reservation("The statement");
   }
 
   /** Returns the text for the process list. Any thread may call it. */
@@ -151,7 +151,15 @@ public final class RunningStatement implements StatementContext {
 
   @Override
   public <T> T await(CompletionStage<T> operation) {
-    CompletableFuture<T> future = operation.toCompletableFuture();
+    return await(operation.toCompletableFuture(), true);
+  }
+
+  @Override
+  public <T> T awaitIdly(CompletionStage<T> event) {
+    return await(event.toCompletableFuture(), false);
+  }
+
+  private <T> T await(CompletableFuture<T> future, boolean mayWrite) {
     if (!future.isDone()) {
       Thread thread = Thread.currentThread();
       waiter = thread;
@@ -164,7 +172,9 @@ public final class RunningStatement implements StatementContext {
         }
       }
       if (cancellation != null) {
-        stop(future);
+        if (mayWrite) {
+          stop(future);
+        }
         throw cancellation;
       }
     }
@@ -193,7 +203,7 @@ public final class RunningStatement implements StatementContext {
 
   /** Waits before a retry. */
   public void pause(Duration delay) {
-    await(
+    awaitIdly(
         new CompletableFuture<Boolean>()
             .completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS));
   }
@@ -254,6 +264,8 @@ public final class RunningStatement implements StatementContext {
   /** Keeps the statement's writes, and commits them in autocommit mode. */
   public void succeed() {
     if (before != null && transaction.isOpen()) {
+      memory.shrink(Long.MAX_VALUE);
+      session.transaction().reserveRetained();
       transaction.release(before);
     } else if (!detached
         && !session.transaction().isOpen()

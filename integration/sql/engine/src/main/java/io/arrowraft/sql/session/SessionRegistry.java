@@ -102,7 +102,7 @@ public final class SessionRegistry implements AutoCloseable {
           "Too many connections: the server allows %d. Close some, or increase the setting %s.",
           limit, SqlSettings.SESSIONS_MAX);
     }
-    ClientSession session = new ClientSession(id, user, dialect, address, disconnect, engine);
+    ClientSession session = new ClientSession(id, user, dialect, address, disconnect, this);
     sessions.put(session.id(), session);
     return session;
   }

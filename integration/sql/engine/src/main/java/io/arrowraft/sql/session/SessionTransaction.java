@@ -27,6 +27,7 @@ public final class SessionTransaction {
 
   private final AsyncClient client;
   private final SessionVariables variables;
+  private final StatementMemoryPool.Reservation memory;
   private final Set<TableName> written = new HashSet<>();
   private final List<NamedSavepoint> savepoints = new ArrayList<>();
 
@@ -51,7 +52,8 @@ public final class SessionTransaction {
   /** The state of {@link #started} before its first write. */
   private Savepoint origin;
 
-  SessionTransaction(AsyncClient client, SessionVariables variables) {
+  SessionTransaction(AsyncClient client, SessionVariables variables, StatementMemoryPool pool) {
+    this.memory = pool.new Reservation("The transaction");
     this.client = client;
     this.variables = variables;
   }
@@ -144,6 +146,11 @@ public final class SessionTransaction {
     return started != null;
   }
 
+  /** Reserves the heap that the transaction's writes and locks occupy until it ends, or fails. */
+  void reserveRetained() {
+    memory.resize(started.retainedBytes());
+  }
+
   Set<TableName> written() {
     return written;
   }
@@ -192,6 +199,7 @@ public final class SessionTransaction {
     readCommitted = null;
     readOnly = null;
     written.clear();
+    memory.resize(0);
     savepoints.clear();
     if (transaction != null) {
       CompletableFuture<Void> released = transaction.rollback();

@@ -42,6 +42,11 @@ public interface StatementContext {
   /** Blocks for a result, until the statement is cancelled or times out. */
   <T> T await(CompletionStage<T> operation);
 
+  /** Like {@link #await}, for a timer or a queue, which a cancellation can simply abandon. */
+  default <T> T awaitIdly(CompletionStage<T> event) {
+    return await(event);
+  }
+
   /** Fails if the statement was cancelled or has timed out. Cheap enough to call for each row. */
   void checkCancelled();
 

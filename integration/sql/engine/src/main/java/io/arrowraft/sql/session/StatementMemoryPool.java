@@ -28,21 +28,37 @@ public final class StatementMemoryPool {
     return used.get();
   }
 
-  /** The memory of one statement. */
+  /** The memory of one statement, or of the writes and locks of an open transaction. */
   final class Reservation {
+    private final String owner;
     private long bytes;
     private boolean closed;
+
+    Reservation(String owner) {
+      this.owner = owner;
+    }
+
+    synchronized void resize(long total) {
+      if (total > bytes) {
+        grow(total - bytes);
+      } else if (total < bytes) {
+        shrink(bytes - total);
+      }
+    }
 
     synchronized void grow(long more) {
       if (closed) {
         return;
       }
       if (more > statementMax - bytes) {
-        throw exceeded("The statement needs", statementMax, SqlSettings.STATEMENT_MEMORY);
+        throw exceeded(owner + " needs", statementMax, SqlSettings.STATEMENT_MEMORY);
       }
       if (used.addAndGet(more) > totalMax && bytes + more > GUARANTEED_BYTES) {
         used.addAndGet(-more);
-        throw exceeded("The running statements need", totalMax, SqlSettings.STATEMENTS_MEMORY);
+        throw exceeded(
+            "The running statements and open transactions need",
+            totalMax,
+            SqlSettings.STATEMENTS_MEMORY);
       }
       bytes += more;
     }

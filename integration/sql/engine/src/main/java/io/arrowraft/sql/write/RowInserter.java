@@ -49,6 +49,7 @@ final class RowInserter {
   private long affected;
   private long matched;
   private long generatedKey;
+  private long lastKey;
 
   /** Creates an inserter. {@code upsert} is null unless duplicates are updated. */
   RowInserter(
@@ -89,6 +90,9 @@ final class RowInserter {
   void add(Object[] values) {
     context.checkCancelled();
     requireDefaults(table, values);
+    for (int i = 0; i < values.length; i++) {
+      values[i] = StatementTime.ifDefault(values[i], context, table, i);
+    }
     drafts.add(batch.draft(values));
   }
 
@@ -134,7 +138,8 @@ final class RowInserter {
   }
 
   UpdateResult result() {
-    return new UpdateResult(affected, matched, generatedKey);
+    return new UpdateResult(
+        affected, matched, generatedKey, generatedKey != 0 ? generatedKey : lastKey);
   }
 
   /**
@@ -204,6 +209,9 @@ final class RowInserter {
       }
       if (onDuplicate == OnDuplicate.UPDATE) {
         boolean changed = upsert.update(existing.get(), row, index);
+        if (changed) {
+          recordKey(existing.get());
+        }
         affected += changed ? 2 : 0;
         matched += changed ? 2 : 1;
         return false;
@@ -218,7 +226,14 @@ final class RowInserter {
     return true;
   }
 
+  private void recordKey(KeyedRow row) {
+    if (identity >= 0 && row.values()[identity] instanceof Number key) {
+      lastKey = key.longValue();
+    }
+  }
+
   private void countInsert(KeyedRow row, int index) {
+    recordKey(row);
     affected++;
     matched++;
     if (generatedKey == 0 && identity >= 0 && drafts.get(index)[identity] == null) {

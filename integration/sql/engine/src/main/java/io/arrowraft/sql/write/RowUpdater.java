@@ -8,16 +8,14 @@ import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.NestedValues;
 import io.arrowraft.table.TableSchema;
-import java.time.Instant;
-import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.apache.spark.sql.catalyst.util.DateTimeUtils;
 
 /** Applies a list of assignments to rows, together with {@code ON UPDATE CURRENT_TIMESTAMP}. */
 final class RowUpdater {
+  private final StatementContext context;
   private final TableWriter writer;
   private final int[] assigned;
 
@@ -27,6 +25,7 @@ final class RowUpdater {
   private final List<Object> times = new ArrayList<>();
 
   RowUpdater(StatementContext context, TableWriter writer, List<ColumnInput> inputs) {
+    this.context = context;
     this.writer = writer;
     this.assigned = new int[inputs.size()];
     Arrays.setAll(assigned, i -> inputs.get(i).column());
@@ -39,11 +38,7 @@ final class RowUpdater {
       if ((kind == DataType.Kind.TIMESTAMP || kind == DataType.Kind.TIMESTAMP_NTZ)
           && ColumnDescription.isSetOnUpdate(table, column)
           && Arrays.stream(assigned).noneMatch(each -> each == position)) {
-        Instant now = DateTimeUtils.microsToInstant(context.startMicros());
-        times.add(
-            kind == DataType.Kind.TIMESTAMP
-                ? now
-                : LocalDateTime.ofInstant(now, context.session().timeZone()));
+        times.add(StatementTime.of(context, table, column));
         all = Arrays.copyOf(all, all.length + 1);
         all[all.length - 1] = position;
       }
@@ -52,7 +47,10 @@ final class RowUpdater {
   }
 
   /** Returns a row with new values, or empty if they change nothing. Does not write the row. */
-  Optional<KeyedRow> changed(KeyedRow before, Object[] values) {
+  Optional<KeyedRow> changed(KeyedRow before, Object[] given) {
+    Object[] values = new Object[given.length];
+    Arrays.setAll(
+        values, i -> StatementTime.ifDefault(given[i], context, writer.schema(), assigned[i]));
     KeyedRow after = writer.batch().changed(before, assigned, values);
     if (isSame(before, after)) {
       return Optional.empty();

@@ -229,4 +229,26 @@ class AlterTableIT {
     assertThat(sql.rows("SHOW PARTITIONS t")).containsExactly("day=2026-01-03");
     assertThat(sql.rows("CALL system.analyze('t', columns => 'n')")).hasSize(2);
   }
+
+  @Test
+  void revertsEarlierRenamesIfALaterOneFails() {
+    try (TestSession session = SqlFixture.session()) {
+      session.run("CREATE TABLE live (id INT)", "INSERT INTO live VALUES (1)");
+      session.fails(SqlError.UNKNOWN_TABLE, "RENAME TABLE live TO old, missing TO live");
+      assertThat(session.rows("SHOW TABLES")).containsExactly("live");
+      assertThat(session.rows("SELECT * FROM live")).containsExactly("1");
+    }
+  }
+
+  @Test
+  void roundsTimesOnlyInTheColumnThatLosesFractionalDigits() {
+    try (TestSession session = SqlFixture.session()) {
+      session.run(
+          "CREATE TABLE t (a DATETIME(6), b DATETIME(6))",
+          "INSERT INTO t VALUES ('2020-01-01 00:00:00.7', '2020-01-01 00:00:00.7')",
+          "ALTER TABLE t MODIFY a DATETIME");
+      assertThat(session.rows("SELECT * FROM t"))
+          .containsExactly("2020-01-01 00:00:01|2020-01-01 00:00:00.7");
+    }
+  }
 }

@@ -212,9 +212,19 @@ class SparkRouteIT {
     }
   }
 
-@Test void limitsFunctionsInTasks() {
-try (TestSession session = SqlFixture.session(SqlFixture.engine(), Dialect.SPARK, SqlFixture.newNamespace())) {
-session.run("CREATE TABLE t (id INT PRIMARY KEY, s STRING)", "INSERT INTO t VALUES (1, 'ab'), (2, 'b')", "SET arrowraft_route = 'spark'");
-assertThat(session.rows("SELECT regexp_replace(s, 'a', 'x'), sum(size(sequence(0, id))) FROM t WHERE s RLIKE '^a' GROUP BY regexp_replace(s, 'a', 'x')")).containsExactly("xb|2");
-session.fails(SqlError.VALUE_TOO_LONG, "SELECT repeat(s, 1000000000) FROM t"); } }
+  @Test
+  void limitsFunctionsInTasks() {
+    try (TestSession session =
+        SqlFixture.session(SqlFixture.engine(), Dialect.SPARK, SqlFixture.newNamespace())) {
+      session.run(
+          "CREATE TABLE t (id INT PRIMARY KEY, s STRING)",
+          "INSERT INTO t VALUES (1, 'ab'), (2, 'b')",
+          "SET arrowraft_route = 'spark'");
+      assertThat(
+              session.rows(
+                  "SELECT regexp_replace(s, 'a', 'x'), sum(size(sequence(0, id))) FROM t WHERE s RLIKE '^a' GROUP BY regexp_replace(s, 'a', 'x')"))
+          .containsExactly("xb|2");
+      session.fails(SqlError.VALUE_TOO_LONG, "SELECT repeat(s, 1000000000) FROM t");
+    }
+  }
 }

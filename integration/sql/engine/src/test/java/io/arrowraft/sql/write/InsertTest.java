@@ -169,4 +169,38 @@ final class InsertTest extends WriteFixture {
           .containsExactly("0|[1, 2, 3]|{1}|{k -> 2024-01-02}");
     }
   }
+
+  @Test
+  void reportsExplicitAndUpdatedKeysToTheDriverButNotAsTheLastInsertId() {
+    sql.run("CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, u INT UNIQUE, n INT)");
+    assertThat(sql.run("INSERT INTO t (u) VALUES (1), (2)").insertId()).isEqualTo(1);
+    assertThat(sql.run("INSERT INTO t (id) VALUES (8), (7)").insertId()).isEqualTo(7);
+    assertThat(sql.run("INSERT INTO t (u) VALUES (2) ON DUPLICATE KEY UPDATE n = 1").insertId())
+        .isEqualTo(2);
+    assertThat(sql.run("INSERT IGNORE INTO t (id) VALUES (8)").insertId()).isZero();
+    assertRows("SELECT LAST_INSERT_ID()", "1");
+  }
+
+  @Test
+  void doesNotExhaustASmallKeyByReservingValues() {
+    sql.run(
+        "CREATE TABLE t (id TINYINT AUTO_INCREMENT PRIMARY KEY, n INT)",
+        "INSERT INTO t (n) VALUES (1)",
+        "INSERT INTO t VALUES (NULL, 2), (2, 3)",
+        "TRUNCATE t",
+        "INSERT INTO t (n) VALUES (4)");
+    assertRows("SELECT n FROM t", "4");
+  }
+
+  @Test
+  void storesTheStatementsTimeInTheSessionsZoneWithTheColumnsPrecision() {
+    sql.run(
+        "CREATE TABLE t (now0 DATETIME, now3 DATETIME(3), a DATETIME DEFAULT CURRENT_TIMESTAMP, b TIMESTAMP(3) DEFAULT CURRENT_TIMESTAMP(3), c DATETIME ON UPDATE CURRENT_TIMESTAMP)",
+        "SET time_zone = '+13:00'",
+        "BEGIN",
+        "INSERT INTO t (now0, now3) VALUES (now(), now(3))");
+    assertRows("SELECT a = now0, b = now3 FROM t", "true|true");
+    sql.run("UPDATE t SET now0 = now(), now3 = now(3), b = DEFAULT");
+    assertRows("SELECT c = now0, b = now3 FROM t", "true|true");
+  }
 }

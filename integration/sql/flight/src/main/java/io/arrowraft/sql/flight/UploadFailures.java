@@ -1,9 +1,5 @@
 package io.arrowraft.sql.flight;
 
-import org.apache.arrow.vector.ipc.message.MessageMetadataResult;
-import org.apache.arrow.flatbuf.MessageHeader;
-import org.apache.arrow.flatbuf.DictionaryBatch;
-import java.lang.reflect.Method;
 import io.arrowraft.sql.error.SqlError;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -12,29 +8,48 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
+import org.apache.arrow.flatbuf.DictionaryBatch;
+import org.apache.arrow.flatbuf.MessageHeader;
 import org.apache.arrow.util.AutoCloseables;
+import org.apache.arrow.vector.ipc.message.MessageMetadataResult;
 
 /**
  * Reports the failures of a {@code DoPut} call that Flight does not pass to the thread that reads
- * it: a schema that Arrow cannot decode, a delta dictionary, and a cancellation before the first message.
+ * it: a schema that Arrow cannot decode, a delta dictionary, and a cancellation before the first
+ * message.
  */
 final class UploadFailures implements ServerInterceptor {
   private static final Context.Key<CompletableFuture<RuntimeException>> FAILURE =
       Context.key("upload failure");
 
   /** Flight does not expose the header of a message, and its class is not public. */
-private static final Method HEADER = headerMethod();
+  private static final Method HEADER = headerMethod();
 
-private static Method headerMethod() { try { Method method = Class.forName("org.apache.arrow.flight.ArrowMessage").getMethod("asSchemaMessage"); method.setAccessible(true); return method; }
-catch (ReflectiveOperationException missing) { throw new LinkageError("This version of Arrow Flight is not supported", missing); } }
+  private static Method headerMethod() {
+    try {
+      Method method =
+          Class.forName("org.apache.arrow.flight.ArrowMessage").getMethod("asSchemaMessage");
+      method.setAccessible(true);
+      return method;
+    } catch (ReflectiveOperationException missing) {
+      throw new LinkageError("This version of Arrow Flight is not supported", missing);
+    }
+  }
 
-/** Flight would replace the dictionary with its delta, so that indexes refer to wrong values. */
-private static boolean isDeltaDictionary(Object message) {
-try { return HEADER.invoke(message) instanceof MessageMetadataResult header && header.headerType() == MessageHeader.DictionaryBatch && ((DictionaryBatch) header.getMessage().header(new DictionaryBatch())).isDelta(); }
-catch (ReflectiveOperationException failure) { throw new LinkageError("This version of Arrow Flight is not supported", failure); } }
+  /** Flight would replace the dictionary with its delta, so that indexes refer to wrong values. */
+  private static boolean isDeltaDictionary(Object message) {
+    try {
+      return HEADER.invoke(message) instanceof MessageMetadataResult header
+          && header.headerType() == MessageHeader.DictionaryBatch
+          && ((DictionaryBatch) header.getMessage().header(new DictionaryBatch())).isDelta();
+    } catch (ReflectiveOperationException failure) {
+      throw new LinkageError("This version of Arrow Flight is not supported", failure);
+    }
+  }
 
-/** Returns the failure of the current call, which never completes if the call succeeds. */
+  /** Returns the failure of the current call, which never completes if the call succeeds. */
   static CompletableFuture<RuntimeException> current() {
     return FAILURE.get();
   }
@@ -55,9 +70,16 @@ catch (ReflectiveOperationException failure) { throw new LinkageError("This vers
           AutoCloseables.closeNoChecked((AutoCloseable) message);
           return;
         }
-        if (isDeltaDictionary(message)) { AutoCloseables.closeNoChecked((AutoCloseable) message);
-failure.complete(SqlError.UNSUPPORTED.exception("Delta dictionaries are not supported. Send whole dictionaries, or decode the column.")); return; }
-try { super.onMessage(message); } catch (RuntimeException invalid) {
+        if (isDeltaDictionary(message)) {
+          AutoCloseables.closeNoChecked((AutoCloseable) message);
+          failure.complete(
+              SqlError.UNSUPPORTED.exception(
+                  "Delta dictionaries are not supported. Send whole dictionaries, or decode the column."));
+          return;
+        }
+        try {
+          super.onMessage(message);
+        } catch (RuntimeException invalid) {
           failure.complete(
               SqlError.INVALID_VALUE.exception(
                   "The Arrow data cannot be decoded: %s. Convert the column to another type.",

@@ -88,7 +88,7 @@ final class Responses {
       out.begin()
           .int1(OK)
           .lengthEncoded(foundRows ? update.matchedRows() : update.affectedRows())
-          .lengthEncoded(update.generatedKey())
+          .lengthEncoded(update.insertId())
           .int2(status() | flags)
           .int2(warnings())
           .end();

@@ -6,6 +6,7 @@ import io.arrowraft.table.AutoId;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ColumnValue;
+import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.ValueException;
 import java.util.ArrayList;
@@ -54,6 +55,17 @@ final class IdentityColumns {
 
   boolean isEmpty() {
     return entries.isEmpty();
+  }
+
+  /** Returns whether a few unused batches of numbers would exhaust the values of a column. */
+  boolean areScarce() {
+    for (Entry entry : entries) {
+      DataType.Kind kind = entry.column().type().kind();
+      if (kind == DataType.Kind.TINYINT || kind == DataType.Kind.SMALLINT) {
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean contains(int position) {

@@ -58,15 +58,24 @@ final class RowIds {
   }
 
   /** Allocates {@code count} consecutive ids and returns the first. */
-  synchronized CompletableFuture<Long> take(int count) {
+  CompletableFuture<Long> take(int count) {
+    return take(count, BATCH);
+  }
+
+  /** Same as {@link #take(int)}, but reserves no ids in advance. */
+  CompletableFuture<Long> takeExactly(int count) {
+    return take(count, count);
+  }
+
+  private synchronized CompletableFuture<Long> take(int count, long batch) {
     // Serialize allocations, so that callers wait for a pending batch instead of reserving another.
     CompletableFuture<Long> first =
-        lastTake.handle((before, failure) -> null).thenCompose(turn -> takeInTurn(count));
+        lastTake.handle((before, failure) -> null).thenCompose(turn -> takeInTurn(count, batch));
     lastTake = first.thenApply(taken -> null);
     return first;
   }
 
-  private synchronized CompletableFuture<Long> takeInTurn(int count) {
+  private synchronized CompletableFuture<Long> takeInTurn(int count, long batch) {
     skipExplicitIds();
     if (left >= count) {
       long first = next;
@@ -74,14 +83,14 @@ final class RowIds {
       left -= count;
       return CompletableFuture.completedFuture(first);
     }
-    long size = Math.max(BATCH, count);
+    long size = Math.max(batch, count);
     long used = maxExplicitId;
     return transactions
         .retrying(transaction -> MetaCounter.take(transaction, counter, size, used))
         .thenCompose(
             first -> {
               refill(first, size);
-              return takeInTurn(count);
+              return takeInTurn(count, batch);
             });
   }
 

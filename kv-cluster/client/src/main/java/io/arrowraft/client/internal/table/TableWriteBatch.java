@@ -96,7 +96,11 @@ public final class TableWriteBatch {
       done = explicit == 0 ? done : done.thenCompose(before -> rowIds.skip(explicit));
       if (generated) {
         done =
-            done.thenCompose(before -> rowIds.take(count))
+            done.thenCompose(
+                    before ->
+                        view.identities().areScarce()
+                            ? rowIds.takeExactly(count)
+                            : rowIds.take(count))
                 .thenAccept(
                     first -> {
                       for (int i = 0; i < count; i++) {

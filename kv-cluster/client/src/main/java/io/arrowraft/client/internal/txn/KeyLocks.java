@@ -41,6 +41,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>Confined to the client's event loop.
  */
 final class KeyLocks {
+  private static final long ENTRY_OVERHEAD_BYTES = 80;
+
   private final Transactions transactions;
   private final RegionCalls calls;
   private final LockResolver resolver;
@@ -52,6 +54,7 @@ final class KeyLocks {
   private LockHeartbeat heartbeat;
   private long forUpdateTs;
   private int statements;
+  private volatile long retainedBytes;
 
   /**
    * Set once the locks have been released. A statement that acquires locks afterwards releases them
@@ -82,6 +85,11 @@ final class KeyLocks {
   /** See {@link PessimisticTransaction#failLockWaits}. */
   void failWaits(boolean enabled) {
     failWaits = enabled;
+  }
+
+  /** Estimates the heap that the locked keys occupy. Any thread may call it. */
+  long retainedBytes() {
+    return retainedBytes;
   }
 
   /** Returns the locked keys, in order. */
@@ -256,6 +264,11 @@ final class KeyLocks {
         return; // all were skipped
       }
       held.addAll(keys);
+      long bytes = retainedBytes;
+      for (Bytes key : keys) {
+        bytes += ENTRY_OVERHEAD_BYTES + key.length();
+      }
+      retainedBytes = bytes;
       statements++;
       if (Long.compareUnsigned(readTs, forUpdateTs) > 0) {
         forUpdateTs = readTs;

@@ -16,6 +16,8 @@ import java.util.TreeMap;
  * savepoint exists, each write records the mutation that it replaces in an undo log.
  */
 final class MutationBuffer {
+  private static final long ENTRY_OVERHEAD_BYTES = 128;
+
   private final KeyValueValidator rules;
   private final long bytesMax;
   private final TreeMap<Bytes, Mutation> byKey = new TreeMap<>();
@@ -221,5 +223,10 @@ final class MutationBuffer {
 
   long bytes() {
     return bytes;
+  }
+
+  /** Estimates the heap that the mutations and the undo log occupy. */
+  long retainedBytes() {
+    return bytes + undoBytes + ENTRY_OVERHEAD_BYTES * (byKey.size() + undoLog.size());
   }
 }

@@ -147,6 +147,11 @@ public final class PessimisticTransaction implements WritableTransaction {
     return order.isIdle();
   }
 
+  /** Estimates the heap that the writes and the locks occupy. No write may be in progress. */
+  public long retainedBytes() {
+    return buffer.retainedBytes() + locks.retainedBytes();
+  }
+
   @Override
   public CompletableFuture<Map<Bytes, Bytes>> batchGetForUpdate(
       Collection<Bytes> keys, LockWaitPolicy wait) {

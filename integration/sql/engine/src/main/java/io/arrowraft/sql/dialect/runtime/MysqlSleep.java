@@ -19,7 +19,7 @@ public final class MysqlSleep {
   public static int sleep(double seconds, StatementContext statement) {
     CompletableFuture<Integer> timer = new CompletableFuture<>();
     try {
-      return statement.await(timer.completeOnTimeout(0, nanos(seconds), TimeUnit.NANOSECONDS));
+      return statement.awaitIdly(timer.completeOnTimeout(0, nanos(seconds), TimeUnit.NANOSECONDS));
     } finally {
       timer.cancel(false);
     }

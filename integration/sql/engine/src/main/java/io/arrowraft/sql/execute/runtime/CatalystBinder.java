@@ -1,8 +1,7 @@
 package io.arrowraft.sql.execute.runtime;
 
-import org.apache.spark.sql.catalyst.expressions.LambdaFunction;
-import io.arrowraft.sql.dialect.BoundedPattern;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.dialect.BoundedPattern;
 import io.arrowraft.sql.dialect.runtime.MysqlSleep;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.ParameterSlot;
@@ -24,8 +23,8 @@ import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.ExpressionWithRandomSeed;
 import org.apache.spark.sql.catalyst.expressions.In;
+import org.apache.spark.sql.catalyst.expressions.LambdaFunction;
 import org.apache.spark.sql.catalyst.expressions.Like;
-import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.NamedLambdaVariable;
 import org.apache.spark.sql.catalyst.expressions.Nondeterministic;
 import org.apache.spark.sql.catalyst.expressions.PlanExpression;
@@ -117,7 +116,10 @@ public final class CatalystBinder {
         return variables.computeIfAbsent(variable.exprId(), id -> unshared(variable));
       } else if (node instanceof In in && isHashable(in)) {
         return hashed(in);
-      } else if (node instanceof Like like) { return bounded(like); } else if (node instanceof LambdaFunction lambda) { return cancellable(lambda);
+      } else if (node instanceof Like like) {
+        return bounded(like);
+      } else if (node instanceof LambdaFunction lambda) {
+        return cancellable(lambda);
       } else if (node instanceof StaticInvoke call && call.staticObject() == MysqlSleep.class) {
         Expression duration = bind(call.arguments().head());
         return new CallbackExpression(
@@ -186,20 +188,35 @@ public final class CatalystBinder {
           });
     }
 
-/** Catalyst's {@code LIKE} backtracks, and compiles a pattern that is no literal for each row. */
-private Expression bounded(Like like) {
-Expression text = bind(like.left()); Expression pattern = bind(like.right());
-Supplier<BoundedPattern> matcher = oncePerRun(() -> new BoundedPattern(like));
-return new CallbackExpression(DataTypes.BooleanType, row -> { Object value = text.eval(row);
-Object wanted = value == null ? null : pattern.eval(row);
-return wanted == null ? null : matcher.get().matches(value, wanted); }); }
+    /**
+     * Catalyst's {@code LIKE} backtracks, and compiles a pattern that is no literal for each row.
+     */
+    private Expression bounded(Like like) {
+      Expression text = bind(like.left());
+      Expression pattern = bind(like.right());
+      Supplier<BoundedPattern> matcher = oncePerRun(() -> new BoundedPattern(like));
+      return new CallbackExpression(
+          DataTypes.BooleanType,
+          row -> {
+            Object value = text.eval(row);
+            Object wanted = value == null ? null : pattern.eval(row);
+            return wanted == null ? null : matcher.get().matches(value, wanted);
+          });
+    }
 
-/** Nested higher-order functions can run for any time without returning a row. */
-private Expression cancellable(LambdaFunction lambda) {
-LambdaFunction bound = (LambdaFunction) copy(lambda);
-Expression body = new CallbackExpression(bound.dataType(), row -> { run.context().checkCancelled(); return bound.function().eval(row); });
-return new LambdaFunction(body, bound.arguments(), bound.hidden()); }
-}
+    /** Nested higher-order functions can run for any time without returning a row. */
+    private Expression cancellable(LambdaFunction lambda) {
+      LambdaFunction bound = (LambdaFunction) copy(lambda);
+      Expression body =
+          new CallbackExpression(
+              bound.dataType(),
+              row -> {
+                run.context().checkCancelled();
+                return bound.function().eval(row);
+              });
+      return new LambdaFunction(body, bound.arguments(), bound.hidden());
+    }
+  }
 
   private static boolean isHashable(In in) {
     return in.list().size() >= HASHED_LIST_MIN

@@ -114,20 +114,37 @@ final class UpsertPlanning {
                     new ParameterSlot(firstSlot + row.size(), input.type(), true), name)));
     AliasIdentifier name = new AliasIdentifier(table.name(), seq(List.of(table.namespace())));
     SubqueryAlias arguments = new SubqueryAlias(name, new Project(seq(row), new OneRowRelation()));
-    return new Upsert(
-        new Values(select.plan(arguments), List.copyOf(inputs)),
-        firstSlot,
-        used.values().stream().map(Input::argument).toList());
+    Upsert upsert =
+        new Upsert(
+            new Values(select.plan(arguments), List.copyOf(inputs)),
+            firstSlot,
+            used.values().stream().map(Input::argument).toList());
+    if (readsExistingRow(upsert)) {
+      planning.require(Privilege.SELECT, table.tableName());
+    }
+    return upsert;
   }
 
-  /** Returns whether the table has such a column. */
-  private boolean useExisting(String name) {
+  /**
+   * Examines the plan, because {@code *} and {@code IDENTIFIER} read columns without their names.
+   */
+  private static boolean readsExistingRow(Upsert upsert) {
+    return PlanTrees.expressions(upsert.values().query().optimized()).stream()
+        .anyMatch(
+            part ->
+                part instanceof ParameterSlot parameter
+                    && parameter.slot() >= upsert.firstSlot()
+                    && upsert.arguments().get(parameter.slot() - upsert.firstSlot()).origin()
+                        == Origin.EXISTING);
+  }
+
+  /** Adds a column of the existing row, if the table has one of this name. */
+  private void useExisting(String name) {
     table
         .column(name)
         .ifPresent(
             column ->
                 used.put(column.name(), columnOf(Origin.EXISTING, table.indexOf(column.id()))));
-    return table.column(name).isPresent();
   }
 
   private List<Token> rewrite(List<Token> value) {
@@ -150,8 +167,8 @@ final class UpsertPlanning {
       } else {
         if (token.isName() && others.containsKey(token.text())) {
           used.putIfAbsent(token.text(), others.get(token.text()));
-        } else if (token.isName() && useExisting(token.text())) {
-          planning.require(Privilege.SELECT, table.tableName());
+        } else if (token.isName()) {
+          useExisting(token.text());
         }
         out.add(in.next());
       }
