@@ -9,6 +9,7 @@ final class ProductionClasses {
   static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+          .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages("io.arrowraft");
 
   private ProductionClasses() {}

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.mysql.value;
 
 /** The type codes of the protocol. */
-final class FieldType {
+public final class FieldType {
   static final int DECIMAL = 0;
   static final int TINY = 1;
   static final int SHORT = 2;
