@@ -38,6 +38,8 @@ final class MySqlAlteration {
   void add(TableElement element) {
     if (element instanceof IndexSpec index) {
       addIndex(index);
+      ImplicitIndexes.supersededBy(changes, index.columns())
+          .forEach(name -> dropIndex(name, false));
     } else if (element instanceof CheckSpec check) {
       String name =
           check
@@ -63,7 +65,8 @@ final class MySqlAlteration {
     }
   }
 
-  private void addIndex(IndexSpec index) {
+  /** Adds an index, and returns its name. */
+  private String addIndex(IndexSpec index) {
     List<String> columns = index.columns().stream().map(name -> column(name).name()).toList();
     List<String> taken = new ArrayList<>(List.of(TableKey.PRIMARY));
     table().indexes().forEach(each -> taken.add(each.name()));
@@ -72,12 +75,14 @@ final class MySqlAlteration {
       throw SqlError.DUPLICATE_INDEX.exception("Duplicate key name '%s'", name);
     }
     changes.add(new SchemaChange.AddIndex(name, index.unique(), columns));
+    return name;
   }
 
   private void addForeignKey(ForeignKeySpec given) {
     List<String> columns = given.columns().stream().map(name -> column(name).name()).toList();
     if (!ForeignKeyDefinitions.isIndexed(table(), columns)) {
-      addIndex(new IndexSpec(given.name().or(given::indexName), false, columns));
+      String index = addIndex(new IndexSpec(given.name().or(given::indexName), false, columns));
+      ImplicitIndexes.mark(changes, index, columns);
     }
     String name =
         given
@@ -94,6 +99,7 @@ final class MySqlAlteration {
 
   void dropIndex(String name, boolean ifExists) {
     if (table().index(name).isPresent()) {
+      ImplicitIndexes.unmark(changes, name);
       changes.add(new SchemaChange.DropIndex(name));
     } else if (name.equalsIgnoreCase(TableKey.PRIMARY) && !table().primaryKeyColumns().isEmpty()) {
       changes.redefine(table -> CopyingChanges.withPrimaryKey(table, List.of()));

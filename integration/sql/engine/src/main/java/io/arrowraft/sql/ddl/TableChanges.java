@@ -179,15 +179,15 @@ final class TableChanges {
     return SchemaStep.widened(SchemaStep.edited(schema, ((SchemaChange.Edit) change).edits()));
   }
 
-  /** Returns a definition that also has the added indexes and constraints. */
+  /** Returns a definition that also has the added indexes, constraints and properties. */
   TableDefinition addedTo(TableDefinition table) {
     List<IndexDefinition> indexes = new ArrayList<>(table.indexes());
     List<TableConstraint> constraints = new ArrayList<>(table.constraints());
     for (SchemaChange change : changes) {
       if (change instanceof SchemaChange.AddIndex add) {
         indexes.add(new IndexDefinition(add.name(), add.unique(), add.columns()));
-      } else {
-        constraints.add(((SchemaChange.AddConstraint) change).constraint());
+      } else if (change instanceof SchemaChange.AddConstraint add) {
+        constraints.add(add.constraint());
       }
     }
     return new TableDefinition(
@@ -196,7 +196,7 @@ final class TableChanges {
         table.primaryKey(),
         indexes,
         table.autoId(),
-        table.properties(),
+        schema.properties(),
         constraints);
   }
 
@@ -215,6 +215,6 @@ final class TableChanges {
     }
     return change instanceof SchemaChange.SetNotNull required
         ? Optional.of(new SchemaChange.Edit(List.of(new SchemaEdit.DropNotNull(required.column()))))
-        : Optional.empty();
+        : ImplicitIndexes.inverse(change);
   }
 }

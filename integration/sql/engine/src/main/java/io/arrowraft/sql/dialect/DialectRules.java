@@ -6,6 +6,7 @@ import static io.arrowraft.sql.dialect.Terms.deferred;
 import static io.arrowraft.sql.dialect.Terms.literal;
 import static io.arrowraft.sql.dialect.Terms.nullOf;
 
+import io.arrowraft.sql.dialect.runtime.MysqlJson;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.Token;
 import java.util.List;
@@ -119,6 +120,11 @@ public final class DialectRules {
     return value.resolved() && (value.children().isEmpty() || !value.references().isEmpty())
         ? convert(value, type)
         : deferred("assign", List.of(value, nullOf(type)));
+  }
+
+  /** Returns a string that is the same for exactly those JSON values that are equal. */
+  public static Expression jsonGroupingKey(Expression json) {
+    return Terms.invoke(MysqlJson.class, "groupingKey", Terms.STRING, json);
   }
 
   /** Like {@link #assign}, but also rounds to the fractional digits that a column declares. */

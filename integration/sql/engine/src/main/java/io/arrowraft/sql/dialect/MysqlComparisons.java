@@ -106,8 +106,8 @@ final class MysqlComparisons {
     table.defineInternal("xor", 2, 2, a -> new Not(new EqualTo(truth(a.get(0)), truth(a.get(1)))));
     table.defineInternal("in", 2, ANY, a -> in(a.get(0), a.from(1, value -> value)));
     table.defineInternal("case", 3, ANY, a -> caseWhen(a.all()));
-    // Unlike =, the short form of CASE compares JSON by its text.
-    table.defineInternal("when", 2, 2, a -> equal(jsonAsText(a.get(0)), jsonAsText(a.get(1))));
+    table.defineInternal(
+        "when", 2, 2, a -> equal(caseOperand(a.get(0), a.get(1)), caseOperand(a.get(1), a.get(0))));
     table.define("between", 3, 3, a -> between(a.get(0), a.get(1), a.get(2)));
     table.define("if", 3, 3, a -> ifElse(truth(a.get(0)), unify(a.from(1, value -> value))));
     table.define("coalesce", 1, ANY, a -> coerced(new Coalesce(seq(unify(a.all())))));
@@ -121,8 +121,12 @@ final class MysqlComparisons {
     table.define("field", 2, ANY, a -> field(a.get(0), a.from(1, value -> value)));
   }
 
-  private static Expression jsonAsText(Expression value) {
-    return isJson(value) ? text(value) : value;
+  /** Unlike {@code =}, the short form of {@code CASE} converts JSON to a number or to its text. */
+  private static Expression caseOperand(Expression value, Expression other) {
+    if (!isJson(value)) {
+      return value;
+    }
+    return isNumber(other) || isBoolean(other) ? number(value) : text(value);
   }
 
   private static Expression equal(Expression left, Expression right) {

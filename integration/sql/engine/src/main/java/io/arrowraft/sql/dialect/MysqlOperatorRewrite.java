@@ -275,7 +275,9 @@ final class MysqlOperatorRewrite {
       return plus.child();
     } else if (node instanceof Like like) {
       Expression escape = literal(String.valueOf(like.escapeChar()));
-      return deferred("like", List.of(like.left(), like.right(), escape));
+      boolean binary =
+          like.right().exists(part -> name(part).equals(INTERNAL_PREFIX + "binary_pattern"));
+      return deferred("like", List.of(like.left(), like.right(), escape, literal(binary)));
     } else if (node instanceof Substring) {
       return unresolved("substring", operands);
     } else if (node instanceof StringLocate) {

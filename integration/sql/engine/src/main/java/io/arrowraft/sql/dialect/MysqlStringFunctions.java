@@ -30,6 +30,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
+import org.apache.spark.sql.catalyst.expressions.Collate;
 import org.apache.spark.sql.catalyst.expressions.Concat;
 import org.apache.spark.sql.catalyst.expressions.ConcatWs;
 import org.apache.spark.sql.catalyst.expressions.Expression;
@@ -48,6 +49,7 @@ import org.apache.spark.sql.catalyst.expressions.Substring;
 import org.apache.spark.sql.catalyst.expressions.Subtract;
 import org.apache.spark.sql.catalyst.expressions.aggregate.ListAgg;
 import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.StringType;
 
 /** String functions, pattern matching, and {@code GROUP_CONCAT}. */
 final class MysqlStringFunctions {
@@ -238,7 +240,8 @@ final class MysqlStringFunctions {
   }
 
   private static void definePatterns(FunctionTable table) {
-    table.defineInternal("like", 3, 3, MysqlStringFunctions::like);
+    table.defineInternal("binary_pattern", 1, 1, a -> a.get(0));
+    table.defineInternal("like", 4, 4, MysqlStringFunctions::like);
     table.define(
         "regexp_like " + INTERNAL_PREFIX + "regexp",
         2,
@@ -270,11 +273,38 @@ final class MysqlStringFunctions {
   }
 
   private static Expression like(CallArguments call) {
+    Expression value = text(call.get(0));
     Expression pattern = text(call.get(1));
     char escape = String.valueOf(call.get(2).eval(null)).charAt(0);
-    if (escape == MysqlTokenRewrite.NO_ESCAPE) {
-      return new Like(text(call.get(0)), spark("replace", pattern, literal("\\"), literal("\\\\")));
+    // Spark's LIKE rejects the Unicode collations. Folding would change a letter that escapes.
+    if ((hasUnicodeCollation(value) || hasUnicodeCollation(pattern))
+        && !Character.isLetter(escape)) {
+      Expression decisive =
+          pattern instanceof Collate
+                  || (!(value instanceof Collate) && hasUnicodeCollation(pattern))
+              ? pattern
+              : value;
+      boolean binary =
+          call.get(3).equals(literal(true)) || call.all().stream().anyMatch(Terms::isBinary);
+      String collation = binary ? "" : collation(decisive);
+      value = folded(value, collation);
+      pattern = folded(pattern, collation);
     }
-    return new Like(text(call.get(0)), pattern, escape);
+    return escape == MysqlTokenRewrite.NO_ESCAPE
+        ? new Like(value, spark("replace", pattern, literal("\\"), literal("\\\\")))
+        : new Like(value, pattern, escape);
+  }
+
+  private static String collation(Expression text) {
+    return ((StringType) text.dataType()).collationName();
+  }
+
+  private static boolean hasUnicodeCollation(Expression text) {
+    return collation(text).startsWith("UNICODE");
+  }
+
+  private static Expression folded(Expression text, String collation) {
+    Expression ignoreCase = literal(collation.contains("_CI") || collation.contains("_LCASE"));
+    return call("fold", STRING, text, ignoreCase, literal(collation.contains("_AI")));
   }
 }

@@ -277,11 +277,17 @@ final class MysqlTokenRewrite {
       return start;
     }
     Token previous = at(start - 1);
-    if (previous.is("LIKE") || previous.is("REGEXP") || previous.is("RLIKE")) {
-      // Patterns are always case-sensitive.
+    if (previous.is("REGEXP") || previous.is("RLIKE")) {
+      // Regular expressions are always case-sensitive.
       return start + 1;
     }
     int end = operandEnd(start);
+    if (previous.is("LIKE")) {
+      // Only a marker: after a cast, the pattern could no longer select a range of a key.
+      emit(INTERNAL_PREFIX + "binary_pattern", "(");
+      copy(start + 1, end);
+      return emit(end, ")");
+    }
     emitCast(start + 1, end, "BINARY", null);
     return end;
   }

@@ -14,6 +14,7 @@ import io.arrowraft.table.TableConstraint.ReferentialActions;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.TextType;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -37,7 +38,10 @@ final class MySqlCreateTable {
               : (key.unique() ? "UNIQUE KEY " : "KEY ") + identifier(key.name());
       lines.add(kind + " (" + identifiers(key.columns()) + ")");
     }
-    TableKey.foreignKeys(table).forEach(key -> lines.add(foreignKey(table, key)));
+    // MySQL lists foreign keys by name, and schema reflection keeps this order.
+    TableKey.foreignKeys(table).stream()
+        .sorted(Comparator.comparing(ForeignKey::name, String.CASE_INSENSITIVE_ORDER))
+        .forEach(key -> lines.add(foreignKey(table, key)));
     KeyRelations.checks(table).forEach(check -> lines.add(check(table, check)));
     long start = identities(table).mapToLong(ColumnGenerator.Identity::start).findFirst().orElse(1);
     String comment = table.properties().get(TableSchema.COMMENT);

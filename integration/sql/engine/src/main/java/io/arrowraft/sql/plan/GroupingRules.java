@@ -6,6 +6,7 @@ import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
 
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
+import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.SchemaState;
 import io.arrowraft.table.TableSchema;
@@ -30,6 +31,7 @@ import org.apache.spark.sql.catalyst.expressions.aggregate.First;
 import org.apache.spark.sql.catalyst.plans.InnerLike;
 import org.apache.spark.sql.catalyst.plans.LeftOuter$;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.Distinct;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -39,6 +41,7 @@ import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
 import org.apache.spark.sql.catalyst.trees.TreePattern;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.internal.SQLConf;
+import org.apache.spark.sql.types.VariantType;
 import scala.Option;
 
 /** Analyzer rules for the forms of {@code GROUP BY} and {@code HAVING} that only MySQL accepts. */
@@ -71,27 +74,42 @@ final class GroupingRules {
   }
 
   /**
-   * Catalyst cannot group by a JSON column, but any value of a dependent column is its only one.
+   * Catalyst cannot group by JSON, so {@code GROUP BY} and {@code DISTINCT} use a key in its place,
+   * and return any value of the group. A map can be grouped if the other columns determine it.
    */
   static LogicalPlan aggregateUngroupableColumns(LogicalPlan plan) {
     return plan.resolveOperatorsUp(
         everywhere(
-            node ->
-                node instanceof Aggregate grouped && grouped.resolved()
-                    ? aggregateUngroupable(grouped)
-                    : node));
+            node -> {
+              if (node instanceof Distinct distinct
+                  && distinct.resolved()
+                  && list(distinct.output()).stream().anyMatch(GroupingRules::isJson)) {
+                List<Attribute> all = list(distinct.output());
+                return aggregateUngroupable(
+                    new Aggregate(
+                        seq(new ArrayList<>(all)),
+                        seq(new ArrayList<>(all)),
+                        distinct.child(),
+                        Option.empty()));
+              }
+              return node instanceof Aggregate grouped && grouped.resolved()
+                  ? aggregateUngroupable(grouped)
+                  : node;
+            }));
+  }
+
+  private static boolean isJson(Expression value) {
+    return value.dataType() instanceof VariantType;
   }
 
   private static Aggregate aggregateUngroupable(Aggregate grouped) {
     List<Expression> grouping = new ArrayList<>(list(grouped.groupingExpressions()));
     List<Expression> ungroupable =
-        grouping.stream()
-            .filter(each -> each instanceof Attribute && !OrderUtils.isOrderable(each.dataType()))
-            .toList();
-    grouping.removeAll(ungroupable);
-    if (ungroupable.isEmpty() || grouping.isEmpty()) {
+        grouping.stream().filter(each -> !OrderUtils.isOrderable(each.dataType())).toList();
+    if (ungroupable.isEmpty()) {
       return grouped;
     }
+    grouping.removeAll(ungroupable);
     Set<ExprId> known = new HashSet<>();
     grouping.stream()
         .filter(Attribute.class::isInstance)
@@ -100,8 +118,13 @@ final class GroupingRules {
       before = known.size();
       addDetermined(grouped.child(), known);
     }
-    if (!ungroupable.stream().allMatch(column -> known.contains(((Attribute) column).exprId()))) {
-      return grouped;
+    for (Expression each : ungroupable) {
+      if (!(each instanceof Attribute column && known.contains(column.exprId()))) {
+        if (!isJson(each)) {
+          return grouped;
+        }
+        grouping.add(DialectRules.jsonGroupingKey(each));
+      }
     }
     List<NamedExpression> results = new ArrayList<>();
     for (NamedExpression result : list(grouped.aggregateExpressions())) {
@@ -121,7 +144,7 @@ final class GroupingRules {
   }
 
   private static Expression firstValues(Expression node, List<Expression> columns) {
-    if (Trees.indexOf(node, columns) >= 0 && node instanceof Attribute) {
+    if (Trees.indexOf(node, columns) >= 0 && !(node instanceof Alias)) {
       return new First(node).toAggregateExpression();
     }
     return node instanceof AggregateExpression

@@ -146,6 +146,28 @@ class AlterTableIT {
   }
 
   @Test
+  void declaredIndexReplacesOnlyTheImplicitIndexOfAForeignKey() {
+    sql.run(
+        "CREATE TABLE p (id INT PRIMARY KEY)",
+        "CREATE TABLE c (a INT REFERENCES p (id), b INT REFERENCES p (id), KEY b (b))",
+        "ALTER TABLE c ADD INDEX ab (a, b), ADD INDEX ba (b, a)");
+
+    assertThat(
+            sql.rows(
+                "SELECT DISTINCT index_name FROM information_schema.statistics"
+                    + " WHERE table_schema = database() AND table_name = 'c'"))
+        .containsExactlyInAnyOrder("ab", "b", "ba");
+  }
+
+  @Test
+  void showCreateTableListsForeignKeysByName() {
+    sql.run(
+        "CREATE TABLE t (id INT PRIMARY KEY, a INT, KEY (a), CONSTRAINT z FOREIGN KEY (a) REFERENCES t (id), CONSTRAINT y FOREIGN KEY (a) REFERENCES t (id))");
+
+    assertThat(sql.rows("SHOW CREATE TABLE t").get(0)).containsSubsequence("`y`", "`z`");
+  }
+
+  @Test
   void foreignKeysFollowRenamedTablesAndColumns() {
     sql.run(
         "SET foreign_key_checks = 0",

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -134,6 +135,17 @@ final class JsonTrees {
             ? MysqlNumbers.doubleText(node.doubleValue()).toString()
             : node.decimalValue().toPlainString();
     return number.contains(".") || number.contains("e") ? number : number + ".0";
+  }
+
+  /** Returns a text that is the same for exactly those values that compare as equal. */
+  static String canonical(JsonNode node) {
+    if (node.isContainerNode()) {
+      StringJoiner parts = new StringJoiner(",", node.isObject() ? "{" : "[", ")");
+      (node.isObject() ? members(node) : node.elements())
+          .forEachRemaining(part -> parts.add(canonical(part)));
+      return parts.toString();
+    }
+    return node.isNumber() ? node.decimalValue().stripTrailingZeros().toString() : node.toString();
   }
 
   static int compare(JsonNode left, JsonNode right) {

@@ -67,6 +67,10 @@ public final class MysqlJson {
         : MysqlNumbers.parseExactInteger(numberText(value));
   }
 
+  public static UTF8String groupingKey(VariantVal value) {
+    return UTF8String.fromString(JsonTrees.canonical(tree(value)));
+  }
+
   public static int compare(VariantVal left, VariantVal right) {
     return JsonTrees.compare(tree(left), tree(right));
   }

@@ -3,6 +3,7 @@ package io.arrowraft.sql.dialect.runtime;
 import io.arrowraft.sql.error.SqlError;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
+import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -102,6 +103,17 @@ public final class MysqlStrings {
     return start == 0 || start < -bytes.length
         ? ByteArray.EMPTY_BYTE
         : ByteArray.subStringSQL(bytes, start, length);
+  }
+
+  /** Removes the differences of case and accents that a collation ignores. */
+  public static UTF8String fold(UTF8String value, boolean ignoreCase, boolean ignoreAccents) {
+    StringBuilder folded = new StringBuilder();
+    Normalizer.normalize(value.toString(), Normalizer.Form.NFD)
+        .codePoints()
+        .filter(c -> !ignoreAccents || Character.getType(c) != Character.NON_SPACING_MARK)
+        .map(c -> ignoreCase ? Character.toLowerCase(Character.toUpperCase(c)) : c)
+        .forEach(folded::appendCodePoint);
+    return UTF8String.fromString(Normalizer.normalize(folded, Normalizer.Form.NFC));
   }
 
   /** Unlike Spark's function, this does not count overlapping delimiters. */
