@@ -2,6 +2,7 @@ package io.arrowraft.sql.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.sql.testing.ExternalProgram;
 import io.arrowraft.sql.testing.SqlFixture;
 import java.sql.Connection;
 import java.util.ArrayList;
