@@ -56,12 +56,12 @@ class HostileClientTest {
     for (int region = 0; region < 24; region++) {
       pd.loop.await(askSplit(1000 + region));
     }
-    pd.loop.await(askSplit(1000)); // // A retry for the same region replaces its earlier request.
+    pd.loop.await(askSplit(1000)); // A retry for the same region replaces its earlier request.
 
     assertThatThrownBy(() -> pd.loop.await(askSplit(2000)))
         .hasStackTraceContaining("quota.max-regions-per-store");
 
-    pd.loop.advance(Duration.ofSeconds(61)); // // The unreported splits no longer count.
+    pd.loop.advance(Duration.ofSeconds(61)); // The unreported splits no longer count.
     pd.loop.await(askSplit(2000));
   }
 

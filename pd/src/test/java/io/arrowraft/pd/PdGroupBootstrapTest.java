@@ -31,7 +31,7 @@ class PdGroupBootstrapTest {
     List<PdCluster.Node> others = cluster.nodes.stream().filter(node -> node != away).toList();
     others.forEach(PdCluster.Node::kill);
 
-    // // Restart the member that missed the id allocations, and another member with a wiped
+    // Restart the member that missed the id allocations, and another member with a wiped
     // directory. They would form a majority without any record of the allocated ids.
     away.restart();
     CompletableFuture<Long> wiped = others.get(0).restartWiped();

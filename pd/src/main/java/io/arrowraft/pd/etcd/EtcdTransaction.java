@@ -100,7 +100,7 @@ final class EtcdTransaction {
         }
         case REQUEST_TXN -> result.setResponseTxn(run(part.inner().get(inner++), writing));
         case REQUEST_NOT_SET -> {
-          // // Unreachable: validation rejects an empty operation before the transaction is
+          // Unreachable: validation rejects an empty operation before the transaction is
           // proposed.
         }
       }

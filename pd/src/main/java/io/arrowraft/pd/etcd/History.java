@@ -141,7 +141,7 @@ final class History {
   private boolean isSuperseded(Version version, long revision) {
     List<Version> versions = keys.get(version.key());
     boolean newest = versions.get(newestUpTo(versions, revision)).revision() == version.revision();
-    // // Keep a deletion at exactly the compaction revision: a watch that starts there must receive
+    // Keep a deletion at exactly the compaction revision: a watch that starts there must receive
     // it.
     return !newest || (version.deleted() && version.revision() < revision);
   }

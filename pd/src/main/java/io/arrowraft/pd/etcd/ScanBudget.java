@@ -58,7 +58,7 @@ final class ScanBudget {
       if (operation.hasRequestRange()) {
         RangeRequest range = operation.getRequestRange();
         long revision = range.getRevision() <= 0 ? History.NEWEST : range.getRevision();
-        // // Add the request size, because a read also returns the transaction's own earlier
+        // Add the request size, because a read also returns the transaction's own earlier
         // writes.
         if (!charge(range.getKey(), range.getRangeEnd(), revision, requestBytes)) {
           return false;

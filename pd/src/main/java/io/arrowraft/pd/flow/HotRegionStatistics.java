@@ -137,7 +137,7 @@ public final class HotRegionStatistics implements HotView {
       if (!isFollower(region, share.storeId())) {
         boolean left = region.leaderStore != share.storeId();
         drop(share);
-        // // Until stores report otherwise, assume that the newest replica takes over the removed
+        // Until stores report otherwise, assume that the newest replica takes over the removed
         // replica's reads. If the follower became the leader instead, its reads are reported as
         // leader traffic.
         if (left

@@ -88,7 +88,7 @@ final class ConfigRoutes {
   }
 
   private CompletionStage<HttpResult> change(String text) {
-    // // As in TiKV's PD, a setting name may omit its section prefix.
+    // As in TiKV's PD, a setting name may omit its section prefix.
     ObjectNode qualified = Json.object();
     JsonRequestBody.object(text, EXAMPLE)
         .node()

@@ -94,7 +94,7 @@ final class HttpTasks {
             changes.element().run();
           }
         });
-    // // Return a copy, so that a caller that cancels the future does not start the next change
+    // Return a copy, so that a caller that cancels the future does not start the next change
     // early.
     return answer.copy();
   }

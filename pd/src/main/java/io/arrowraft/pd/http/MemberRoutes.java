@@ -150,7 +150,7 @@ final class MemberRoutes {
   }
 
   private static HttpResult plainHealth(MembershipSnapshot snapshot) {
-    // // Respond with 503 if there is no leader: load balancers and probes check only the HTTP
+    // Respond with 503 if there is no leader: load balancers and probes check only the HTTP
     // status.
     return snapshot.leader().isPresent()
         ? json(Json.object().put("health", "true"))

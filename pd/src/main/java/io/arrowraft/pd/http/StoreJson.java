@@ -87,7 +87,7 @@ final class StoreJson {
 
   private void addTimes(ObjectNode node, StoreStatus store) {
     long startSeconds = store.meta().getStartTimestamp();
-    // // Omit an out-of-range start time reported by a store, so that listing the stores does not
+    // Omit an out-of-range start time reported by a store, so that listing the stores does not
     // fail.
     if (startSeconds > 0 && startSeconds <= Instant.MAX.getEpochSecond()) {
       node.put("start_ts", Instant.ofEpochSecond(startSeconds).toString());

@@ -251,7 +251,7 @@ final class StoreRoutes {
           if (!ids.isEmpty() || !type.isEmpty()) {
             return leader.log().propose(settings.changeLimits(limits));
           }
-          // // Validate the new default limit before proposing anything, so that an invalid rate
+          // Validate the new default limit before proposing anything, so that an invalid rate
           // changes nothing.
           PdCommand.ChangeSettings byDefault =
               settings.change(SettingChange.of(ClusterSettings.STORE_LIMIT, Double.toString(rate)));

@@ -173,7 +173,7 @@ public final class PdProcess implements AutoCloseable {
     http = driver.http(telemetry, loops.newPool("pd-http", 1, HTTP_REQUESTS_MAX));
     opened.add(this::stopDriver);
     started = driver.start();
-    // // awaitServing reports start failures. They are ignored if awaitServing is never called.
+    // awaitServing reports start failures. They are ignored if awaitServing is never called.
     started.exceptionally(failure -> 0L);
   }
 

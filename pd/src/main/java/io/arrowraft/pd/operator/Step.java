@@ -380,7 +380,7 @@ public sealed interface Step {
   record Merge(Region source, Region target) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
-      // // The source region stops sending heartbeats once merged. The controller detects
+      // The source region stops sending heartbeats once merged. The controller detects
       // completion when the region disappears from the region tree.
       return false;
     }

@@ -102,7 +102,7 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans) {
     }
 
     private void assign(int first, RuleFit[] chosen) {
-      // // Skip rules that no unassigned peer matches in a loop, so that the recursion depth is
+      // Skip rules that no unassigned peer matches in a loop, so that the recursion depth is
       // limited by the number of peers instead of the number of rules.
       int index = first;
       while (index < rules.size() && candidates(rules.get(index)).isEmpty()) {

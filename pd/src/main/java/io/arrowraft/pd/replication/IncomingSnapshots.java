@@ -115,7 +115,7 @@ final class IncomingSnapshots {
       List<StateWrite> read;
       try {
         read = StateSnapshotChunks.decode(UnsafeByteOperations.unsafeWrap(chunk));
-        // // Load the records into a scratch state first, so that invalid records never reach the
+        // Load the records into a scratch state first, so that invalid records never reach the
         // engine.
         PdState probe = new PdState();
         read.forEach(record -> probe.load(record.key(), record.value()));

@@ -39,7 +39,7 @@ final class MemberAddresses implements RaftAddressResolver {
     for (MemberRecord member : members) {
       recorded.put(member.getId(), member.getAddress());
     }
-    // // Drop the advertised addresses of senders without a member record. If such a sender is the
+    // Drop the advertised addresses of senders without a member record. If such a sender is the
     // leader, its next message restores the address.
     advertised.keySet().retainAll(recorded.keySet());
     refresh();

@@ -153,7 +153,7 @@ public final class ReplicatedState implements StateLog, MemberLog {
   public CompletableFuture<Void> open() {
     return new MemberStartup(ports, config, state, records, writer, callbacks)
         .open(logs, GROUP_ID)
-        // // Use the async variant: otherwise start would run on the caller's thread if the future
+        // Use the async variant: otherwise start would run on the caller's thread if the future
         // is already complete.
         .thenAcceptAsync(this::start, loop::execute);
   }
@@ -224,7 +224,7 @@ public final class ReplicatedState implements StateLog, MemberLog {
   private static CompletableFuture<PdResult> failIfRejected(
       ProposalResult proposed, CompletableFuture<PdResult> result) {
     if (proposed instanceof ProposalResult.TooLarge tooLarge) {
-      // // Fail permanently: neither a retry nor another leader would accept an oversized entry.
+      // Fail permanently: neither a retry nor another leader would accept an oversized entry.
       result.completeExceptionally(
           new IllegalArgumentException(
               "The change does not fit into one Raft entry (%s). Make several smaller changes."

@@ -269,7 +269,7 @@ public final class StateRecordStore {
     WriteBatch batch = new WriteBatch();
     batch.put(FAMILY, SLOT_KEY, new byte[] {VERSION, staged.letter});
     add(mark, batch);
-    // // The synced write also makes the previously staged snapshot chunks durable.
+    // The synced write also makes the previously staged snapshot chunks durable.
     engine.write(batch, true);
     slot = staged;
     dropStaged();

@@ -46,7 +46,7 @@ final class ClientClassifier {
       return RegionBoundaryFormat.STORED;
     }
     for (ByteString key : keys) {
-      // // Transactional clients encode every key that they look up, so an unencoded key identifies
+      // Transactional clients encode every key that they look up, so an unencoded key identifies
       // a raw client.
       if (!key.isEmpty() && !Memcomparable.isEncoded(key.toByteArray())) {
         byConnection.put(call.peer(), Kind.RAW);

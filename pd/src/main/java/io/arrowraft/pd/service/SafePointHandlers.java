@@ -95,7 +95,7 @@ final class SafePointHandlers {
     if (!request.getServiceId().equals(ServiceSafePointRecord.GC_WORKER)) {
       return hold(request, ok, call);
     }
-    // // Require the permission for UpdateGCSafePoint: gc_worker's service safe point advances the
+    // Require the permission for UpdateGCSafePoint: gc_worker's service safe point advances the
     // GC target, whereas other services only hold it back.
     call.authorize(
         "UpdateServiceGCSafePoint for the service gc_worker",

@@ -42,7 +42,7 @@ final class ScatterHandlers {
 
   @SuppressWarnings("deprecation") // Older clients specify a single region in the deprecated field.
   private ScatterRegionResponse scatter(ScatterRegionRequest request, ResponseHeader ok) {
-    // // Deduplicate the ids: scattering a region is expensive, and repeated ids could block the
+    // Deduplicate the ids: scattering a region is expensive, and repeated ids could block the
     // event loop for seconds.
     Set<Long> ids = new LinkedHashSet<>(request.getRegionsIdList());
     if (ids.isEmpty()) {

@@ -126,7 +126,7 @@ final class SplitHandlers {
                           + " has already been split."))
               .build());
     }
-    // // Only one split of a region can succeed in each epoch, so keep the request that creates the
+    // Only one split of a region can succeed in each epoch, so keep the request that creates the
     // most regions.
     granted.merge(
         request.getRegion().getId(),

@@ -138,7 +138,7 @@ final class TimestampHandlers {
           (last, failure) -> {
             respond(count, last, failure);
             if (waiting) {
-              // // Continue in a separate task, because the timestamp service is still iterating
+              // Continue in a separate task, because the timestamp service is still iterating
               // over its waiting requests.
               loop.execute(
                   () -> {

@@ -24,7 +24,7 @@ public final class PdCommandValidator {
   /** Returns the reason why {@code command} can never be applied, or empty if it is valid. */
   public static Optional<String> defect(PdCommand command) {
     if (command instanceof PdCommand.UpdateServiceSafePoint c) {
-      // // Skip the length check if the command removes the safe point: the service id is not
+      // Skip the length check if the command removes the safe point: the service id is not
       // stored.
       return c.expiresAt() <= c.now() ? Optional.empty() : name("service id", c.service());
     }

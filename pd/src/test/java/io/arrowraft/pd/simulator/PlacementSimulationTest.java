@@ -118,7 +118,7 @@ class PlacementSimulationTest {
     cluster.run(Duration.ofMinutes(10));
 
     assertThat(cluster.trail().addedTo(4, 0)).isGreaterThan(100);
-    // // The limit is 15 per minute; allow 16, because an idle store has a token available
+    // The limit is 15 per minute; allow 16, because an idle store has a token available
     // immediately.
     assertThat(cluster.trail().maxPerMinute(4, true)).isLessThanOrEqualTo(16);
     for (long store = 1; store <= 3; store++) {

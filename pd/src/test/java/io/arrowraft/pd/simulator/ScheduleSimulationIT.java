@@ -118,7 +118,7 @@ class ScheduleSimulationIT {
     double maxLoad = maxLoad(cluster, TrafficKind.READ, STORES);
     assertThat(maxLoad).isLessThan(2500);
     assertThat(spread).isLessThanOrEqualTo((long) (EXCESS_MAX * needed));
-    // // Allow twice as many moves: for each hot leader that leaves, an idle leader moves in to
+    // Allow twice as many moves: for each hot leader that leaves, an idle leader moves in to
     // restore the store's leader count.
     assertThat(moved).isLessThanOrEqualTo((long) (EXCESS_MAX * 2 * needed));
     assertThat(cluster.peerMoves().tooSoon()).isEmpty();
@@ -192,7 +192,7 @@ class ScheduleSimulationIT {
             before + " before, " + maxLoad + " after"));
     assertThat(before).isGreaterThan(5000);
     assertThat(maxLoad).isLessThan(2500);
-    // // Allow twice as many moves: for each hot replica that leaves, an idle replica moves in to
+    // Allow twice as many moves: for each hot replica that leaves, an idle replica moves in to
     // restore the store's data size.
     assertThat(cluster.peerMoves().count() - moved)
         .isLessThanOrEqualTo((long) (EXCESS_MAX * 2 * 19));

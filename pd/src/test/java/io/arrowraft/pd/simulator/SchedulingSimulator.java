@@ -97,7 +97,7 @@ final class SchedulingSimulator {
             () -> OptionalLong.of(nextId++),
             clock,
             random.split());
-    // // Raise the store limit: the default of 15 peers per minute would stretch the simulation to
+    // Raise the store limit: the default of 15 peers per minute would stretch the simulation to
     // 200 minutes.
     set(ClusterSettings.STORE_LIMIT, "60");
     set(ClusterSettings.PATROL_REGION_BATCH, "256");

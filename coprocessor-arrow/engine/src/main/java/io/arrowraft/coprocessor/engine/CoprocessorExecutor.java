@@ -44,7 +44,7 @@ public final class CoprocessorExecutor implements AutoCloseable {
   private final WorkMeter meter;
   private final MemoryBudget budget;
 
-  // // Whether buffered results were emitted while rows from the last source read were still
+  // Whether buffered results were emitted while rows from the last source read were still
   // unprocessed. The source cannot resume among those rows, so the partial result is reported only
   // after they have been processed.
   private boolean emittedMidFill;

@@ -101,7 +101,7 @@ class CancellationTest {
     String text = "a".repeat(6_000);
     String pattern = "a".repeat(2_000) + "b";
     Literal others = Literal.of("b".repeat(1_000) + "a");
-    // // A case mapping table in which sigma is case-ignorable, so that the search for a following
+    // A case mapping table in which sigma is case-ignorable, so that the search for a following
     // letter never ends early.
     Literal sigmas =
         Literal.of(DataType.BINARY, Bytes.wrap("ab\0ΣΤ\0Σσ".getBytes(StandardCharsets.UTF_8)));

@@ -93,7 +93,7 @@ final class BatchDecoder implements AutoCloseable {
       throw ReadFailedException.malformed(
           "it has " + recordBatch.nodesLength() + " columns, but the plan has " + fieldCount);
     }
-    // // Retain an extra reference: deserialization releases one reference to the message body,
+    // Retain an extra reference: deserialization releases one reference to the message body,
     // which shares its reference count with the message buffer.
     body.getReferenceManager().retain();
     try (ArrowRecordBatch batch = deserialize(recordBatch, body)) {

@@ -163,7 +163,7 @@ final class RegionTableReader implements TableReader {
     if (!target.replicaRead() || request.routing().replica() == ReplicaRouting.Replica.LEARNER) {
       throw new ReadFailedException(Code.TIMED_OUT, text);
     }
-    // // Switch to region leaders and restart the retry timeout. This happens only once, because no
+    // Switch to region leaders and restart the retry timeout. This happens only once, because no
     // follower or learner is tried afterwards.
     request = request.withRouting(ReplicaRouting.LEADER);
     session.progressed();

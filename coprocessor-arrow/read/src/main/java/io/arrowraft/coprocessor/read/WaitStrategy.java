@@ -28,7 +28,7 @@ public interface WaitStrategy {
             throws InterruptedException {
           long left = timeout.toNanos();
           while (!arrived.getAsBoolean() && left > 0) {
-            // // A spurious wakeup counts as a whole wait of up to 100 ms, which shortens the
+            // A spurious wakeup counts as a whole wait of up to 100 ms, which shortens the
             // timeout only negligibly.
             long slice = Math.min(left, TimeUnit.MILLISECONDS.toNanos(100));
             TimeUnit.NANOSECONDS.timedWait(monitor, slice);

@@ -68,7 +68,7 @@ final class LeaderCalls {
   private record Served<Q, R>(RpcMethod<Q, R> method, Handler<Q, R> handler, boolean retryable) {
     CompletionStage<ByteString> handleEncoded(ByteString request) {
       Q decoded = method.requests().decode(request.newInput());
-      // // The forwarded request arrived as opaque bytes, so this member has not checked its fields
+      // The forwarded request arrived as opaque bytes, so this member has not checked its fields
       // yet.
       Optional<LimitViolation> violation = RequestLimits.check((Message) decoded);
       if (violation.isPresent()) {

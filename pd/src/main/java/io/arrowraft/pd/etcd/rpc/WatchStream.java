@@ -98,7 +98,7 @@ final class WatchStream implements RpcReceiver<WatchRequest> {
       }
       case PROGRESS_REQUEST -> progressRequested = true;
       case REQUESTUNION_NOT_SET -> {
-        // // Ignore an empty request, as etcd does.
+        // Ignore an empty request, as etcd does.
       }
     }
     responses.request(1);

@@ -212,7 +212,7 @@ public final class BalanceHot implements Scheduler {
       double after = loads.of(to, other) + rates.of(other);
       double tolerable = Math.max(loads.of(from, other), OVERLOADED * loads.mean(other));
       if (other != measure && after > tolerable) {
-        return 0; // // The target store would be overloaded in bytes, keys or queries.
+        return 0; // The target store would be overloaded in bytes, keys or queries.
       }
     }
     double before = loads.of(from, measure);

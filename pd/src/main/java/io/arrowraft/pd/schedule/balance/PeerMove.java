@@ -28,7 +28,7 @@ final class PeerMove {
     if (rules.size() == 1
         && rules.get(0).constraints().isEmpty()
         && rules.get(0).locationLabels().isEmpty()) {
-      return !to.isColumnar(); // // Every non-columnar store satisfies this rule equally.
+      return !to.isColumnar(); // Every non-columnar store satisfies this rule equally.
     }
     RegionFit after = view.fit(ClusterView.moved(region, from, to.id()));
     return after.compareTo(view.fit(region)) >= 0 && isolatedAfter(view, region, from, to);

@@ -20,7 +20,7 @@ final class StoreLoads {
   StoreLoads(ClusterView view, TrafficKind aspect) {
     this.aspect = aspect;
     for (StoreView store : view.stores()) {
-      // // Exclude columnar stores: heavy scans are expected there, and a moved learner loses its
+      // Exclude columnar stores: heavy scans are expected there, and a moved learner loses its
       // column chunks.
       if (store.isUp() && !store.isDisconnected() && !store.isColumnar()) {
         loads.put(store.id(), view.hot().load(aspect, store.id()));
@@ -85,7 +85,7 @@ final class StoreLoads {
         move(
             region.leaderStore(), transfer.to().getStoreId(), view.hot().rates(region.id(), false));
       } else if (step instanceof Step.AddLearner add) {
-        // // Count the new peer's store even if the peer has already been added: it serves no reads
+        // Count the new peer's store even if the peer has already been added: it serves no reads
         // until the old peer is removed.
         to = add.peer().getStoreId();
       } else if (step instanceof Step.RemovePeer remove) {

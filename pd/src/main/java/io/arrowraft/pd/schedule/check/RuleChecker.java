@@ -219,7 +219,7 @@ public final class RuleChecker implements Checker {
     boolean allHealthy =
         fit.rules().stream().flatMap(rule -> rule.peers().stream()).allMatch(region::healthy);
     return fit.orphans().stream()
-        // // Keep healthy surplus peers while a required peer is unhealthy; they may be needed as
+        // Keep healthy surplus peers while a required peer is unhealthy; they may be needed as
         // replacements.
         .filter(peer -> allHealthy || view.needsReplacement(region, peer) || !region.healthy(peer))
         .filter(

@@ -48,7 +48,7 @@ public final class Delta {
     } else {
       count(known.change(), -1);
     }
-    // // If the change is not newer than the horizon, the chunk's row may be newer than the change.
+    // If the change is not newer than the horizon, the chunk's row may be newer than the change.
     // Record only that the key changed, so that reads use the row store.
     Change newest =
         Timestamps.isAfter(change.commitTs(), horizon) ? change : Change.mark(change.commitTs());

@@ -56,7 +56,7 @@ public final class PackedLongs {
       min = Math.min(min, value);
       max = Math.max(max, value);
     }
-    // // max - min may overflow. That is safe, because decoding wraps around in the same way.
+    // max - min may overflow. That is safe, because decoding wraps around in the same way.
     long step = max - min > 0 ? commonStep(values, min) : 1;
     int needed = Long.SIZE - Long.numberOfLeadingZeros((max - min) / step);
     int width = needed > PACKED_WIDTH_MAX ? Long.SIZE : needed;

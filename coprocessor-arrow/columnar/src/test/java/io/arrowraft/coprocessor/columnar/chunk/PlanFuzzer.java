@@ -106,7 +106,7 @@ final class PlanFuzzer {
   }
 
   private PlanOutcome run(long seed) {
-    // // Hash the seed, because java.util.Random returns similar first values for consecutive
+    // Hash the seed, because java.util.Random returns similar first values for consecutive
     // seeds.
     ExtremePlans generator = new ExtremePlans(KeyHash.of(seed));
     Random random = generator.random();
@@ -143,7 +143,7 @@ final class PlanFuzzer {
       assertThat(actual.result()).isEqualTo(reference(request, rows, true));
       request.plan().steps().forEach(this::recordFunctions);
     } else if (outcome == PlanOutcome.SAME_ERROR) {
-      // // Run the reference past any LIMIT: the engine evaluates whole batches, so it may fail on
+      // Run the reference past any LIMIT: the engine evaluates whole batches, so it may fail on
       // a row beyond the limit.
       assertThatThrownBy(() -> reference(request, rows, false))
           .isInstanceOf(EvaluationException.class);

@@ -88,7 +88,7 @@ final class GroupTable {
       if (same(words, at, group * width)) {
         return group;
       }
-      meter.charge(1); // // Charged because crafted keys can all collide.
+      meter.charge(1); // Charged because crafted keys can all collide.
       slot = (slot + 1) & mask;
     }
     slots[slot] = groups + 1;

@@ -42,7 +42,7 @@ final class StatisticsAggregator {
       count.addRows(
           0, window.visibleRows() - statistics.map(ColumnStatistics::nullCount).orElse(0));
     } else if (statistics.orElseThrow().hasExtremes()) {
-      // // Add both the minimum and the maximum. The value that this aggregate does not need may be
+      // Add both the minimum and the maximum. The value that this aggregate does not need may be
       // from an excluded row, but cannot change the result.
       accumulator.add(statistics.get().extremes(), new int[2], 2);
     }

@@ -88,7 +88,7 @@ final class StringDictionary {
       if (ends[candidate] - from == length && BytesVector.same(text, from, data, start, length)) {
         return candidate;
       }
-      meter.charge(length); // // Charged because crafted values can all collide.
+      meter.charge(length); // Charged because crafted values can all collide.
       slot = (slot + 1) & mask;
     }
     slots[slot] = count + 1;

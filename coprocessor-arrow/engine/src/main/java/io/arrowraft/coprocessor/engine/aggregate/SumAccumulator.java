@@ -13,14 +13,14 @@ import java.math.BigInteger;
  * emitted as several parts that each fit.
  */
 final class SumAccumulator extends Accumulator {
-  // // Limit on the upper 64 bits of a sum. Below it, adding a value of up to 38 digits cannot
+  // Limit on the upper 64 bits of a sum. Below it, adding a value of up to 38 digits cannot
   // overflow 128 bits.
   private static final long HIGH_LIMIT = 1L << 60;
 
   private static final long BIG_INTEGER_BYTES = 80;
 
   private final BigInteger limit;
-  // // The result type's maximum value as a long, or 0 if it exceeds the long range. In that case,
+  // The result type's maximum value as a long, or 0 if it exceeds the long range. In that case,
   // a sum that fits in a long needs no range check.
   private final long longLimit;
   private long[] low = new long[0];

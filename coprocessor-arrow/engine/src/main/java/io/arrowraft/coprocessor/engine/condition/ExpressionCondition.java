@@ -25,7 +25,7 @@ final class ExpressionCondition implements ScanCondition {
   private final RowFootprint footprint;
   private final HeapAllocator memory;
 
-  // // The most recently seen string dictionary. For each of its entries, entryPasses holds 1 if
+  // The most recently seen string dictionary. For each of its entries, entryPasses holds 1 if
   // the entry satisfies the condition.
   private Dictionary dictionary;
   private long[] entryPasses = new long[0];

@@ -24,7 +24,7 @@ final class Comparison implements Evaluator {
   private final LongVector result;
   private final HeapAllocator memory;
   private final WorkMeter meter;
-  // // Scratch array with each row's comparison result (-1, 0 or 1), which is then converted to a
+  // Scratch array with each row's comparison result (-1, 0 or 1), which is then converted to a
   // boolean.
   private byte[] signs = new byte[0];
 

@@ -92,7 +92,7 @@ final class DecimalArithmetic implements Evaluator {
     if (a.wide || b.wide) {
       return false;
     }
-    // // Try the vectors' recorded bit-width bounds first. That needs no pass over the values, but
+    // Try the vectors' recorded bit-width bounds first. That needs no pass over the values, but
     // a bound may be much larger than the actual values.
     return computeNarrow(a, b, a.magnitudeBound(count), b.magnitudeBound(count), count)
         || computeNarrow(a, b, a.magnitudeBits(count), b.magnitudeBits(count), count);
@@ -150,7 +150,7 @@ final class DecimalArithmetic implements Evaluator {
     for (int i = 0; i < count; i++) {
       out[i] = x[i] * y[i];
     }
-    rescaleNarrow(out, scale, bits + 1, count); // // One extra bit: -4 * -4 needs five bits.
+    rescaleNarrow(out, scale, bits + 1, count); // One extra bit: -4 * -4 needs five bits.
     return true;
   }
 
@@ -194,7 +194,7 @@ final class DecimalArithmetic implements Evaluator {
           high = xHigh - yHigh - (Long.compareUnsigned(x, y) < 0 ? 1 : 0);
         }
       }
-      // // The range check also detects 128-bit overflow: a sum is at most 2 * 10^38, so its
+      // The range check also detects 128-bit overflow: a sum is at most 2 * 10^38, so its
       // magnitude still exceeds 10^38 after wrapping.
       if (!within(low, high, limitLow, limitHigh)) {
         result.set(i, 0);

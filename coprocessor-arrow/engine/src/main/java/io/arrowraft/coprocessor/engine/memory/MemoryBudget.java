@@ -31,7 +31,7 @@ public final class MemoryBudget extends HeapAllocator {
    */
   public MemoryBudget(
       long limit, long totalLimit, MemoryAccount account, boolean canEmitPartialResults) {
-    // // Cap state memory at a third of the total. The rest is for working memory and for the
+    // Cap state memory at a third of the total. The rest is for working memory and for the
     // temporary copy made when growing or sorting.
     this.limit = canEmitPartialResults ? Math.min(limit, totalLimit / 3) : limit;
     this.totalLimit = totalLimit;
@@ -142,7 +142,7 @@ public final class MemoryBudget extends HeapAllocator {
   /** Allocates the memory for one step's groups or top-N rows. */
   public final class StateAllocator extends HeapAllocator {
     private long allocated;
-    // // Bytes reserved in the budget, never less than allocated or baseline. The amount above
+    // Bytes reserved in the budget, never less than allocated or baseline. The amount above
     // baseline (the bytes reserved during the step's construction) counts as state memory.
     private long reserved;
     private long baseline = Long.MAX_VALUE;

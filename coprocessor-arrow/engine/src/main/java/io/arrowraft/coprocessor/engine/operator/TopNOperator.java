@@ -129,7 +129,7 @@ public final class TopNOperator extends PhysicalOperator {
       }
     }
     if (count >= Math.max(2 * limit, SHRINK_ROWS_MIN)) {
-      shrink(); // // sets the threshold early, so the scan decodes fewer rows
+      shrink(); // sets the threshold early, so the scan decodes fewer rows
     }
   }
 

@@ -99,7 +99,7 @@ final class TopNThreshold implements ScanCondition {
     if (passed / 2 <= limit) {
       return passed;
     }
-    // // More than 2N rows passed, which happens when the sort key is correlated with the row key,
+    // More than 2N rows passed, which happens when the sort key is correlated with the row key,
     // as timestamps can be. Use the N-th value of this batch as a tighter threshold.
     for (int i = 0; i < passed; i++) {
       sorted[i] = numbers.values[kept[i]];

@@ -29,7 +29,7 @@ public final class ScanOperator {
   private final RowFootprint footprint;
   private final MemoryBudget budget;
 
-  // // For each column, the index of the last condition that reads it. The value is the number of
+  // For each column, the index of the last condition that reads it. The value is the number of
   // conditions if a later step reads the column, and -1 if the column is unused.
   private final int[] lastReader;
 
@@ -39,7 +39,7 @@ public final class ScanOperator {
   private final int[] alive;
   private final int[] kept;
 
-  // // Position in the column chunk range being read, or null if none is being read.
+  // Position in the column chunk range being read, or null if none is being read.
   private WindowCursor cursor;
   // The pending stored rows, starting at storedFrom, or null if there are none.
   private EncodedRowBatch stored;
@@ -141,7 +141,7 @@ public final class ScanOperator {
       allPass &= passedByAll[c];
       canFail |= conditions.get(c).canFail();
     }
-    // // A descending scan cannot aggregate from statistics: if 0.0 and -0.0 tie for MIN or MAX,
+    // A descending scan cannot aggregate from statistics: if 0.0 and -0.0 tie for MIN or MAX,
     // the first value read wins, and the statistics record the first in ascending order.
     if (window.visibleRows() == 0 || (allPass && !descending && next.acceptStatistics(window))) {
       return;

@@ -15,7 +15,7 @@ import java.nio.ByteOrder;
 public final class EncodedRowBatch {
   private final HeapAllocator memory;
 
-  // // The batch's own buffers for appended rows. They are empty while the batch borrows the
+  // The batch's own buffers for appended rows. They are empty while the batch borrows the
   // source's buffers.
   private ByteBuffer ownKeys;
   private ByteBuffer ownValues;

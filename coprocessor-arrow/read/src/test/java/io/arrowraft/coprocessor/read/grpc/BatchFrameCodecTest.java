@@ -112,7 +112,7 @@ class BatchFrameCodecTest {
         BatchFrame frame = new BatchFrameCodec(allocator).decode(fragments)) {
       assertThat(allocations[0]).isEqualTo(1);
       assertThat(allocations[1]).isEqualTo(DATA_BYTES);
-      // // The data field was copied directly from the fragments. Only the other response fields
+      // The data field was copied directly from the fragments. Only the other response fields
       // were copied through the heap.
       assertThat(fragments.bytesSkipped).isEqualTo(DATA_BYTES);
       assertThat(fragments.bytesByArray).isLessThan(64);

@@ -103,7 +103,7 @@ public final class CaseTable {
   /** Appends the mapped first argument to the result. */
   void map(Arguments arguments, Result result) {
     Utf8Value text = arguments.text(0);
-    // // Whether a letter precedes the current character matters only for a final sigma, so
+    // Whether a letter precedes the current character matters only for a final sigma, so
     // afterLetter is computed lazily. It is valid up to the index contextEnd.
     int contextEnd = 0;
     boolean afterLetter = false;
