@@ -101,7 +101,7 @@ public final class TikvScan
    * Returns the estimated number of rows that the stores return. {@link #estimateStatistics}
    * assumes that a grouping key without statistics is unique, which is safe for broadcasts.
    *
-   * @param unknownValues the number of values to assume for such a key instead
+   * @param unknownValues the number of combinations to assume for all such keys instead
    */
   public long estimateRowsSent(long unknownValues) {
     return batch.rowsSent(unknownValues);

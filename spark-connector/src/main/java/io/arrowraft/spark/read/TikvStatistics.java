@@ -103,8 +103,9 @@ record TikvStatistics(
   /**
    * Estimates the output rows. Each region returns its own groups, or at most the limit.
    *
-   * @param unknownValues the assumed number of values of a grouping key that has no statistics and
-   *     is not the primary key
+   * @param unknownValues the assumed number of combinations of all grouping keys that have no
+   *     statistics and are not the primary key. Multiplying a guess for each key would compound its
+   *     error
    */
   static long rowsSent(ScanSpec spec, FilteredRows filtered, int regions, long unknownValues) {
     long rows = filtered.size().rows();
@@ -115,6 +116,7 @@ record TikvStatistics(
     }
     List<Column> columns = spec.schema().columns();
     double groups = regions;
+    boolean guessed = false;
     for (Expression key : spec.aggregates().get().groupBy()) {
       Optional<ColumnStatistics> known =
           key instanceof Expression.ColumnReference column && column.index() < columns.size()
@@ -127,7 +129,8 @@ record TikvStatistics(
       long values =
           known
               .map(each -> Math.max(1, each.distinctCount().getAsLong()))
-              .orElse(unique ? rows : unknownValues);
+              .orElse(unique ? rows : guessed ? 1 : unknownValues);
+      guessed |= known.isEmpty() && !unique;
       groups = Math.min((double) rows, groups * values);
     }
     return (long) groups;

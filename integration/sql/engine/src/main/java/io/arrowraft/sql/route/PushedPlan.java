@@ -27,7 +27,7 @@ import org.apache.spark.sql.execution.datasources.v2.V2ScanRelationPushDown$;
 
 /** An optimized plan whose scans have received everything that the stores can evaluate. */
 record PushedPlan(LogicalPlan plan) {
-  /** The assumed number of values of a grouping key that has no statistics, as in PostgreSQL. */
+  /** The assumed number of groups if the keys have no statistics. PostgreSQL assumes the same. */
   private static final long UNKNOWN_VALUES = 200;
 
   private static final int PASSES_MAX = 8;

@@ -72,6 +72,13 @@ class CoprocessorRouteIT {
   }
 
   @Test
+  void severalGroupingKeysWithoutStatisticsDoNotMultiplyTheEstimate() {
+    assertThat(route("SELECT count(*) FROM events GROUP BY kind, amount, note"))
+        .startsWith("Route: coprocessor")
+        .contains("return about 400 rows");
+  }
+
+  @Test
   void storesComputeTopNAndScalarSubqueries() {
     String top = "SELECT id FROM events ORDER BY amount DESC LIMIT 2 OFFSET 1";
     assertThat(plan(top)).startsWith("Route: coprocessor").contains("pushed limit=3");
