@@ -1,6 +1,5 @@
 package io.arrowraft.sql.plan;
 
-
 import io.arrowraft.sql.catalog.StoredRelation;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
