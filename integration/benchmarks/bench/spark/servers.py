@@ -22,7 +22,7 @@ def cluster(stores: int) -> Iterator[str]:
     """Runs `arrowraft up --demo` and yields the placement driver's address."""
     with tempfile.TemporaryDirectory() as data:
         port = f"--pd-port={PD_PORT}"
-        command = [LAUNCHER, "up", "--demo", f"--stores={stores}", f"--data={data}", port]
+        command = [LAUNCHER, "up", "--demo", "--no-sql", f"--stores={stores}", f"--data={data}", port]
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as up:
             try:
                 ready = next((line for line in up.stdout if line.startswith("ready: pd ")), None)

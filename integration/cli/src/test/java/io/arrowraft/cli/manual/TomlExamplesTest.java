@@ -11,6 +11,7 @@ import io.arrowraft.config.SettingSource;
 import io.arrowraft.embedded.ClusterConfig;
 import io.arrowraft.pd.settings.PdSettings;
 import io.arrowraft.server.settings.StoreSettings;
+import io.arrowraft.sql.config.SqlSettings;
 import java.util.List;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -18,9 +19,10 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Validates every {@code toml} block of the manual as a configuration file.
  *
- * <p>A comment on the first line that ends in {@code store.toml} or {@code pd.toml} restricts the
- * block to the settings of that server, and {@code wrong.toml} marks a block that must be rejected.
- * Any other block may mix the settings of both servers.
+ * <p>A comment on the first line that ends in {@code store.toml}, {@code pd.toml} or {@code
+ * sql.toml} restricts the block to the settings of that server, and {@code wrong.toml} marks a
+ * block that must be rejected. Any other block may mix the settings of stores and the placement
+ * driver.
  */
 class TomlExamplesTest {
   private static final MachineResources MACHINE = new MachineResources(64L << 30, 16);
@@ -43,6 +45,8 @@ class TomlExamplesTest {
       validate(StoreSettings.CATALOG.defaults(MACHINE), toml);
     } else if (title.endsWith("pd.toml")) {
       validate(PdSettings.CATALOG.defaults(MACHINE), toml);
+    } else if (title.endsWith("sql.toml")) {
+      validate(SqlSettings.CATALOG.defaults(MACHINE), toml);
     } else {
       validate(ClusterConfig.CATALOG.defaults(MACHINE), toml);
     }
