@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a bank workload through two SQL servers while they and the stores are killed. */
+@Tag("nightly")
 class SqlFaultIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int COMMITS_PER_STEP = 30;
@@ -22,7 +23,6 @@ class SqlFaultIT {
   }
 
   @Test
-  @Tag("nightly")
   void keepsEveryAcknowledgedTransferThroughManyKills(@TempDir Path data) throws Exception {
     run(data, 9);
   }
