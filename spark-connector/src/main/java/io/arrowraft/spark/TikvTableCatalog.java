@@ -327,7 +327,7 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
 
   @Override
   public UnboundProcedure loadProcedure(Identifier identifier) {
-    return new SystemProcedures(this::named).named(identifier);
+    return new SystemProcedures(this::named, cluster).named(identifier);
   }
 
   private TikvTable named(String text) {
@@ -347,6 +347,6 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
 
   @Override
   public Identifier[] listProcedures(String[] namespace) {
-    return new SystemProcedures(this::named).list(namespace);
+    return new SystemProcedures(this::named, cluster).list(namespace);
   }
 }

@@ -344,6 +344,27 @@ public final class SchemaStep {
         definition.constraints());
   }
 
+  /**
+   * Returns the schema as readers see it, without changes in progress, under another ID and name.
+   * Allocated column IDs stay reserved, because rows may still hold values for them.
+   */
+  public static TableSchema settled(TableSchema schema, long tableId, TableName name) {
+    SchemaEvolutionState evolution = schema.evolution();
+    return new TableSchema(
+        tableId,
+        name,
+        schema.schemaVersion(),
+        schema.columns(),
+        schema.primaryKey(),
+        schema.indexes().stream().filter(index -> index.state().reads()).toList(),
+        SchemaState.PUBLIC,
+        schema.autoId(),
+        new SchemaEvolutionState(
+            evolution.lastColumnId(), evolution.lastIndexId(), List.of(), List.of(), List.of()),
+        schema.properties(),
+        schema.publicConstraints());
+  }
+
   /** Returns whether {@link SchemaEdit.WidenColumn} can change {@code from} to {@code to}. */
   public static boolean isWider(DataType from, DataType to) {
     return !from.equals(to) && SchemaEditor.isWider(from, to);

@@ -77,6 +77,9 @@ public sealed interface TableConstraint {
       boolean rely,
       Optional<ReferentialActions> actions)
       implements TableConstraint {
+    /** Starts the name of a parent's property for each table with an enforced key to it. */
+    public static final String BACK_REFERENCE_PREFIX = "referenced-by.";
+
     /** Creates a foreign key that no writer enforces. */
     public ForeignKey(
         String name,

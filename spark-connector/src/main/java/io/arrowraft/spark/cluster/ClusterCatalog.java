@@ -1,5 +1,9 @@
 package io.arrowraft.spark.cluster;
 
+import java.util.function.Consumer;
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.client.internal.table.TableRestorePlan;
+import io.arrowraft.client.internal.table.TableRestore;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
@@ -100,6 +104,20 @@ public final class ClusterCatalog {
   /** Renames a view. Returns false if there is no such view. */
   public boolean renameView(TableName from, TableName to) {
     return await(tables -> tables.views().rename(from, to, nameMatching()));
+  }
+
+  /**
+   * Prepares to return a table to its state at a past timestamp, and runs the restore if {@code
+   * check} accepts the plan. Returns the number of restored rows.
+   */
+  public long restore(
+      TableName table, long at, Optional<TableName> newName, Consumer<TableRestorePlan> check) {
+    NameMatching matching = nameMatching();
+    try (TableRestore restore =
+        await(tables -> tables.restore(table, new Timestamp(at), newName, matching))) {
+      check.accept(restore.plan());
+      return await(tables -> restore.run());
+    }
   }
 
   /** Starts staging rows for a new table. */

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.catalog.procedure;
 
+import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.error.TikvException;
 import java.util.ArrayList;
@@ -20,9 +21,10 @@ public final class SystemProcedures {
    *
    * @param tables looks up a table by name
    */
-  public SystemProcedures(Function<String, TikvTable> tables) {
+  public SystemProcedures(Function<String, TikvTable> tables, TikvCluster cluster) {
     all.addAll(IndexProcedure.all(tables::apply));
     all.addAll(StatisticsProcedure.all(tables::apply));
+    all.add(new RestoreTableProcedure(cluster));
   }
 
   /** Lists the procedures of a namespace, or all procedures if the namespace is empty. */

@@ -184,6 +184,24 @@ final class ForeignKeyDefinitions {
     return result;
   }
 
+  /** Checks that the foreign keys of and to a restored table fit the other tables as they are now. */
+  void prepareRestored(TableSchema restored) {
+    for (Referrer each : references().referrers(restored)) {
+      requireValid(
+          each.child(),
+          TableKey.columnsOf(each.child(), each.key()),
+          each.key(),
+          Optional.of(restored));
+    }
+    for (ForeignKey key : ForeignKeyReferences.enforcedKeys(restored)) {
+      if (!key.parent().equals(restored.tableName())) {
+        requireValid(
+            restored, TableKey.columnsOf(restored, key), key, schemas.catalog().table(key.parent()));
+        references().add(key.parent(), restored.tableName());
+      }
+    }
+  }
+
   /** Checks that the foreign keys of and to a table stay valid, and adds new back-references. */
   void prepare(TableSchema before, TableChanges changes) {
     TableSchema after = changes.schema();

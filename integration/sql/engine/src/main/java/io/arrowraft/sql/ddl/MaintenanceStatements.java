@@ -42,7 +42,8 @@ final class MaintenanceStatements {
           "drop_index", List.of("table", "name"),
           "indexes", List.of("table"),
           "analyze", List.of("table", "columns"),
-          "statistics", List.of("table"));
+          "statistics", List.of("table"),
+          "restore_table", List.of("table", "timestamp", "new_name"));
 
   private MaintenanceStatements() {}
 
@@ -154,6 +155,12 @@ final class MaintenanceStatements {
         String index = required.apply("name");
         yield changeIndexes(table, altered -> altered.dropIndex(index, false));
       }
+      case "restore_table" ->
+          new RestoreTableStatement(
+              table,
+              required.apply("timestamp"),
+              Optional.ofNullable(arguments.get("new_name"))
+                  .map(name -> List.of(name.split("\\.", -1))));
       case "analyze" ->
           schemas ->
               schemas.executeOnSpark(
@@ -183,13 +190,15 @@ final class MaintenanceStatements {
     tokens.expect("(");
     do {
       String name = arguments.size() < parameters.size() ? parameters.get(arguments.size()) : "";
-      if (tokens.peek().isName() && !tokens.peek(1).is(",") && !tokens.peek(1).is(")")) {
+      if (tokens.peek().isName() && (tokens.peek(1).is("=") || tokens.peek(1).is("=>"))) {
         name = tokens.identifier().toLowerCase(Locale.ROOT);
         if (!tokens.accept("=", ">")) {
           tokens.expect("=>");
         }
       }
-      Object value = tokens.literal().value();
+      // The timestamp may be any expression, and is evaluated when the statement runs.
+      Object value =
+          name.equals("timestamp") ? SqlText.join(tokens.until(",")) : tokens.literal().value();
       if (value == null
           || !parameters.contains(name)
           || arguments.put(name, value.toString()) != null) {

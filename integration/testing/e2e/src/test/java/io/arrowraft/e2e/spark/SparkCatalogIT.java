@@ -32,12 +32,27 @@ class SparkCatalogIT extends ConcurrentCasesTestBase {
             "drop an index with a procedure",
             () -> dropIndex("dp", "CALL c.system.drop_index('ddl.dp', 'u')")),
         dynamicTest("create an index with a procedure", this::createIndexByCall),
+        dynamicTest("restore a table with a procedure", this::restoreTable),
         dynamicTest("rejects a constraint that existing rows violate", this::violatedConstraint));
   }
 
   private void table(String table) {
     sql("CREATE TABLE c.ddl." + table + " (id INT PRIMARY KEY, n INT NOT NULL, s STRING)");
     sql("INSERT INTO c.ddl." + table + " VALUES (1, 10, 'a'), (2, 20, 'a')");
+  }
+
+  private void restoreTable() {
+    table("undo");
+    String committed = texts("SELECT CAST(current_timestamp() AS STRING)").get(0);
+    String call = "CALL c.system.restore_table('ddl.UNDO', TIMESTAMP '" + committed + "'";
+    sql("DROP TABLE c.ddl.undo");
+
+    assertThat(texts(call + ")")).singleElement().asString().endsWith(" 2");
+    sql("DELETE FROM c.ddl.undo WHERE id = 1");
+    sql(call + ", new_name => 'ddl.undone')");
+
+    assertThat(texts("SELECT n FROM c.ddl.undo")).containsExactly("20");
+    assertThat(texts("SELECT n FROM c.ddl.undone ORDER BY id")).containsExactly("10", "20");
   }
 
   private void namespaces() {

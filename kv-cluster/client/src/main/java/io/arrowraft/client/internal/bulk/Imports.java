@@ -1,5 +1,8 @@
 package io.arrowraft.client.internal.bulk;
 
+import java.util.function.Function;
+import java.util.function.Consumer;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.region.RegionCalls;
@@ -62,25 +65,61 @@ public final class Imports {
   public CompletableFuture<Long> versions(
       Bytes start, Bytes end, PairSource source, ImportOptions options, LongConsumer progress) {
     Cancellable result = new Cancellable();
-    transactions
+    Consumer<Throwable> reject =
+        failure -> {
+          source.close();
+          result.completeExceptionally(Async.cause(failure));
+        };
+    ImportAnnouncement.begin(transactions, new KeyRange(start, end), life(options.sliceTimeout()))
+        .whenComplete(
+            (announced, unannounced) -> {
+              if (unannounced != null) {
+                reject.accept(unannounced);
+                return;
+              }
+              prepare(start, end, options)
+                  .whenComplete(
+                      (hold, failure) -> {
+                        if (failure != null) {
+                          announced.end(true).thenRun(() -> reject.accept(failure));
+                          return;
+                        }
+                        result.whenComplete((count, ended) -> hold.close());
+                        long commit = hold.timestamp().value() + 1;
+                        result.follow(
+                            BulkImport.ofVersions(calls, commit, options, workers, source, progress)
+                                .run(),
+                            announced::end);
+                      });
+            });
+    return result;
+  }
+
+  /** Takes the commit timestamp of an import, and returns the service safe point just below it. */
+  private CompletableFuture<ServiceSafePoint> prepare(
+      Bytes start, Bytes end, ImportOptions options) {
+    return transactions
         .timestamp()
         .thenCompose(
             now ->
                 (options.resumed() ? NOTHING : requireEmpty(start, end, now))
-                    .thenCompose(ready -> hold(now, options.sliceTimeout())))
-        .whenComplete(
-            (hold, failure) -> {
-              if (failure == null) {
-                result.whenComplete((count, ended) -> hold.close());
-                long commit = hold.timestamp().value() + 1;
-                result.follow(
-                    BulkImport.ofVersions(calls, commit, options, workers, source, progress).run());
-              } else {
-                source.close();
-                result.completeExceptionally(Async.cause(failure));
-              }
-            });
-    return result;
+                    .thenCompose(ready -> hold(now, options.sliceTimeout())));
+  }
+
+  /** Returns a TTL that outlasts the in-flight requests of an import whose process has died. */
+  private static Duration life(Duration sliceTimeout) {
+    Duration life = sliceTimeout.multipliedBy(2);
+    return life.compareTo(SAFE_POINT_TTL_MIN) < 0 ? SAFE_POINT_TTL_MIN : life;
+  }
+
+  /**
+   * Holds back garbage collection at the timestamp that a table is restored from.
+   *
+   * @param id makes the name of the service safe point unique
+   */
+  public CompletableFuture<ServiceSafePoint> holdSource(Timestamp source, Timestamp id) {
+    return new ServiceSafePoint(pd, calls.loop(), "restore-table-" + id, source)
+        .keepAlive(life(ImportOptions.defaults().sliceTimeout()), SAFE_POINT_LIFETIME_MAX);
   }
 
   /**
@@ -90,15 +129,12 @@ public final class Imports {
    * outlives the in-flight requests of a process that dies.
    */
   private CompletableFuture<ServiceSafePoint> hold(Timestamp commit, Duration sliceTimeout) {
-    Duration life = sliceTimeout.multipliedBy(2);
     return new ServiceSafePoint(
             pd,
             calls.loop(),
             "import-" + Long.toUnsignedString(commit.value()),
             new Timestamp(commit.value() - 1))
-        .keepAlive(
-            life.compareTo(SAFE_POINT_TTL_MIN) < 0 ? SAFE_POINT_TTL_MIN : life,
-            SAFE_POINT_LIFETIME_MAX);
+        .keepAlive(life(sliceTimeout), SAFE_POINT_LIFETIME_MAX);
   }
 
   private CompletableFuture<Void> requireEmpty(Bytes start, Bytes end, Timestamp now) {
@@ -121,7 +157,7 @@ public final class Imports {
   public CompletableFuture<Long> raw(
       PairSource source, ImportOptions options, LongConsumer progress) {
     Cancellable result = new Cancellable();
-    result.follow(BulkImport.ofRaw(calls, options, workers, source, progress).run());
+    result.follow(BulkImport.ofRaw(calls, options, workers, source, progress).run(), succeeded -> NOTHING);
     return result;
   }
 
@@ -151,14 +187,18 @@ public final class Imports {
   private static final class Cancellable extends CompletableFuture<Long> {
     private CompletableFuture<Long> work;
 
-    private void follow(CompletableFuture<Long> begun) {
+    /** Completes after {@code begun} and {@code cleanUp}, which receives whether it succeeded. */
+    private void follow(
+        CompletableFuture<Long> begun, Function<Boolean, CompletableFuture<Void>> cleanUp) {
       synchronized (this) {
         work = begun;
       }
       if (isCancelled()) {
         begun.cancel(false);
       }
-      begun.whenComplete((count, failure) -> Async.complete(this, count, failure));
+      begun.whenComplete(
+          (count, failure) ->
+              cleanUp.apply(failure == null).thenRun(() -> Async.complete(this, count, failure)));
     }
 
     @Override

@@ -178,13 +178,26 @@ public final class TableStage {
    *     since been altered, truncated, replaced or re-created
    */
   public CompletableFuture<Void> replace() {
-    return swap(false, sourceTableId(), Optional.empty())
-        .thenAccept(
-            rejection -> {
-              if (rejection.isPresent()) {
-                throw new TransactionAbortedException(ErrorCode.SCHEMA_CHANGED, rejection.get());
-              }
-            });
+    return swap(false, sourceTableId(), Optional.empty()).thenAccept(TableStage::requireAccepted);
+  }
+
+  /** Same as {@link #replace}, for an earlier state of a table whose schema is {@code current}. */
+  CompletableFuture<Void> restoreOver(TableSchema current) {
+    return swap(new SchemaChange.Swap(
+            schema,
+            reclaim,
+            false,
+            false,
+            current.tableId(),
+            Optional.empty(),
+            current.schemaVersion()))
+        .thenAccept(TableStage::requireAccepted);
+  }
+
+  private static void requireAccepted(Optional<String> rejection) {
+    if (rejection.isPresent()) {
+      throw new TransactionAbortedException(ErrorCode.SCHEMA_CHANGED, rejection.get());
+    }
   }
 
   /**
@@ -242,18 +255,16 @@ public final class TableStage {
    */
   private CompletableFuture<Optional<String>> swap(
       boolean onlyIfEmpty, long replacedTableId, Optional<Timestamp> unchangedSince) {
+    return swap(
+        new SchemaChange.Swap(
+            schema, reclaim, sourceTableId() != 0, onlyIfEmpty, replacedTableId, unchangedSince, 0));
+  }
+
+  private CompletableFuture<Optional<String>> swap(SchemaChange.Swap change) {
     requireSealed();
     return tables
         .changes()
-        .submit(
-            schema.tableName(),
-            new SchemaChange.Swap(
-                schema,
-                reclaim,
-                sourceTableId() != 0,
-                onlyIfEmpty,
-                replacedTableId,
-                unchangedSince))
+        .submit(schema.tableName(), change)
         .thenCompose(
             job ->
                 job.done()

@@ -1,5 +1,6 @@
 package io.arrowraft.client.internal.table;
 
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
@@ -329,7 +330,20 @@ public final class Tables {
     return stage(id -> SchemaStep.truncated(table, id), OptionalLong.of(table.tableId()));
   }
 
-  private CompletableFuture<TableStage> stage(
+  /**
+   * Prepares to return a table to its state at a past timestamp. The caller must close the result.
+   *
+   * @param name the name that the table had at that timestamp
+   * @param newName an unused name for the restored table; empty to replace the table that has
+   *     {@code name} now, if there is one
+   * @return fails with {@link ErrorCode#TIMESTAMP_TOO_OLD} outside the garbage collection window
+   */
+  public CompletableFuture<TableRestore> restore(
+      TableName name, Timestamp at, Optional<TableName> newName, NameMatching matching) {
+    return TableRestore.prepare(this, transactions, imports, name, at, newName, matching);
+  }
+
+  CompletableFuture<TableStage> stage(
       LongFunction<TableSchema> schema, OptionalLong counter) {
     reclaims.watch();
     return imports

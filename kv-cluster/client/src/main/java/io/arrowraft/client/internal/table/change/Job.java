@@ -97,6 +97,11 @@ record Job(
     Objects.requireNonNull(failure, "failure");
   }
 
+  Job withChange(SchemaChange other) {
+    return new Job(
+        id, table, other, phase, tableId, objectId, state, schemaVersion, fill, cancelled, failure, owner, ownedUntilMillis);
+  }
+
   static Job queued(long id, TableName table, SchemaChange change) {
     return new Job(
         id, table, change, Phase.QUEUED, 0, 0, SchemaState.ABSENT, 0, Fill.NONE, false, "", 0, 0);

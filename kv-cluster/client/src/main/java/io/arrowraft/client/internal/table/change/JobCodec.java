@@ -81,6 +81,10 @@ final class JobCodec {
       out.writeUTF(job.failure());
       out.writeLong(job.owner());
       out.writeLong(job.ownedUntilMillis());
+      // Comes last, where earlier releases ignore it.
+      if (job.change() instanceof SchemaChange.Swap swap && swap.isRestore()) {
+        out.writeLong(swap.restoredOver());
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -158,7 +162,7 @@ final class JobCodec {
       if (version != VERSION && version != BEFORE_PARTS) {
         throw corrupt(key, "unsupported format version " + version, null);
       }
-      return new Job(
+      Job job = new Job(
           in.readLong(),
           new TableName(in.readUTF(), in.readUTF()),
           readChange(in),
@@ -174,9 +178,10 @@ final class JobCodec {
               in.readBoolean(),
               version == BEFORE_PARTS ? 0 : checked(in.readInt())),
           in.readBoolean(),
-          in.readUTF(),
-          in.readLong(),
-          in.readLong());
+          in.readUTF(), in.readLong(), in.readLong());
+      return job.change() instanceof SchemaChange.Swap swap && in.available() > 0
+          ? job.withChange(swap.asRestoreOver(in.readLong()))
+          : job;
     } catch (IOException | SchemaException broken) {
       throw corrupt(key, broken.getMessage(), broken);
     }
@@ -208,7 +213,7 @@ final class JobCodec {
               kind == SWAP_BY_NAME ? 0 : in.readLong(),
               kind == SWAP_IF_UNCHANGED
                   ? Optional.of(new Timestamp(in.readLong()))
-                  : Optional.empty());
+                  : Optional.empty(), 0);
       case ADD_CONSTRAINT -> new SchemaChange.AddConstraint(ConstraintCodec.readConstraint(in));
       case SET_NOT_NULL -> new SchemaChange.SetNotNull(in.readUTF());
       case TRUNCATE -> new SchemaChange.Truncate();

@@ -87,8 +87,9 @@ record JobStep(Job job, TableSchema schema, Optional<KeyRange> dropped) {
               + " was truncated, replaced or re-created while its new rows were being written");
     }
     if (change instanceof SchemaChange.Swap swap
-        && swap.sameDefinition()
-        && !SchemaStep.hasSameStructure(before, swap.staged())) {
+        && (swap.isRestore()
+            ? swap.restoredOver() != before.schemaVersion()
+            : swap.sameDefinition() && !SchemaStep.hasSameStructure(before, swap.staged()))) {
       throw new SchemaException(
           "Table " + before.tableName() + " was altered while its new rows were being written");
     }

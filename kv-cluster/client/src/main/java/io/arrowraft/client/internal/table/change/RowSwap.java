@@ -1,5 +1,7 @@
 package io.arrowraft.client.internal.table.change;
 
+import java.util.List;
+import io.arrowraft.table.Column;
 import io.arrowraft.client.internal.table.schema.MetaCounter;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.StreamMarkers;
@@ -20,7 +22,7 @@ final class RowSwap {
   /**
    * Computes the step. If the table keeps its schema, the commit markers of streams that write to
    * it move to the new table id, just as they would survive a deletion of all rows. The markers of
-   * applications always move.
+   * applications always move. A restored table has the markers that belong to its rows instead.
    */
   static CompletableFuture<JobStep> step(
       OptimisticTransaction transaction, Job job, TableSchema before) {
@@ -34,6 +36,11 @@ final class RowSwap {
               if (id == before.tableId()) {
                 return CompletableFuture.completedFuture(step);
               }
+              if (job.change() instanceof SchemaChange.Swap swap && swap.isRestore()) {
+                return identities(before).equals(identities(step.schema()))
+                    ? carryIdentityCounter(transaction, before, id).thenApply(carried -> step)
+                    : CompletableFuture.completedFuture(step);
+              }
               return StreamMarkers.move(transaction, before.tableId(), id, keepsSchema)
                   .thenCompose(
                       moved ->
@@ -44,10 +51,14 @@ final class RowSwap {
             });
   }
 
+  private static List<Column> identities(TableSchema table) {
+    return table.columns().stream().filter(column -> table.identityOf(column).isPresent()).toList();
+  }
+
   /** Continues the identity values under the new table id, so that none is generated twice. */
   private static CompletableFuture<Long> carryIdentityCounter(
       OptimisticTransaction transaction, TableSchema before, long newId) {
-    if (before.columns().stream().allMatch(column -> before.identityOf(column).isEmpty())) {
+    if (identities(before).isEmpty()) {
       return CompletableFuture.completedFuture(0L);
     }
     return MetaCounter.last(transaction, MetaKeys.rowIds(before.tableId()))

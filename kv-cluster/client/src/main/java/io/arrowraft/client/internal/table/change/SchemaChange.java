@@ -143,6 +143,8 @@ public sealed interface SchemaChange {
    * @param onlyIfEmpty whether the table must be empty
    * @param replacedTableId the id that the table must still have; 0 for any
    * @param unchangedSince the timestamp after which no row of the table may have been written
+   * @param restoredOver if the staging table holds an earlier state of the table, the schema
+   *     version that the table must still have; otherwise 0
    */
   record Swap(
       TableSchema staged,
@@ -150,11 +152,23 @@ public sealed interface SchemaChange {
       boolean sameDefinition,
       boolean onlyIfEmpty,
       long replacedTableId,
-      Optional<Timestamp> unchangedSince)
+      Optional<Timestamp> unchangedSince,
+      long restoredOver)
       implements SchemaChange {
+    boolean isRestore() {
+      return restoredOver != 0;
+    }
+
+    Swap asRestoreOver(long version) {
+      return new Swap(
+          staged, reclaim, sameDefinition, onlyIfEmpty, replacedTableId, unchangedSince, version);
+    }
+
     @Override
     public String describe() {
-      return "swap in the rows of staging table " + staged.tableId();
+      return (isRestore() ? "restore from" : "swap in the rows of")
+          + " staging table "
+          + staged.tableId();
     }
   }
 }

@@ -1,0 +1,63 @@
+package io.arrowraft.client.internal.bulk;
+
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.client.data.KeyValue;
+import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * A record in the cluster that announces a running import. All versions of an import have the
+ * timestamp of its start, so a reader of changes may have passed that timestamp when they arrive.
+ * The marker is committed before that timestamp and deleted after the last version has arrived,
+ * which shows a log backup when to copy the range again.
+ *
+ * @param begun a unique timestamp from before the import, which is part of the key
+ * @param expiresAtMillis placement driver time after which the import can be assumed to have died
+ */
+public record ImportMarker(Timestamp begun, KeyRange range, long expiresAtMillis) {
+  /** The prefix of the markers' keys, among the other metadata. */
+  public static final Bytes PREFIX = Bytes.ofUtf8("m/arrowraft/import/");
+
+  private static final byte VERSION = 1;
+  private static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
+
+  static Bytes key(Timestamp begun) {
+    return Bytes.wrap(
+        ByteBuffer.allocate(PREFIX.length() + Long.BYTES)
+            .put(PREFIX.unsafeArray())
+            .putLong(begun.value())
+            .array());
+  }
+
+  Bytes encode() {
+    return Bytes.wrap(
+        ByteBuffer.allocate(HEADER_BYTES + range.start().length() + range.end().length())
+            .put(VERSION)
+            .putLong(expiresAtMillis)
+            .putInt(range.start().length())
+            .put(range.start().unsafeArray())
+            .put(range.end().unsafeArray())
+            .array());
+  }
+
+  public static ImportMarker decode(KeyValue stored) {
+    byte[] bytes = stored.value().unsafeArray();
+    if (bytes.length < HEADER_BYTES || bytes[0] != VERSION) {
+      throw new InvalidRequestException(
+          ErrorCode.CORRUPT_DATA,
+          "The import marker at key " + stored.key() + " is corrupt: " + stored.value());
+    }
+    ByteBuffer header = ByteBuffer.wrap(bytes);
+    int endAt = HEADER_BYTES + header.getInt(1 + Long.BYTES);
+    return new ImportMarker(
+ new Timestamp(ByteBuffer.wrap(stored.key().unsafeArray()).getLong(PREFIX.length())),
+        KeyRange.of(
+            Arrays.copyOfRange(bytes, HEADER_BYTES, endAt),
+            Arrays.copyOfRange(bytes, endAt, bytes.length)),
+        header.getLong(1));
+  }
+}
