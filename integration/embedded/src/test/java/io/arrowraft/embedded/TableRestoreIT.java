@@ -86,7 +86,8 @@ class TableRestoreIT {
 
     assertThat(mails(name, RowQuery.all())).isEqualTo(MAILS);
     assertThat(mails(name, RowQuery.byIndex("by_mail"))).isEqualTo(MAILS);
-    assertFails(() -> client.await(open(name).autoCommit().insert(row("m1"))), ErrorCode.KEY_EXISTS);
+    assertFails(
+        () -> client.await(open(name).autoCommit().insert(row("m1"))), ErrorCode.KEY_EXISTS);
     assertThat(client.await(open(name).autoCommit().insert(row("new"))).getLong("id"))
         .isGreaterThan(lost);
   }
@@ -186,7 +187,9 @@ class TableRestoreIT {
                     .build()));
     TableHandle table = open(name);
     client.await(
-        table.autoCommit().insertAll(IntStream.range(0, rows).mapToObj(i -> row("m" + i)).toList()));
+        table
+            .autoCommit()
+            .insertAll(IntStream.range(0, rows).mapToObj(i -> row("m" + i)).toList()));
     return table;
   }
 
@@ -208,7 +211,10 @@ class TableRestoreIT {
         client
             .tables()
             .restore(
-                TableName.parse(name), at, newName.map(TableName::parse), NameMatching.IGNORE_CASE));
+                TableName.parse(name),
+                at,
+                newName.map(TableName::parse),
+                NameMatching.IGNORE_CASE));
   }
 
   private long restore(String name, Timestamp at, Optional<String> newName) {

@@ -180,6 +180,9 @@ record RestoreTarget(AsyncClient client, RestorePlan plan) {
                     client.await(
                         MetaCounter.skip(transaction, MetaKeys.rowIds(id), table.lastRowId()));
                     StreamMarkers.write(transaction, id, table.streamMarkers());
+                    table
+                        .storedStatistics()
+                        .ifPresent(stored -> transaction.put(MetaKeys.statistics(id), stored));
                     transaction.put(
                         MetaKeys.table(name), SchemaRecords.encode(table.schemaAs(id, name)));
                   });

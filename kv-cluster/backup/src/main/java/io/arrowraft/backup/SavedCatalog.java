@@ -1,21 +1,22 @@
 package io.arrowraft.backup;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.table.schema.MetaCounter;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.NamespaceRecord;
 import io.arrowraft.client.internal.table.schema.SchemaRecords;
-import io.arrowraft.client.internal.table.schema.StreamMarkers;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -39,16 +40,41 @@ record SavedCatalog(
     users = users == null ? Map.of() : new TreeMap<>(users);
   }
 
+  /** The metadata keys at one timestamp. */
+  interface Source {
+    Iterator<KeyValue> scanPrefix(Bytes prefix);
+
+    Optional<Bytes> get(Bytes key);
+
+    default long counter(Bytes key) {
+      return get(key).map(stored -> MetaCounter.decode(key, stored)).orElse(0L);
+    }
+  }
+
   /**
    * Reads the catalog from a cluster, restricted to the tables in {@code only} unless it is empty.
    * Views and users are included only if it is empty.
    */
   static SavedCatalog read(AsyncClient client, Timestamp at, List<TableName> only) {
-    SnapshotReader snapshot = client.snapshotAt(at);
-    ClusterReader reader = new ClusterReader(client, () -> {});
+    return read(
+        new Source() {
+          @Override
+          public Iterator<KeyValue> scanPrefix(Bytes prefix) {
+            return new ClusterReader(client, () -> {}).scanPrefix(prefix, at);
+          }
+
+          @Override
+          public Optional<Bytes> get(Bytes key) {
+            return client.await(client.snapshotAt(at).get(key));
+          }
+        },
+        only);
+  }
+
+  static SavedCatalog read(Source reader, List<TableName> only) {
     Map<TableName, Bytes> definitions = new TreeMap<>();
     reader
-        .scanPrefix(MetaKeys.tables(), at)
+        .scanPrefix(MetaKeys.tables())
         .forEachRemaining(pair -> definitions.put(MetaKeys.tableOf(pair.key()), pair.value()));
     List<SavedTable> tables = new ArrayList<>();
     for (TableName name : only.isEmpty() ? definitions.keySet() : only) {
@@ -61,15 +87,20 @@ record SavedCatalog(
                 + ".");
       }
       TableSchema schema = SchemaRecords.decode(name, definitions.get(name));
+      Map<String, Bytes> markers = new TreeMap<>();
+      reader
+          .scanPrefix(MetaKeys.streamMarkers(schema.tableId()))
+          .forEachRemaining(pair -> markers.put(MetaKeys.streamOf(pair.key()), pair.value()));
       tables.add(
           SavedTable.of(
               schema,
-              client.await(MetaCounter.last(snapshot, MetaKeys.rowIds(schema.tableId()))),
-              client.await(StreamMarkers.read(snapshot, schema.tableId()))));
+              reader.counter(MetaKeys.rowIds(schema.tableId())),
+              markers,
+              reader.get(MetaKeys.statistics(schema.tableId()))));
     }
     Map<String, Map<String, String>> namespaces = new TreeMap<>();
     reader
-        .scanPrefix(MetaKeys.namespaces(), at)
+        .scanPrefix(MetaKeys.namespaces())
         .forEachRemaining(
             pair -> {
               String name = MetaKeys.namespaceOf(pair.key());
@@ -82,26 +113,21 @@ record SavedCatalog(
     Map<String, String> users = new TreeMap<>();
     if (only.isEmpty()) {
       reader
-          .scanPrefix(MetaKeys.users(), at)
+          .scanPrefix(MetaKeys.users())
           .forEachRemaining(
               pair ->
                   users.put(
                       MetaKeys.userOf(pair.key()),
                       Base64.getEncoder().encodeToString(pair.value().unsafeArray())));
       reader
-          .scanPrefix(MetaKeys.views(), at)
+          .scanPrefix(MetaKeys.views())
           .forEachRemaining(
               pair ->
                   views.put(
                       MetaKeys.viewOf(pair.key()).toString(),
                       Base64.getEncoder().encodeToString(pair.value().unsafeArray())));
     }
-    return new SavedCatalog(
-        namespaces,
-        tables,
-        views,
-        users,
-        client.await(MetaCounter.last(snapshot, MetaKeys.tableIds())));
+    return new SavedCatalog(namespaces, tables, views, users, reader.counter(MetaKeys.tableIds()));
   }
 
   SavedTable table(long id) {

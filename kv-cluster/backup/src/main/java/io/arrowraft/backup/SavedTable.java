@@ -4,8 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.NestedValues;
-import io.arrowraft.table.SchemaEvolutionState;
-import io.arrowraft.table.SchemaState;
+import io.arrowraft.table.SchemaStep;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.TableSchemaCodec;
@@ -13,6 +12,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -24,6 +24,7 @@ import java.util.TreeMap;
  * @param definition the schema as the cluster stores it, in Base64
  * @param streams the commit markers of the streams that write to the table, in hex, by stream id;
  *     omitted if there are none
+ * @param statistics the planner statistics as the cluster stores them, in Base64; null for none
  */
 record SavedTable(
     String name,
@@ -33,7 +34,8 @@ record SavedTable(
     List<SavedIndex> indexes,
     long lastRowId,
     String definition,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> streams) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> streams,
+    @JsonInclude(JsonInclude.Include.NON_NULL) String statistics) {
   private static final int FOLDER_LENGTH_MAX = 100;
 
   SavedTable {
@@ -66,11 +68,12 @@ record SavedTable(
 
   record SavedIndex(long id, String name, boolean unique, List<Long> columns) {}
 
-  static SavedTable of(TableSchema found, long lastRowId, Map<String, Bytes> markers) {
+  static SavedTable of(
+      TableSchema found, long lastRowId, Map<String, Bytes> markers, Optional<Bytes> statistics) {
     Map<String, String> streams = new TreeMap<>();
     markers.forEach(
         (stream, marker) -> streams.put(stream, HexFormat.of().formatHex(marker.unsafeArray())));
-    TableSchema schema = withoutPendingChanges(found, found.tableId(), found.tableName());
+    TableSchema schema = SchemaStep.settled(found, found.tableId(), found.tableName());
     return new SavedTable(
         schema.tableName().toString(),
         schema.tableId(),
@@ -83,7 +86,14 @@ record SavedTable(
             .toList(),
         lastRowId,
         Base64.getEncoder().encodeToString(TableSchemaCodec.encode(schema)),
-        streams);
+        streams,
+        statistics
+            .map(stored -> Base64.getEncoder().encodeToString(stored.unsafeArray()))
+            .orElse(null));
+  }
+
+  Optional<Bytes> storedStatistics() {
+    return Optional.ofNullable(statistics).map(Base64.getDecoder()::decode).map(Bytes::wrap);
   }
 
   Map<String, Bytes> streamMarkers() {
@@ -98,33 +108,12 @@ record SavedTable(
 
   /** Returns the table's schema with the id and name that it has in the target cluster. */
   TableSchema schemaAs(long newId, TableName newName) {
-    return withoutPendingChanges(schema(), newId, newName);
+    return SchemaStep.settled(schema(), newId, newName);
   }
 
   /** Returns a folder name that is unique to the table and valid on every file system. */
   String folder() {
     String plain = name.replaceAll("[^A-Za-z0-9._-]", "_");
     return "tables/" + plain.substring(0, Math.min(plain.length(), FOLDER_LENGTH_MAX)) + "-" + id;
-  }
-
-  /**
-   * Returns the schema without in-progress changes. Allocated column ids stay reserved, because
-   * rows may still hold values for them.
-   */
-  private static TableSchema withoutPendingChanges(TableSchema schema, long id, TableName name) {
-    SchemaEvolutionState evolution = schema.evolution();
-    return new TableSchema(
-        id,
-        name,
-        schema.schemaVersion(),
-        schema.columns(),
-        schema.primaryKey(),
-        schema.indexes().stream().filter(index -> index.state().reads()).toList(),
-        SchemaState.PUBLIC,
-        schema.autoId(),
-        new SchemaEvolutionState(
-            evolution.lastColumnId(), evolution.lastIndexId(), List.of(), List.of(), List.of()),
-        schema.properties(),
-        schema.publicConstraints());
   }
 }

@@ -1,18 +1,17 @@
 package io.arrowraft.spark.cluster;
 
-import java.util.function.Consumer;
-import io.arrowraft.keys.Timestamp;
-import io.arrowraft.client.internal.table.TableRestorePlan;
-import io.arrowraft.client.internal.table.TableRestore;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.table.TableRestore;
+import io.arrowraft.client.internal.table.TableRestorePlan;
 import io.arrowraft.client.internal.table.Tables;
 import io.arrowraft.client.internal.table.ViewDefinition;
 import io.arrowraft.client.internal.table.change.SchemaChange;
 import io.arrowraft.client.internal.table.change.SchemaJob;
 import io.arrowraft.client.internal.table.schema.NameMatching;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.spark.cluster.connection.SharedClients;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.options.ClusterLocation;
@@ -22,6 +21,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.spark.sql.internal.SQLConf;
 

@@ -1,7 +1,7 @@
 package io.arrowraft.spark.catalog.procedure;
 
-import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.catalog.TikvTable;
+import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
 import java.util.ArrayList;
 import java.util.List;

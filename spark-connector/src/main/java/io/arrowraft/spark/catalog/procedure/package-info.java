@@ -1,7 +1,8 @@
 /**
  * The stored procedures of a catalog's {@code system} namespace, which are invoked with {@code
  * CALL}. {@code SystemProcedures} looks them up by name; {@code IndexProcedure} manages indexes,
- * {@code StatisticsProcedure} manages statistics and {@code RestoreTableProcedure} restores a table.
+ * {@code StatisticsProcedure} manages statistics and {@code RestoreTableProcedure} restores a
+ * table.
  *
  * <p>Invariant: a procedure's result describes the table as it is after the call.
  *

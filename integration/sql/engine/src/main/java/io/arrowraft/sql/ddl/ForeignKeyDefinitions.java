@@ -184,7 +184,9 @@ final class ForeignKeyDefinitions {
     return result;
   }
 
-  /** Checks that the foreign keys of and to a restored table fit the other tables as they are now. */
+  /**
+   * Checks that the foreign keys of and to a restored table fit the other tables as they are now.
+   */
   void prepareRestored(TableSchema restored) {
     for (Referrer each : references().referrers(restored)) {
       requireValid(
@@ -196,7 +198,10 @@ final class ForeignKeyDefinitions {
     for (ForeignKey key : ForeignKeyReferences.enforcedKeys(restored)) {
       if (!key.parent().equals(restored.tableName())) {
         requireValid(
-            restored, TableKey.columnsOf(restored, key), key, schemas.catalog().table(key.parent()));
+            restored,
+            TableKey.columnsOf(restored, key),
+            key,
+            schemas.catalog().table(key.parent()));
         references().add(key.parent(), restored.tableName());
       }
     }

@@ -18,7 +18,8 @@ public record TableKey(String name, boolean unique, List<String> columns) {
   public static final String PRIMARY = "PRIMARY";
 
   /** The start of the table properties that list the tables whose foreign keys refer to a table. */
-  public static final String BACK_REFERENCE_PREFIX = TableConstraint.ForeignKey.BACK_REFERENCE_PREFIX;
+  public static final String BACK_REFERENCE_PREFIX =
+      TableConstraint.ForeignKey.BACK_REFERENCE_PREFIX;
 
   /** Returns the primary key, then the unique indexes, then the other indexes that can be read. */
   public static List<TableKey> of(TableSchema table) {

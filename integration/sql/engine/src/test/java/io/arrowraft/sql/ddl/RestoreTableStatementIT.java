@@ -2,9 +2,9 @@ package io.arrowraft.sql.ddl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.sql.testing.RestrictedUser;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.sql.testing.RestrictedUser;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import org.junit.jupiter.api.AfterEach;

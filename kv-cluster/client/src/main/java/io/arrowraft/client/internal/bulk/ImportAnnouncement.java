@@ -1,8 +1,8 @@
 package io.arrowraft.client.internal.bulk;
 
 import io.arrowraft.client.internal.txn.Transactions;
-import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.runtime.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +38,9 @@ final class ImportAnnouncement {
     return transactions
         .timestamp()
         .thenCompose(
-            now -> { var created = new ImportAnnouncement(transactions, now, range, timeToLive); return created.write().thenRun(created::scheduleRenewal).thenApply(done -> created);
+            now -> {
+              var created = new ImportAnnouncement(transactions, now, range, timeToLive);
+              return created.write().thenRun(created::scheduleRenewal).thenApply(done -> created);
             });
   }
 

@@ -1,11 +1,11 @@
 package io.arrowraft.client.internal.bulk;
 
-import io.arrowraft.keys.Timestamp;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Timestamp;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -54,7 +54,7 @@ public record ImportMarker(Timestamp begun, KeyRange range, long expiresAtMillis
     ByteBuffer header = ByteBuffer.wrap(bytes);
     int endAt = HEADER_BYTES + header.getInt(1 + Long.BYTES);
     return new ImportMarker(
- new Timestamp(ByteBuffer.wrap(stored.key().unsafeArray()).getLong(PREFIX.length())),
+        new Timestamp(ByteBuffer.wrap(stored.key().unsafeArray()).getLong(PREFIX.length())),
         KeyRange.of(
             Arrays.copyOfRange(bytes, HEADER_BYTES, endAt),
             Arrays.copyOfRange(bytes, endAt, bytes.length)),

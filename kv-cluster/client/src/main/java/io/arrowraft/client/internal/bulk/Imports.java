@@ -1,20 +1,20 @@
 package io.arrowraft.client.internal.bulk;
 
-import java.util.function.Function;
-import java.util.function.Consumer;
-import io.arrowraft.keys.KeyRange;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.region.RegionCalls;
 import io.arrowraft.client.internal.txn.ServiceSafePoint;
 import io.arrowraft.client.internal.txn.Transactions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.runtime.Async;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /** Entry point for bulk imports. Thread-safe. */
@@ -157,7 +157,8 @@ public final class Imports {
   public CompletableFuture<Long> raw(
       PairSource source, ImportOptions options, LongConsumer progress) {
     Cancellable result = new Cancellable();
-    result.follow(BulkImport.ofRaw(calls, options, workers, source, progress).run(), succeeded -> NOTHING);
+    result.follow(
+        BulkImport.ofRaw(calls, options, workers, source, progress).run(), succeeded -> NOTHING);
     return result;
   }
 

@@ -1,14 +1,10 @@
 package io.arrowraft.client.internal.table;
 
-import java.util.Optional;
-import io.arrowraft.table.TableName;
-import io.arrowraft.keys.Timestamps;
-import io.arrowraft.keys.Timestamp;
-import io.arrowraft.client.internal.bulk.Imports;
-import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.data.KeyValue;
+import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.client.internal.bulk.Imports;
 import io.arrowraft.client.internal.bulk.RunWriter;
 import io.arrowraft.client.internal.keyvalue.ScanRange;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
@@ -19,14 +15,18 @@ import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.client.internal.txn.Transactions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.table.SchemaStep;
 import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -184,7 +184,7 @@ public final class TableRestore implements AutoCloseable {
     RunWriter writer = tables.stagedRange(stage.schema()).writer();
     return copy(ranges, to, writer)
         .thenCompose(copied -> stage.seal(writer.runs()))
-        .thenCompose(sealed -> copyMetadata(from, to));
+        .thenCompose(done -> copyMetadata(from, to));
   }
 
   private CompletableFuture<Void> copy(Deque<KeyRange> ranges, long to, RunWriter writer) {

@@ -257,7 +257,13 @@ public final class TableStage {
       boolean onlyIfEmpty, long replacedTableId, Optional<Timestamp> unchangedSince) {
     return swap(
         new SchemaChange.Swap(
-            schema, reclaim, sourceTableId() != 0, onlyIfEmpty, replacedTableId, unchangedSince, 0));
+            schema,
+            reclaim,
+            sourceTableId() != 0,
+            onlyIfEmpty,
+            replacedTableId,
+            unchangedSince,
+            0));
   }
 
   private CompletableFuture<Optional<String>> swap(SchemaChange.Swap change) {

@@ -1,6 +1,5 @@
 package io.arrowraft.client.internal.table;
 
-import io.arrowraft.keys.Timestamp;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
@@ -26,6 +25,7 @@ import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.client.internal.txn.Transactions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.SchemaEdit;
@@ -343,8 +343,7 @@ public final class Tables {
     return TableRestore.prepare(this, transactions, imports, name, at, newName, matching);
   }
 
-  CompletableFuture<TableStage> stage(
-      LongFunction<TableSchema> schema, OptionalLong counter) {
+  CompletableFuture<TableStage> stage(LongFunction<TableSchema> schema, OptionalLong counter) {
     reclaims.watch();
     return imports
         .hold()

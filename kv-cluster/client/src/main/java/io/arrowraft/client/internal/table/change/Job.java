@@ -99,7 +99,19 @@ record Job(
 
   Job withChange(SchemaChange other) {
     return new Job(
-        id, table, other, phase, tableId, objectId, state, schemaVersion, fill, cancelled, failure, owner, ownedUntilMillis);
+        id,
+        table,
+        other,
+        phase,
+        tableId,
+        objectId,
+        state,
+        schemaVersion,
+        fill,
+        cancelled,
+        failure,
+        owner,
+        ownedUntilMillis);
   }
 
   static Job queued(long id, TableName table, SchemaChange change) {

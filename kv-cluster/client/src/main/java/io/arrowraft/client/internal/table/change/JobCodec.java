@@ -162,23 +162,26 @@ final class JobCodec {
       if (version != VERSION && version != BEFORE_PARTS) {
         throw corrupt(key, "unsupported format version " + version, null);
       }
-      Job job = new Job(
-          in.readLong(),
-          new TableName(in.readUTF(), in.readUTF()),
-          readChange(in),
-          phase(in.readUnsignedByte()),
-          in.readLong(),
-          in.readLong(),
-          SchemaState.ofCode(in.readUnsignedByte()),
-          in.readLong(),
-          new Job.Fill(
-              Bytes.wrap(readBytes(in)),
+      Job job =
+          new Job(
+              in.readLong(),
+              new TableName(in.readUTF(), in.readUTF()),
+              readChange(in),
+              phase(in.readUnsignedByte()),
               in.readLong(),
               in.readLong(),
+              SchemaState.ofCode(in.readUnsignedByte()),
+              in.readLong(),
+              new Job.Fill(
+                  Bytes.wrap(readBytes(in)),
+                  in.readLong(),
+                  in.readLong(),
+                  in.readBoolean(),
+                  version == BEFORE_PARTS ? 0 : checked(in.readInt())),
               in.readBoolean(),
-              version == BEFORE_PARTS ? 0 : checked(in.readInt())),
-          in.readBoolean(),
-          in.readUTF(), in.readLong(), in.readLong());
+              in.readUTF(),
+              in.readLong(),
+              in.readLong());
       return job.change() instanceof SchemaChange.Swap swap && in.available() > 0
           ? job.withChange(swap.asRestoreOver(in.readLong()))
           : job;
@@ -213,7 +216,8 @@ final class JobCodec {
               kind == SWAP_BY_NAME ? 0 : in.readLong(),
               kind == SWAP_IF_UNCHANGED
                   ? Optional.of(new Timestamp(in.readLong()))
-                  : Optional.empty(), 0);
+                  : Optional.empty(),
+              0);
       case ADD_CONSTRAINT -> new SchemaChange.AddConstraint(ConstraintCodec.readConstraint(in));
       case SET_NOT_NULL -> new SchemaChange.SetNotNull(in.readUTF());
       case TRUNCATE -> new SchemaChange.Truncate();

@@ -1,15 +1,15 @@
 package io.arrowraft.client.internal.table.change;
 
-import java.util.List;
-import io.arrowraft.table.Column;
 import io.arrowraft.client.internal.table.schema.MetaCounter;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.StreamMarkers;
 import io.arrowraft.client.internal.txn.OptimisticTransaction;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.SchemaStep;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -79,7 +79,8 @@ public final class MetaCounter {
     return Bytes.wrap(ByteBuffer.allocate(LENGTH).put(VERSION).putLong(last).array());
   }
 
-  private static long decode(Bytes key, Bytes value) {
+  /** Returns the last allocated value of a stored counter. */
+  public static long decode(Bytes key, Bytes value) {
     if (value.length() != LENGTH || value.at(0) != VERSION) {
       throw new InvalidRequestException(
           ErrorCode.CORRUPT_DATA, "The counter at " + key + " is corrupt: " + value);

@@ -126,11 +126,11 @@ public final class MetaKeys {
     return Bytes.ofUtf8(ROOT + "stream-marker/" + tableId + "/" + stream);
   }
 
-  static Bytes streamMarkers(long tableId) {
+  public static Bytes streamMarkers(long tableId) {
     return streamMarker(tableId, "");
   }
 
-  static String streamOf(Bytes markerKey) {
+  public static String streamOf(Bytes markerKey) {
     return text(markerKey).substring(ROOT.length()).split("/", 3)[2];
   }
 
