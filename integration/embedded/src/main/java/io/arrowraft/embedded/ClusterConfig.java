@@ -65,6 +65,7 @@ public record ClusterConfig(Configuration store, Configuration pd) {
           TlsSettings.ALLOWED_NAMES,
           TlsSettings.MEMBER_NAMES,
           TlsSettings.ADMINISTRATOR_NAMES,
+          TlsSettings.MONITOR_NAMES,
           TlsSettings.CERT_OPTIONAL,
           TlsSettings.INSECURE);
 

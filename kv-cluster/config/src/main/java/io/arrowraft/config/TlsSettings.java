@@ -34,6 +34,9 @@ public final class TlsSettings {
       Setting.list("security.cert-administrator-cn")
           .description("Common names of administrators. If empty, only nodes have that role.");
 
+  public static final Setting<List<String>> MONITOR_NAMES =
+      Setting.list("security.cert-monitor-cn")
+          .description("Common names that may only read metrics and status.");
   public static final Setting<Boolean> CERT_OPTIONAL =
       Setting.flag("security.cert-optional", false)
           .description("Accept connections without a client certificate, with the role client.");
@@ -76,6 +79,7 @@ public final class TlsSettings {
             values.get(ALLOWED_NAMES),
             values.get(MEMBER_NAMES),
             values.get(ADMINISTRATOR_NAMES),
+            values.get(MONITOR_NAMES),
             !values.get(CERT_OPTIONAL),
             values.get(CLIENT_PERMISSIONS).stream().map(Effect::parse).toList()),
         values.get(INSECURE));
@@ -100,6 +104,7 @@ public final class TlsSettings {
         .with(ALLOWED_NAMES, options.names().allowed())
         .with(MEMBER_NAMES, options.names().members())
         .with(ADMINISTRATOR_NAMES, options.names().administrators())
+        .with(MONITOR_NAMES, options.names().monitors())
         .with(CERT_OPTIONAL, !options.names().required())
         .with(
             CLIENT_PERMISSIONS,

@@ -36,6 +36,7 @@ public record SettingFlag(List<String> names, String label, Setting<?> setting, 
         of("--cert-allowed-cn", "NAME,...", TlsSettings.ALLOWED_NAMES),
         of("--cert-member-cn", "NAME,...", TlsSettings.MEMBER_NAMES),
         of("--cert-administrator-cn", "NAME,...", TlsSettings.ADMINISTRATOR_NAMES),
+        of("--cert-monitor-cn", "NAME,...", TlsSettings.MONITOR_NAMES),
         of("--cert-optional", "", TlsSettings.CERT_OPTIONAL),
         of("--client-permissions", "NAME,...", TlsSettings.CLIENT_PERMISSIONS),
         of("--insecure", "", TlsSettings.INSECURE));

@@ -58,7 +58,8 @@ public final class LocalTls {
                     "--cert-path=" + generated.certificate(Role.MEMBER),
                     "--key-path=" + generated.key(Role.MEMBER),
                     "--cert-member-cn=" + Role.MEMBER,
-                    "--cert-administrator-cn=" + Role.ADMINISTRATOR))
+                    "--cert-administrator-cn=" + Role.ADMINISTRATOR,
+                    "--cert-monitor-cn=" + Role.MONITOR))
         .orElse(List.of());
   }
 

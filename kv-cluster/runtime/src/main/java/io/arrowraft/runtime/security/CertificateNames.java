@@ -5,11 +5,12 @@ import java.util.List;
 /**
  * Maps the common names of certificates to roles.
  *
- * @param allowed names that may connect as clients, in addition to members and administrators; if
+ * @param allowed names that may connect as clients, in addition to the names with other roles; if
  *     empty, any certificate signed by the cluster's CA may connect. Corresponds to TiKV's {@code
  *     security.cert-allowed-cn}
  * @param members names of the cluster's nodes; if empty, the name in this node's own certificate
  * @param administrators names that may perform administrative operations
+ * @param monitors names that may only read metrics and status
  * @param required whether callers without a certificate are rejected; otherwise they are treated as
  *     clients
  * @param clientPermissions destructive effects that are granted to the role client
@@ -18,18 +19,20 @@ public record CertificateNames(
     List<String> allowed,
     List<String> members,
     List<String> administrators,
+    List<String> monitors,
     boolean required,
     List<Effect> clientPermissions) {
-  /** Creates a mapping that grants no destructive calls to clients. */
+  /** Creates a mapping without monitors that grants no destructive calls to clients. */
   public CertificateNames(
       List<String> allowed, List<String> members, List<String> administrators, boolean required) {
-    this(allowed, members, administrators, required, List.of());
+    this(allowed, members, administrators, List.of(), required, List.of());
   }
 
   public CertificateNames {
     allowed = List.copyOf(allowed);
     members = List.copyOf(members);
     administrators = List.copyOf(administrators);
+    monitors = List.copyOf(monitors);
     clientPermissions = List.copyOf(clientPermissions);
     if (!required && !allowed.isEmpty()) {
       throw new IllegalArgumentException(
@@ -64,6 +67,9 @@ public record CertificateNames(
       }
       if (administrators.contains(name)) {
         return Role.ADMINISTRATOR;
+      }
+      if (monitors.contains(name)) {
+        return Role.MONITOR;
       }
     }
     return allowed.isEmpty() || allowed.contains(name) ? Role.CLIENT : Role.STRANGER;

@@ -9,6 +9,8 @@ import java.util.Locale;
 public enum Role {
   /** A caller whose certificate is not on the allow list. */
   STRANGER,
+  /** May read metrics and the status of the cluster, but no data and no keys. */
+  MONITOR,
   /** May read and write data and query the cluster's status. */
   CLIENT,
   /** May change the cluster's configuration and delete data irreversibly. */

@@ -80,6 +80,7 @@ class CallEffectsTest {
               .filter(
                   call ->
                       !call.contains(" ") && rules.get(call).effect().equals(Optional.of(effect)))
+              .filter(call -> effect.isDestructive() || CLIENT.may(rules.get(call)))
               .map(call -> call.substring(call.lastIndexOf('.') + 1))
               .toList();
 
@@ -98,19 +99,41 @@ class CallEffectsTest {
   }
 
   @Test
+  void monitorReadsMetricsAndStatusButNoDataOrKeys() {
+    Caller monitor =
+        new CertificateNames(
+                List.of("spark"),
+                List.of(),
+                List.of(),
+                List.of("prometheus"),
+                true,
+                List.of(Effect.GC))
+            .caller("prometheus", "node");
+
+    assertThat(rules.keySet())
+        .filteredOn(call -> monitor.may(rules.get(call)))
+        .contains("GET /metrics", "GET /status", "GET /pd/api/v1/stores")
+        .doesNotContain("GET /regions", "GET /pd/api/v1/regions", "GET /pd/api/v1/operators")
+        .noneMatch(call -> call.startsWith("tikvpb.") || call.startsWith("pdpb."))
+        .allMatch(call -> rules.get(call).effect().equals(Optional.of(Effect.READ)));
+  }
+
+  @Test
   void clientsHaveNoDestructiveCallByDefault() {
     rules.forEach(
         (call, rule) ->
             assertThat(CLIENT.may(rule))
                 .as(call)
-                .isEqualTo(rule.effect().filter(effect -> !effect.isDestructive()).isPresent()));
+                .isEqualTo(
+                    rule.role().compareTo(Role.CLIENT) <= 0
+                        && rule.effect().filter(effect -> !effect.isDestructive()).isPresent()));
   }
 
   @Test
   void permissionGrantsOnlyItsOwnCallsAndOnlyToClients() {
     CertificateNames names =
         new CertificateNames(
-            List.of("spark"), List.of(), List.of(), true, List.of(Effect.DELETE_RANGE));
+            List.of("spark"), List.of(), List.of(), List.of(), true, List.of(Effect.DELETE_RANGE));
     Caller permitted = names.caller("spark", "node");
 
     assertThat(rules.keySet())

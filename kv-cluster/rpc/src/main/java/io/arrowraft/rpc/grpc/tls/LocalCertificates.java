@@ -21,7 +21,8 @@ import java.util.List;
  * keytool}. There is one certificate per role, with the role as its common name.
  */
 public final class LocalCertificates {
-  private static final List<Role> ROLES = List.of(Role.CLIENT, Role.ADMINISTRATOR, Role.MEMBER);
+  private static final List<Role> ROLES =
+      List.of(Role.MONITOR, Role.CLIENT, Role.ADMINISTRATOR, Role.MEMBER);
   private static final String AUTHORITY = "ca";
 
   /** The password of a temporary key store, which exists only briefly in a private directory. */
@@ -68,7 +69,9 @@ public final class LocalCertificates {
                 List.of(),
                 List.of(Role.MEMBER.toString()),
                 List.of(Role.ADMINISTRATOR.toString()),
-                true));
+                List.of(Role.MONITOR.toString()),
+                true,
+                List.of()));
   }
 
   private void generate() throws IOException {
