@@ -39,6 +39,7 @@
     <module>spark-connector</module>
     <module>integration/embedded</module>
     <module>kv-cluster/backup</module>
+    <module>integration/dashboard</module>
     <module>integration/testing/simulation</module>
     <module>integration/tpch</module>
     <module>integration/sql/engine</module>
@@ -71,6 +72,11 @@
     <grpc.version>1.83.1</grpc.version>
     <jspecify.version>1.0.1</jspecify.version>
     <micrometer.version>1.17.2</micrometer.version>
+    <jte.version>3.2.5</jte.version>
+    <!-- The dashboard's StaticAssets names these two versions in resource paths. -->
+    <htmx.version>2.0.8</htmx.version>
+    <uplot.version>1.6.30</uplot.version>
+    <selenium.version>4.35.0</selenium.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.2</progressbar.version>
     <druid.version>1.2.28</druid.version>
@@ -147,6 +153,7 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-columnar</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-read</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-connector</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-dashboard</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tpch</artifactId><version>${project.version}</version></dependency>
@@ -172,6 +179,10 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><version>${log4j.version}</version></dependency>
       <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>${log4j.version}</version></dependency>
+      <dependency><groupId>gg.jte</groupId><artifactId>jte-runtime</artifactId><version>${jte.version}</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>htmx.org</artifactId><version>${htmx.version}</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
+      <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>${selenium.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency>
         <groupId>me.tongfei</groupId>
@@ -281,7 +292,7 @@
               <arg>${javac.werror}</arg>
               <arg>${javac.plugin}</arg>
               <arg>${javac.doclint}</arg>
-              <arg>-Xdoclint/package:-io.arrowraft.proto,-io.arrowraft.proto.*,-io.arrowraft.coprocessor.plan.proto</arg>
+              <arg>-Xdoclint/package:-io.arrowraft.proto,-io.arrowraft.proto.*,-io.arrowraft.coprocessor.plan.proto,-gg.jte.generated.*</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>

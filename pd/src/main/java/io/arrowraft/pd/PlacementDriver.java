@@ -1,6 +1,8 @@
 package io.arrowraft.pd;
 
 import io.arrowraft.pd.etcd.rpc.EtcdService;
+import io.arrowraft.pd.http.ClusterStatus;
+import io.arrowraft.pd.http.ClusterStatusReader;
 import io.arrowraft.pd.http.PdHttp;
 import io.arrowraft.pd.member.ClusterVersionUpdater;
 import io.arrowraft.pd.member.GroupBootstrap;
@@ -36,6 +38,7 @@ import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcServer;
 import io.arrowraft.runtime.rpc.RpcServers;
 import io.arrowraft.runtime.rpc.RpcService;
+import io.arrowraft.server.flow.Admission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -253,6 +256,22 @@ public final class PlacementDriver {
             environment.time(),
             telemetry);
     return http;
+  }
+
+  /** Serves the paths below {@code /dashboard} with a handler. Call {@link #http} first. */
+  public void mountDashboard(HttpHandler dashboard) {
+    http.mountDashboard(dashboard);
+  }
+
+  /** Returns a reader of this member's view of the cluster. */
+  public ClusterStatus.Reader status() {
+    return new ClusterStatusReader(
+        leader, new MemberCalls(directory, changes, client, loop), loop, environment.time());
+  }
+
+  /** Returns an RPC client that identifies itself as a member of this cluster. */
+  public RpcClient rpc() {
+    return client;
   }
 
   /**

@@ -278,6 +278,7 @@ class PlacementDriverTest {
           "arrowraft.pd.Members/Found",
           "arrowraft.pd.Members/Join",
           "arrowraft.pd.Statistics/RangeStatistics",
+          "arrowraft.pd.Jobs/ReportJob",
           "arrowraft.pd.SchemaLeases/AcquireSchemaLease",
           "arrowraft.pd.SchemaLeases/RevokeSchemaLeases",
           "arrowraft.pd.GarbageCollection/ReportGarbageCollection");

@@ -8,6 +8,7 @@ import io.arrowraft.cli.process.ServingProcess;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.JvmSizes;
 import io.arrowraft.config.SettingSource;
+import io.arrowraft.dashboard.main.DashboardExtension;
 import io.arrowraft.pd.main.PdProcess;
 import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.PdConfig;
@@ -76,10 +77,11 @@ final class PlacementDriverCommand implements Callable<Integer> {
     }
     PdProcess process =
         PdProcess.start(
-            data,
-            PdConfig.from(PdSettings.inJvm(settings, JvmSizes.current())),
-            ServingProcess::onFault,
-            ProcessMeters.prometheus());
+                data,
+                PdConfig.from(PdSettings.inJvm(settings, JvmSizes.current())),
+                ServingProcess::onFault,
+                ProcessMeters.prometheus())
+            .extend(DashboardExtension::new);
     return serving.serve(process, new CompletableFuture<>());
   }
 }

@@ -9,6 +9,7 @@ import io.arrowraft.config.MachineResources;
 import io.arrowraft.config.SettingSource;
 import io.arrowraft.config.TlsSettings;
 import io.arrowraft.pd.client.ColumnarLabel;
+import io.arrowraft.pd.main.PdExtension;
 import io.arrowraft.pd.main.PdProcess;
 import io.arrowraft.pd.placement.ColumnarRules;
 import io.arrowraft.pd.replication.InitialMember;
@@ -96,6 +97,12 @@ public final class EmbeddedCluster implements AutoCloseable {
    */
   public String pdAddress() {
     return String.join(",", pdAddresses());
+  }
+
+  /** Starts an extension, such as the dashboard, in each placement driver member. */
+  public EmbeddedCluster extendPlacementDrivers(PdExtension.Factory extension) {
+    pds.forEach(pd -> pd.extend(extension));
+    return this;
   }
 
   private List<String> pdAddresses() {

@@ -5,6 +5,7 @@ import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.internal.bulk.Imports;
 import io.arrowraft.client.internal.bulk.PairSource;
+import io.arrowraft.client.internal.job.ReportedJob;
 import io.arrowraft.client.internal.raw.AsyncRawClient;
 import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.keys.Bytes;
@@ -130,8 +131,14 @@ public final class RawKeys {
                 ? feed.forEachBatch(this::putBatch)
                 : feed.run(
                     Function.identity(),
-                    (pairs, progress) ->
-                        imports.raw(PairSource.of(pairs), importing.get(), progress)));
+                    (pairs, progress) -> {
+                      ReportedJob job = imports.report("raw keys", "keys");
+                      return job.endingWith(
+                          imports.raw(
+                              PairSource.of(pairs),
+                              importing.get(),
+                              progress.andThen(done -> job.progress(done, 0))));
+                    }));
   }
 
   private void putBatch(List<KeyValue> batch) {

@@ -30,18 +30,26 @@ public final class TableKeyFormatter {
           if (!index.unique()) {
             return of(schema, IndexEntries.rowKeyOf(schema, index, key, new byte[0]));
           }
-          List<Column> columns =
-              index.columnIds().stream().map(id -> schema.columnById(id).orElseThrow()).toList();
-          return "index "
-              + index.name()
-              + ", key "
-              + datums(columns, buffer, prefix.length(), key.length);
+          return "index " + index.name() + ", key " + indexValues(schema, index, key);
         }
       }
     } catch (CorruptRowException corrupt) {
       return "a corrupt key: " + corrupt.getMessage();
     }
     return "a key outside the table";
+  }
+
+  /** Formats the primary key values in a row key, such as {@code (7)}. */
+  public static String primaryKey(TableSchema schema, byte[] rowKey) {
+    return primaryKey(schema, ByteBuffer.wrap(rowKey), rowKey.length);
+  }
+
+  /** Formats the indexed values in the key of an index entry, such as {@code (a@b.c)}. */
+  public static String indexValues(TableSchema schema, IndexSchema index, byte[] key) {
+    List<Column> columns =
+        index.columnIds().stream().map(id -> schema.columnById(id).orElseThrow()).toList();
+    int from = TableKeys.indexPrefix(schema.tableId(), index.id()).length;
+    return datums(columns, ByteBuffer.wrap(key), from, key.length);
   }
 
   private static String primaryKey(TableSchema schema, ByteBuffer key, int end) {

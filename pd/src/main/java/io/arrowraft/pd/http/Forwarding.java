@@ -54,7 +54,14 @@ final class Forwarding {
                             + Async.cause(failure).getMessage()));
   }
 
+  static boolean isForDashboard(HttpRequest request) {
+    return request.segments().indexOf("dashboard") == 0;
+  }
+
   private static boolean isForLeader(HttpRequest request) {
+    if (isForDashboard(request)) {
+      return true;
+    }
     List<String> segments = request.segments();
     if (segments.size() <= API.size() || !segments.subList(0, API.size()).equals(API)) {
       return false;

@@ -36,6 +36,7 @@ public final class PdHttp implements HttpHandler {
   private final TimeSource time;
   private final HttpTasks tasks;
   private final HttpRoutes routes;
+  private volatile HttpHandler dashboard;
 
   /**
    * Creates the handler and registers all routes.
@@ -72,16 +73,22 @@ public final class PdHttp implements HttpHandler {
     new GcRoutes(leader, tasks, time).add(builder);
     new KeyspaceRoutes(leader.keyspaces(), tasks).add(builder);
     this.routes = builder.build();
+    this.dashboard = routes;
   }
 
   @Override
   public CompletionStage<HttpResult> handle(HttpRequest request) {
-    return forwarding.handle(request, routes);
+    return forwarding.handle(request, direct());
   }
 
   /** Returns a handler that never forwards, for requests already forwarded by another member. */
   public HttpHandler direct() {
-    return routes;
+    return request -> (Forwarding.isForDashboard(request) ? dashboard : routes).handle(request);
+  }
+
+  /** Serves the paths below {@code /dashboard} with a handler. */
+  public void mountDashboard(HttpHandler handler) {
+    dashboard = handler;
   }
 
   private void addCluster(HttpRoutes.Builder builder) {

@@ -4,7 +4,7 @@ import io.arrowraft.pd.region.RegionInfo;
 import java.util.List;
 
 /** Counts all regions, and the unhealthy ones by kind of problem. */
-final class RegionCounts {
+public final class RegionCounts {
 
   private final long regions;
   private long leaderless;
@@ -17,7 +17,7 @@ final class RegionCounts {
    *
    * @param replicas required number of peers per region
    */
-  RegionCounts(List<RegionInfo> all, int replicas) {
+  public RegionCounts(List<RegionInfo> all, int replicas) {
     regions = all.size();
     for (RegionInfo region : all) {
       leaderless += region.leader().isEmpty() ? 1 : 0;
@@ -27,23 +27,23 @@ final class RegionCounts {
     }
   }
 
-  long regions() {
+  public long regions() {
     return regions;
   }
 
-  long leaderless() {
+  public long leaderless() {
     return leaderless;
   }
 
-  long withDownPeers() {
+  public long withDownPeers() {
     return withDownPeers;
   }
 
-  long withPendingPeers() {
+  public long withPendingPeers() {
     return withPendingPeers;
   }
 
-  long withMissingPeers() {
+  public long withMissingPeers() {
     return withMissingPeers;
   }
 }

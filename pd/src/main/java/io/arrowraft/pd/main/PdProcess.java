@@ -9,6 +9,7 @@ import io.arrowraft.rpc.grpc.GrpcRpcServers;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.Telemetry;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.runtime.TaskFailures;
@@ -24,13 +25,17 @@ import io.arrowraft.storage.rocks.DataDirectory;
 import io.arrowraft.storage.rocks.RocksEngine;
 import io.arrowraft.storage.rocks.RocksMemory;
 import io.arrowraft.storage.rocks.RocksOptions;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A running placement driver member, backed by RocksDB and gRPC. */
 public final class PdProcess implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PdProcess.class);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
   private static final int HTTP_REQUESTS_MAX = 64;
@@ -50,6 +55,8 @@ public final class PdProcess implements AutoCloseable {
   private volatile HttpHandler http;
 
   private long clusterId;
+  private ThreadLoopFactory loops;
+  private MeterRegistry meters;
 
   private PdProcess(PdConfig config) {
     this.config = config;
@@ -111,6 +118,39 @@ public final class PdProcess implements AutoCloseable {
     }
   }
 
+  /**
+   * Starts an extension in the background, and stops it before the member stops. Requests for it
+   * wait until it has started. Call this method once, after the member has started serving.
+   */
+  public PdProcess extend(PdExtension.Factory factory) {
+    CompletableFuture<PdExtension> extension = new CompletableFuture<>();
+    PdExtension.Host host =
+        new PdExtension.Host(address(), config.security(), driver.rpc(), driver.status(), meters);
+    driver.mountDashboard(request -> extension.thenCompose(running -> running.handle(request)));
+    opened.add(
+        () -> {
+          if (!extension.cancel(false) && !extension.isCompletedExceptionally()) {
+            extension.join().close();
+          }
+        });
+    loops
+        .newPool("pd-extension", 1, 1)
+        .execute(
+            Async.guarded(
+                () -> {
+                  PdExtension running = factory.start(host);
+                  if (!extension.complete(running)) {
+                    running.close();
+                  }
+                },
+                failure -> {
+                  if (extension.completeExceptionally(failure)) {
+                    LOG.error("The dashboard failed to start", failure);
+                  }
+                }));
+    return this;
+  }
+
   /** Returns the {@code host:port} advertised to clients. */
   public String address() {
     return driver.address();
@@ -153,7 +193,8 @@ public final class PdProcess implements AutoCloseable {
                 memory));
     state.measure("state", telemetry.meters());
     logEngine.measure("log", telemetry.meters());
-    ThreadLoopFactory loops = opened.add(new ThreadLoopFactory(config.name(), faults));
+    meters = telemetry.meters();
+    loops = opened.add(new ThreadLoopFactory(config.name(), faults));
     Environment environment =
         new Environment(SystemTime.INSTANCE, new SystemRandom(), loops, faults, telemetry.meters());
     RaftLogEngine log = new RaftLogEngine(logEngine, loops.newLoop("raft-log"), faults);

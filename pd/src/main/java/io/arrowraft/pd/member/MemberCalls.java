@@ -112,6 +112,8 @@ public final class MemberCalls {
                 .addAllSegments(request.segments())
                 .putAllQuery(request.query())
                 .setBody(request.body())
+                .setCallerCertificate(request.caller().certificate())
+                .setCallerRole(request.caller().role().name())
                 .build(),
             FORWARD_TIMEOUT)
         .thenApply(

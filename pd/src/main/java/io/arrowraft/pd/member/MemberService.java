@@ -16,10 +16,14 @@ import io.arrowraft.runtime.rpc.ProtocolVersion;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.runtime.security.Caller;
+import io.arrowraft.runtime.security.Role;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Serves the RPCs that other members send to this one. */
 public final class MemberService {
@@ -123,7 +127,8 @@ public final class MemberService {
                   forwarded.getMethod(),
                   forwarded.getSegmentsList(),
                   forwarded.getQueryMap(),
-                  forwarded.getBody()));
+                  forwarded.getBody(),
+                  callerOf(forwarded)));
     } catch (IllegalArgumentException invalid) {
       response =
           CompletableFuture.completedFuture(
@@ -136,6 +141,16 @@ public final class MemberService {
                 .setContentType(a.contentType())
                 .setBody(a.body())
                 .build());
+  }
+
+  /** Returns the original caller. A missing or unknown role is treated as the lowest. */
+  private static Caller callerOf(HttpQuestion forwarded) {
+    Role role =
+        Stream.of(Role.values())
+            .filter(known -> known.name().equals(forwarded.getCallerRole()))
+            .findFirst()
+            .orElse(Role.STRANGER);
+    return new Caller(forwarded.getCallerCertificate(), role, List.of());
   }
 
   private void requireCluster(long requestClusterId) {

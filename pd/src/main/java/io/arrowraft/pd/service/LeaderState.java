@@ -1,6 +1,7 @@
 package io.arrowraft.pd.service;
 
 import io.arrowraft.pd.gc.GarbageCollection;
+import io.arrowraft.pd.job.JobRegistry;
 import io.arrowraft.pd.keyspace.Keyspaces;
 import io.arrowraft.pd.operator.OperatorController;
 import io.arrowraft.pd.quota.QuotaLog;
@@ -41,7 +42,8 @@ public record LeaderState(
     GarbageCollection gc,
     HeartbeatStreams heartbeatStreams,
     Keyspaces keyspaces,
-    SchemaLeaseRegistry schemaLeases) {
+    SchemaLeaseRegistry schemaLeases,
+    JobRegistry jobs) {
 
   /**
    * Creates the initial state, before any heartbeat has been received.
@@ -71,7 +73,8 @@ public record LeaderState(
         new GarbageCollection(state, log, settings, time, () -> timestamps.next(1)),
         new HeartbeatStreams(),
         new Keyspaces(state, log, time),
-        new SchemaLeaseRegistry(SchemaLeaseRegistry.TABLES_MAX));
+        new SchemaLeaseRegistry(SchemaLeaseRegistry.TABLES_MAX),
+        new JobRegistry(time));
   }
 
   /** The effective cluster settings. */

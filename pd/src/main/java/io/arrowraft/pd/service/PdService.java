@@ -2,6 +2,9 @@ package io.arrowraft.pd.service;
 
 import io.arrowraft.proto.keyspacepb.KeyspaceGrpc;
 import io.arrowraft.proto.pd.GarbageCollectionGrpc;
+import io.arrowraft.proto.pd.JobsGrpc;
+import io.arrowraft.proto.pd.ReportJobRequest;
+import io.arrowraft.proto.pd.ReportJobResponse;
 import io.arrowraft.proto.pd.SchemaLeasesGrpc;
 import io.arrowraft.proto.pd.StatisticsGrpc;
 import io.arrowraft.proto.pdpb.PDGrpc;
@@ -10,6 +13,7 @@ import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcService;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** Builds the {@code pdpb.PD} service and the additional services that accompany it. */
 public final class PdService {
@@ -18,6 +22,7 @@ public final class PdService {
       Set.of(
           StatisticsGrpc.SERVICE_NAME,
           GarbageCollectionGrpc.SERVICE_NAME,
+          JobsGrpc.SERVICE_NAME,
           SchemaLeasesGrpc.SERVICE_NAME);
 
   private PdService() {}
@@ -36,7 +41,22 @@ public final class PdService {
         statistics(leader, loop),
         gc(leader, loop),
         schemaLeases(leader, loop),
+        jobs(leader, loop),
         keyspaces(leader, loop));
+  }
+
+  private static RpcService jobs(LeaderState leader, EventLoop loop) {
+    RpcService.Builder service = RpcService.named(JobsGrpc.SERVICE_NAME);
+    new PdRpcBindings(service, leader, loop)
+        .always(
+            JobsGrpc.getReportJobMethod(),
+            ReportJobRequest::getHeader,
+            (request, ok, call) -> {
+              leader.jobs().record(request.getJob(), call.caller().identity());
+              return CompletableFuture.completedFuture(
+                  ReportJobResponse.newBuilder().setHeader(ok).build());
+            });
+    return service.build();
   }
 
   private static RpcService keyspaces(LeaderState leader, EventLoop loop) {

@@ -23,6 +23,7 @@ public final class CtlCommand implements Runnable {
       List.of(
           CtlStoreCommand.class,
           CtlRegionCommand.class,
+          CtlTableCommand.class,
           CtlOperatorCommand.class,
           CtlSchedulerCommand.class,
           CtlMemberCommand.class,

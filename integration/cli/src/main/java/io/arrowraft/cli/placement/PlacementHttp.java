@@ -1,6 +1,7 @@
 package io.arrowraft.cli.placement;
 
 import io.arrowraft.cli.security.ClientTlsOptions;
+import io.arrowraft.dashboard.page.Page;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,7 +12,10 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** Sends single HTTP requests to the placement driver. */
+/**
+ * Sends single HTTP requests to the placement driver. Paths are relative to {@code /pd/api/v1},
+ * except those of the dashboard.
+ */
 public final class PlacementHttp {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
@@ -80,7 +84,7 @@ public final class PlacementHttp {
   private static HttpURLConnection open(ClientTlsOptions tls, String address, String path)
       throws IOException {
     try {
-      return tls.http(address, PATH + path);
+      return tls.http(address, path.startsWith(Page.ROOT) ? path : PATH + path);
     } catch (IllegalArgumentException invalid) {
       throw new IllegalArgumentException(
           "--pd must be host:port, such as 127.0.0.1:2379, but is '" + address + "'.", invalid);

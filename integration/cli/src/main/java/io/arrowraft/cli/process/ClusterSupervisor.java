@@ -140,6 +140,8 @@ public final class ClusterSupervisor implements AutoCloseable {
   public void printReady() {
     print("ready: pd %s", pdAddresses());
     print(
+        "dashboard: %s://%s/dashboard", security.client().scheme(), pdAddresses().split(",", 2)[0]);
+    print(
         "metrics of the first store: %s://%s/metrics",
         security.client().scheme(), layout.statusAddress(firstStore));
     security.instructions().forEach(this::print);

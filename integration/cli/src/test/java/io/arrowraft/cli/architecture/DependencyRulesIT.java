@@ -154,6 +154,16 @@ class DependencyRulesIT {
   }
 
   @Test
+  void dashboardUsesTheClientAndThePlacementDriverOnly() {
+    check(
+        "dashboard",
+        List.of("client", "config", "keys", "pd", "pd-client", "proto", "rpc", "runtime", "table"),
+        ROCKS,
+        ARROW,
+        SPARK);
+  }
+
+  @Test
   void internalClientDoesNotDependOnBlockingApi() {
     noClasses()
         .that()
@@ -400,6 +410,7 @@ class DependencyRulesIT {
     modules.put("sql-mysql", "io.arrowraft.sql.mysql");
     modules.put("sql-flight", "io.arrowraft.sql.flight");
     modules.put("embedded", "io.arrowraft.embedded");
+    modules.put("dashboard", "io.arrowraft.dashboard");
     modules.put("tpch", "io.arrowraft.tpch");
     modules.put("cli", "io.arrowraft.cli");
     return modules;

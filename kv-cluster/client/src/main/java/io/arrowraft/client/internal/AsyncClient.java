@@ -8,6 +8,7 @@ import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.client.internal.batch.BatchedRpcClient;
 import io.arrowraft.client.internal.bulk.Imports;
 import io.arrowraft.client.internal.coprocessor.CoprocessorCalls;
+import io.arrowraft.client.internal.job.ReportedJob;
 import io.arrowraft.client.internal.raw.AsyncRawClient;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.internal.region.RegionCalls;
@@ -172,6 +173,11 @@ public final class AsyncClient implements AutoCloseable {
 
   public ClientOptions options() {
     return options;
+  }
+
+  /** Starts reporting the progress of a job to the dashboard. See {@link ReportedJob}. */
+  public ReportedJob reportJob(String kind, String subject, String unit) {
+    return new ReportedJob(pd, calls.loop(), calls.environment().time(), kind, subject, unit);
   }
 
   /** Begins an optimistic transaction. */

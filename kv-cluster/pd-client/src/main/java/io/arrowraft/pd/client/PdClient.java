@@ -5,6 +5,7 @@ import io.arrowraft.keys.Timestamp;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.pd.GcProgress;
+import io.arrowraft.proto.pd.JobReport;
 import io.arrowraft.proto.pd.ResolvedRange;
 import io.arrowraft.proto.pdpb.StoreHeartbeatResponse;
 import io.arrowraft.proto.pdpb.StoreStats;
@@ -71,6 +72,9 @@ public interface PdClient extends AutoCloseable {
    *     itself if the placement driver does not track leases
    */
   CompletableFuture<Timestamp> revokeSchemaLeases(long tableId, long holder, Timestamp before);
+
+  /** Reports the progress of a job. A placement driver of an older release ignores the report. */
+  CompletableFuture<Void> reportJob(JobReport job);
 
   /** Returns the store with the given id, even if it is a tombstone. */
   CompletableFuture<Optional<StoreInfo>> store(long storeId);

@@ -4,8 +4,11 @@ import io.arrowraft.proto.pd.AcquireSchemaLeaseResponse;
 import io.arrowraft.proto.pd.GarbageCollectionGrpc;
 import io.arrowraft.proto.pd.GcProgress;
 import io.arrowraft.proto.pd.GcReport;
+import io.arrowraft.proto.pd.JobsGrpc;
 import io.arrowraft.proto.pd.RangeStatisticsRequest;
 import io.arrowraft.proto.pd.RangeStatisticsResponse;
+import io.arrowraft.proto.pd.ReportJobRequest;
+import io.arrowraft.proto.pd.ReportJobResponse;
 import io.arrowraft.proto.pd.RevokeSchemaLeasesResponse;
 import io.arrowraft.proto.pd.SchemaLeaseRequest;
 import io.arrowraft.proto.pd.SchemaLeasesGrpc;
@@ -128,6 +131,9 @@ final class PdMethods {
           RpcMethods.of(StatisticsGrpc.getRangeStatisticsMethod()),
           RangeStatisticsResponse::getHeader);
 
+  static final PdCalls.Kind<ReportJobRequest, ReportJobResponse> REPORT_JOB =
+      new PdCalls.Kind<>(
+          RpcMethods.of(JobsGrpc.getReportJobMethod()), ReportJobResponse::getHeader);
   static final PdCalls.Kind<GcReport, GcProgress> REPORT_GARBAGE_COLLECTION =
       new PdCalls.Kind<>(
           RpcMethods.of(GarbageCollectionGrpc.getReportGarbageCollectionMethod()),

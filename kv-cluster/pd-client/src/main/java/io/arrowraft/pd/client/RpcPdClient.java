@@ -8,7 +8,9 @@ import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.metapb.StoreState;
 import io.arrowraft.proto.pd.GcProgress;
 import io.arrowraft.proto.pd.GcReport;
+import io.arrowraft.proto.pd.JobReport;
 import io.arrowraft.proto.pd.RangeStatisticsRequest;
+import io.arrowraft.proto.pd.ReportJobRequest;
 import io.arrowraft.proto.pd.ResolvedRange;
 import io.arrowraft.proto.pd.SchemaLeaseRequest;
 import io.arrowraft.proto.pdpb.AllocIDRequest;
@@ -203,6 +205,16 @@ public final class RpcPdClient implements PdClient {
         .call(PdMethods.REVOKE_SCHEMA_LEASES, header -> lease(header, tableId, holder, before))
         .thenApply(response -> new Timestamp(response.getLatestStart()))
         .exceptionallyCompose(failure -> ifUnimplemented(failure, before));
+  }
+
+  @Override
+  public CompletableFuture<Void> reportJob(JobReport job) {
+    return calls
+        .call(
+            PdMethods.REPORT_JOB,
+            header -> ReportJobRequest.newBuilder().setHeader(header).setJob(job).build())
+        .thenAccept(response -> {})
+        .exceptionallyCompose(failure -> ifUnimplemented(failure, null));
   }
 
   private static SchemaLeaseRequest lease(

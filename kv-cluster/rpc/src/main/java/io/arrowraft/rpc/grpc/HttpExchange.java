@@ -58,6 +58,11 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
   /** Timeout in seconds for receiving and handling a request. */
   private static final int SECONDS_MAX = 30;
 
+  /** Lets a page use only files from its own server, and forbids inline scripts and styles. */
+  private static final String CONTENT_SECURITY_POLICY =
+      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
+          + " form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+
   private final HttpHandler handler;
   private final Caller caller;
   private boolean received;
@@ -114,7 +119,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
       reply =
           denied.isPresent()
               ? CompletableFuture.completedFuture(denied.get())
-              : handler.handle(request);
+              : handler.handle(request.withCaller(caller));
     } catch (IllegalArgumentException invalid) {
       write(context, HttpResult.error(400, String.valueOf(invalid.getMessage())), head);
       return;
@@ -157,6 +162,9 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     response.headers().set(HttpHeaderNames.CONTENT_TYPE, reply.contentType());
     response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
     response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+    response.headers().set(HttpHeaderNames.CONTENT_SECURITY_POLICY, CONTENT_SECURITY_POLICY);
+    response.headers().set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
+    response.headers().set("x-content-type-options", "nosniff");
     return response;
   }
 

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
  * port, and any web page can make it send a request such as a {@code text/plain} form post. Only
  * the {@code Origin} header shows which site made the request.
  *
- * <p>Modifying requests are therefore accepted only from pages served by this server. The host must
- * be an IP address or {@code localhost}, to prevent DNS rebinding. Clients other than browsers send
- * no {@code Origin} and are unaffected.
+ * <p>Modifying requests are therefore accepted only from pages served by this server. Without TLS,
+ * the host must be an IP address or {@code localhost}, to prevent DNS rebinding. Clients other than
+ * browsers send no {@code Origin} and are unaffected.
  */
 public final class CsrfGuard {
   private static final Pattern ADDRESS =
@@ -32,8 +32,8 @@ public final class CsrfGuard {
     }
     boolean own =
         host != null
-            && ADDRESS.matcher(host).matches()
-            && (origin.equals("http://" + host) || origin.equals("https://" + host));
+            && (origin.equals("https://" + host)
+                || (origin.equals("http://" + host) && ADDRESS.matcher(host).matches()));
     return own
         ? Optional.empty()
         : Optional.of(

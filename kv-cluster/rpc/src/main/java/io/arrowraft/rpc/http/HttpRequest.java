@@ -1,5 +1,6 @@
 package io.arrowraft.rpc.http;
 
+import io.arrowraft.runtime.security.Caller;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,9 +18,15 @@ import java.util.TreeMap;
  * @param segments the non-empty path segments, still percent-encoded
  * @param query the decoded query parameters; for a repeated name, the last value wins
  * @param body the body as a string
+ * @param caller the authenticated caller
  */
 public record HttpRequest(
-    String method, List<String> segments, Map<String, String> query, String body) {
+    String method, List<String> segments, Map<String, String> query, String body, Caller caller) {
+  /** Creates a request from a component of the node itself. */
+  public HttpRequest(String method, List<String> segments, Map<String, String> query, String body) {
+    this(method, segments, query, body, Caller.UNCHECKED);
+  }
+
   public HttpRequest {
     Objects.requireNonNull(method, "method");
     Objects.requireNonNull(body, "body");
@@ -53,6 +60,10 @@ public record HttpRequest(
       }
     }
     return new HttpRequest(method, segments, query, body);
+  }
+
+  public HttpRequest withCaller(Caller authenticated) {
+    return new HttpRequest(method, segments, query, body, authenticated);
   }
 
   /** Returns the value of a query parameter. */

@@ -35,6 +35,11 @@ public record HttpResult(int status, String contentType, String body) {
     return new HttpResult(200, METRICS, exposition);
   }
 
+  /** Creates a response with an HTML body. */
+  public static HttpResult html(int status, String html) {
+    return new HttpResult(status, "text/html; charset=UTF-8", html);
+  }
+
   /** Creates a 200 response with a plain text body. */
   public static HttpResult text(String text) {
     return new HttpResult(200, TEXT, text);

@@ -8,6 +8,12 @@ class CsrfGuardTest {
   private static final String HOST = "127.0.0.1:2379";
 
   @Test
+  void acceptsItsOwnHostNameOnlyWithTls() {
+    assertThat(CsrfGuard.check("POST", "pd.example:2379", "https://pd.example:2379")).isEmpty();
+    assertThat(CsrfGuard.check("POST", "pd.example:2379", "http://pd.example:2379")).isPresent();
+  }
+
+  @Test
   void allowsReadsAndRequestsWithoutOrigin() {
     assertThat(CsrfGuard.check("POST", HOST, null)).isEmpty();
     assertThat(CsrfGuard.check("GET", HOST, "https://evil.example")).isEmpty();

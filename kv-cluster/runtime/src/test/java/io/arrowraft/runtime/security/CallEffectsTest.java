@@ -45,7 +45,7 @@ class CallEffectsTest {
       case ADVISE ->
           """
           Tikv/BroadcastTxnStatus Tikv/SplitRegion ImportSST/SwitchMode PD/ScatterRegion
-          PD/SplitRegions
+          PD/SplitRegions Jobs/ReportJob
           """;
       case RESERVE ->
           """

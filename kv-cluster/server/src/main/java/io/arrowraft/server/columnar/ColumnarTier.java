@@ -9,6 +9,8 @@ import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.metapb.Region;
+import io.arrowraft.proto.store.ListChunksRequest;
+import io.arrowraft.proto.store.ListChunksResponse;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.server.region.RegionSnapshot;
@@ -19,6 +21,7 @@ import io.arrowraft.storage.mvcc.ReadView;
 import io.arrowraft.table.TableKeys;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -88,6 +91,15 @@ public final class ColumnarTier {
     return ColumnarPlans.mayUseChunks(request, view)
         ? Optional.of(new ColumnarRead(this, request.plan(), snapshot, view, memory))
         : Optional.empty();
+  }
+
+  /**
+   * Summarizes the chunks. May wait for the delta feed.
+   *
+   * @param appliedIndexes the applied index of each replica, by region id
+   */
+  public ListChunksResponse list(ListChunksRequest request, Map<Long, Long> appliedIndexes) {
+    return ChunkListing.of(regions, request, appliedIndexes);
   }
 
   ColumnarConfig config() {

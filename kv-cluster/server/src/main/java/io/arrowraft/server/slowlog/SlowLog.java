@@ -8,6 +8,9 @@ import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.rpc.RpcService;
+import io.arrowraft.runtime.security.AccessRule;
+import io.arrowraft.runtime.security.Effect;
+import io.arrowraft.runtime.security.RoleTable;
 import io.arrowraft.server.region.RequestTimes;
 import io.arrowraft.server.region.RequestTimes.Stage;
 import io.micrometer.core.instrument.Counter;
@@ -37,6 +40,8 @@ public final class SlowLog {
   private final TimeSource time;
   private final Counter slow;
   private final LogLineRateLimiter lines;
+  private final RequestLatencies reads = new RequestLatencies();
+  private final RequestLatencies writes = new RequestLatencies();
 
   /**
    * Creates the slow log.
@@ -51,6 +56,26 @@ public final class SlowLog {
         Counter.builder("arrowraft_server_slow_requests_total")
             .description("Requests that took longer than slow-log-threshold")
             .register(meters);
+  }
+
+  /** Returns the latencies of all key-value reads, slow or not. */
+  public RequestLatencies reads() {
+    return reads;
+  }
+
+  /** Returns the latencies of all key-value writes, slow or not. */
+  public RequestLatencies writes() {
+    return writes;
+  }
+
+  /** Returns the histogram for a method, or null if it is not a key-value read or write. */
+  private RequestLatencies latenciesOf(RpcMethod<?, ?> method) {
+    AccessRule rule = RoleTable.instance().all().get(method.fullName());
+    Effect effect = rule == null ? null : rule.effect().orElse(null);
+    if (!method.name().matches("(Kv|KV|Raw).*")) {
+      return null;
+    }
+    return effect == Effect.READ ? reads : effect == Effect.WRITE ? writes : null;
   }
 
   /** Changes the threshold of a running store. */
@@ -80,12 +105,17 @@ public final class SlowLog {
 
   private <Q, R> RpcService.UnaryHandler<Q, R> watch(
       RpcMethod<Q, R> method, RpcService.UnaryHandler<Q, R> handler) {
+    RequestLatencies latencies = latenciesOf(method);
     return (request, call) -> {
       RequestTimes times = RequestTimes.begin(time);
       CompletionStage<R> response = handler.handle(request, new TimedCall(call, times));
       response.whenComplete(
           (value, failure) -> {
-            if (times.total() >= threshold.toNanos()) {
+            long total = times.total();
+            if (latencies != null) {
+              latencies.record(total);
+            }
+            if (total >= threshold.toNanos()) {
               slow.increment();
               lines
                   .take()

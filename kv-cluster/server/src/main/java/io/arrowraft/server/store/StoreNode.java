@@ -232,6 +232,7 @@ public final class StoreNode implements AutoCloseable {
             transportLoop);
     imports.start();
     bound.addAll(imports.services());
+    bound.add(new StoreReportService(environment, services, regions.regions()).bind());
     bound.add(waits.service());
     bound.add(StoreAdminService.of(regions));
     bound.add(RaftRpcService.of(storeId, regions.receiver()));

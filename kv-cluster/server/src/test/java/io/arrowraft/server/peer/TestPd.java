@@ -14,6 +14,7 @@ import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.pd.GcProgress;
+import io.arrowraft.proto.pd.JobReport;
 import io.arrowraft.proto.pd.ResolvedRange;
 import io.arrowraft.proto.pdpb.Merge;
 import io.arrowraft.proto.pdpb.RegionHeartbeatRequest;
@@ -305,6 +306,11 @@ public final class TestPd {
     @Override
     public CompletableFuture<Timestamp> revokeSchemaLeases(
         long table, long holder, Timestamp before) {
+      return unused();
+    }
+
+    @Override
+    public CompletableFuture<Void> reportJob(JobReport job) {
       return unused();
     }
 

@@ -2,6 +2,7 @@ package io.arrowraft.client.internal.bulk;
 
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.client.internal.job.ReportedJob;
 import io.arrowraft.client.internal.region.RegionCalls;
 import io.arrowraft.client.internal.txn.ServiceSafePoint;
 import io.arrowraft.client.internal.txn.Transactions;
@@ -151,6 +152,11 @@ public final class Imports {
                         + " exists. Delete the existing data, or load the data in transactions.");
               }
             });
+  }
+
+  /** Starts reporting the progress of an import to the dashboard. */
+  public ReportedJob report(String subject, String unit) {
+    return new ReportedJob(pd, calls.loop(), calls.environment().time(), "import", subject, unit);
   }
 
   /** Imports raw pairs from a {@link PairSource}, overwriting existing values. */

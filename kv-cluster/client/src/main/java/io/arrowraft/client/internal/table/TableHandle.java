@@ -5,6 +5,7 @@ import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.bulk.ImportOptions;
 import io.arrowraft.client.internal.bulk.Imports;
+import io.arrowraft.client.internal.job.ReportedJob;
 import io.arrowraft.client.internal.row.RowColumnLayout;
 import io.arrowraft.client.internal.table.schema.SchemaCache;
 import io.arrowraft.client.internal.txn.OptimisticTransaction;
@@ -308,12 +309,14 @@ public final class TableHandle {
     }
     boolean ordered =
         view.hasHiddenRowId() ? view.schema().keyColumns().isEmpty() : options.inKeyOrder();
-    return imports.versions(
-        Bytes.wrap(range.start().toByteArray()),
-        Bytes.wrap(range.end().toByteArray()),
-        new RowImportSource(view, rowIds(), this::currentSchema, transactions::timestamp, rows),
-        options.withKeyOrder(ordered && !view.hasEntries()),
-        progress);
+    ReportedJob job = imports.report(view.schema().tableName().toString(), "keys");
+    return job.endingWith(
+        imports.versions(
+            Bytes.wrap(range.start().toByteArray()),
+            Bytes.wrap(range.end().toByteArray()),
+            new RowImportSource(view, rowIds(), this::currentSchema, transactions::timestamp, rows),
+            options.withKeyOrder(ordered && !view.hasEntries()),
+            progress.andThen(done -> job.progress(done, 0))));
   }
 
   private CompletableFuture<TableSchema> currentSchema() {

@@ -4,7 +4,9 @@ import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.error.TransactionAbortedException;
+import io.arrowraft.client.internal.bulk.Imports;
 import io.arrowraft.client.internal.bulk.StagedRange;
+import io.arrowraft.client.internal.job.ReportedJob;
 import io.arrowraft.client.internal.table.change.DeleteRangeTasks;
 import io.arrowraft.client.internal.table.change.SchemaChange;
 import io.arrowraft.client.internal.table.change.SchemaJob;
@@ -57,6 +59,7 @@ public final class TableStage {
   private final long reclaim;
   private final ServiceSafePoint hold;
   private final StagedRange range;
+  private ReportedJob job;
   private boolean sealing;
   private volatile boolean sealed;
 
@@ -82,8 +85,17 @@ public final class TableStage {
     this.range = tables.stagedRange(schema);
   }
 
-  CompletableFuture<TableStage> open() {
-    return range.open().thenApply(opened -> this);
+  CompletableFuture<TableStage> open(Imports imports) {
+    return range
+        .open()
+        .thenApply(
+            opened -> {
+              job =
+                  imports
+                      .report(schema.tableName().toString(), "bytes")
+                      .measuredByTable(schema.tableId());
+              return this;
+            });
   }
 
   public TableSchema schema() {
@@ -334,6 +346,7 @@ public final class TableStage {
 
   /** Releases the stage. Its rows are discarded unless it has been published. Idempotent. */
   public CompletableFuture<Void> release() {
+    job.end(sealed);
     hold.close();
     if (sealing) {
       return CompletableFuture.completedFuture(null);

@@ -366,7 +366,8 @@ public final class Tables {
     return transactions
         .retrying(transaction -> reclaims.add(transaction, keys))
         .thenCompose(
-            reclaim -> new TableStage(this, transactions, schema, counter, reclaim, hold).open());
+            reclaim ->
+                new TableStage(this, transactions, schema, counter, reclaim, hold).open(imports));
   }
 
   /**

@@ -1,0 +1,31 @@
+package io.arrowraft.dashboard;
+
+import io.arrowraft.dashboard.jobs.JobsPage;
+import io.arrowraft.dashboard.load.StoreHistory;
+import io.arrowraft.dashboard.overview.OverviewPage;
+import io.arrowraft.dashboard.page.Page;
+import io.arrowraft.dashboard.source.DashboardSources;
+import io.arrowraft.dashboard.stores.StoresPage;
+import io.arrowraft.dashboard.tables.TablePages;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lists the pages of the dashboard. */
+public final class Dashboard {
+  private Dashboard() {}
+
+  /** Creates the pages in the order of the navigation, and starts recording their histories. */
+  public static List<Page> pages(DashboardSources sources) {
+    List<Page> pages = new ArrayList<>();
+    StoreHistory history = new StoreHistory(sources);
+    history.start();
+    pages.add(new OverviewPage(sources, history).page());
+    pages.add(new StoresPage(sources, history).page());
+
+    pages.addAll(new TablePages(sources).pages());
+
+    pages.add(new JobsPage(sources).page());
+
+    return pages;
+  }
+}

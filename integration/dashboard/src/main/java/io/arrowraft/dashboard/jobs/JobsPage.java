@@ -1,0 +1,189 @@
+package io.arrowraft.dashboard.jobs;
+
+import com.google.protobuf.ByteString;
+import io.arrowraft.client.internal.table.change.JobProgress;
+import io.arrowraft.dashboard.label.KeyLabels;
+import io.arrowraft.dashboard.page.Formats;
+import io.arrowraft.dashboard.page.Page;
+import io.arrowraft.dashboard.page.PageRequest;
+import io.arrowraft.dashboard.page.Paged;
+import io.arrowraft.dashboard.source.CachedSource;
+import io.arrowraft.dashboard.source.DashboardSources;
+import io.arrowraft.dashboard.source.Observed;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
+import io.arrowraft.keys.Timestamps;
+import io.arrowraft.pd.http.ClusterStatus;
+import io.arrowraft.pd.job.JobRegistry;
+import io.arrowraft.pd.region.RegionInfo;
+import io.arrowraft.pd.region.RegionKeyOrder;
+import io.arrowraft.pd.settings.ClusterSettings;
+import io.arrowraft.pd.state.ServiceSafePointRecord;
+import io.arrowraft.proto.pd.JobReport;
+import io.arrowraft.table.TableKeys;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Builds the view of the page "GC and jobs". */
+public final class JobsPage {
+  private static final int JOBS_MAX = 200;
+
+  /** A running job reports every few seconds. After this silence its process may have died. */
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(20);
+
+  private static final String STREAM = "change stream";
+  private static final String LOG_BACKUP = "log backup";
+
+  /** By the prefix of a service safe point's name. No prefix starts with another. */
+  private static final Map<String, String> PURPOSES =
+      Map.of(
+          "gc_worker", "GC life time",
+          "backup-", "backup",
+          "log-backup", LOG_BACKUP,
+          "import-", "import",
+          "snapshot-", "application snapshot",
+          "spark-stream-", STREAM,
+          "sql-server-", "SQL server");
+
+  private final DashboardSources sources;
+  private final CachedSource<List<JobProgress>> schemaChanges;
+
+  public JobsPage(DashboardSources sources) {
+    this.sources = sources;
+    this.schemaChanges = sources.fromCatalog(client -> client.tables().changes().active());
+  }
+
+  public Page page() {
+    return Page.of("/jobs", "GC and jobs", "jobs.jte", this::load);
+  }
+
+  private CompletableFuture<JobsView> load(PageRequest request) {
+    CompletableFuture<ClusterStatus> cluster = sources.cluster();
+    CompletableFuture<Observed<KeyLabels>> catalog = sources.catalog();
+    CompletableFuture<Observed<List<JobProgress>>> changes = schemaChanges.get();
+    return CompletableFuture.allOf(cluster, catalog, changes)
+        .thenApply(
+            all ->
+                view(
+                    request,
+                    cluster.join(),
+                    catalog.join().orElse(KeyLabels.NONE),
+                    changes.join()));
+  }
+
+  private JobsView view(
+      PageRequest request,
+      ClusterStatus cluster,
+      KeyLabels labels,
+      Observed<List<JobProgress>> changes) {
+    long now = sources.time().wallMillis();
+    ClusterStatus.Gc gc = cluster.gc();
+    List<JobsView.ServiceRow> services =
+        gc.services().stream()
+            .map(JobsPage::service)
+            .sorted(Comparator.comparingLong(JobsView.ServiceRow::safePointMillis))
+            .toList();
+    List<JobsView.JobRow> jobs = new ArrayList<>();
+    changes.orElse(List.of()).forEach(change -> jobs.add(schemaChange(change)));
+    services.stream()
+        .filter(service -> service.purpose().equals(STREAM) || service.purpose().equals(LOG_BACKUP))
+        .forEach(service -> jobs.add(stream(service, now)));
+    cluster.jobs().stream()
+        .sorted(
+            Comparator.comparing(
+                    (JobRegistry.Entry job) -> job.report().getState() != JobReport.State.RUNNING)
+                .thenComparing(job -> -job.report().getId()))
+        .forEach(job -> jobs.add(reported(job, cluster, now)));
+    long safePoint = gc.progress().safePoint();
+    return new JobsView(
+        now,
+        cluster.config().get(ClusterSettings.GC_ENABLE),
+        cluster.config().get(ClusterSettings.GC_LIFE_TIME).toMillis(),
+        safePoint == 0 ? null : Timestamps.physicalMillis(safePoint),
+        gc.holder().map(JobsPage::service).orElse(null),
+        Paged.of(services, request, service -> service),
+        gc.lagging().stream()
+            .map(lag -> labels.ofRegion(lag.start(), lag.end(), request.isAdministrator()))
+            .toList(),
+        jobs.stream().limit(JOBS_MAX).toList(),
+        changes.staleness());
+  }
+
+  private static JobsView.ServiceRow service(ServiceSafePointRecord service) {
+    String name = service.service().toStringUtf8();
+    return new JobsView.ServiceRow(
+        name,
+        PURPOSES.entrySet().stream()
+            .filter(purpose -> name.startsWith(purpose.getKey()))
+            .map(Map.Entry::getValue)
+            .findAny()
+            .orElse(name.startsWith("spark-") ? "Spark query" : "other"),
+        service.owner(),
+        Timestamps.physicalMillis(service.safePoint()),
+        service.expiresAt() > Long.MAX_VALUE / 1000 ? null : service.expiresAt() * 1000);
+  }
+
+  /** Omits the reason for a rollback, which may contain the values of a row. */
+  private static JobsView.JobRow schemaChange(JobProgress change) {
+    long total = change.rowsExpected().orElse(0);
+    return new JobsView.JobRow(
+        "schema change",
+        change.table() + ": " + change.change(),
+        "",
+        change.phase().toLowerCase(Locale.ROOT).replace('_', ' '),
+        change.rowsDone(),
+        total,
+        change.rowsDone() + total == 0 ? "" : describe(change.rowsDone(), total, "rows"),
+        null);
+  }
+
+  /** A stream advances its service safe point as it commits, so that is its position. */
+  private static JobsView.JobRow stream(JobsView.ServiceRow service, long now) {
+    String behind = Formats.millis(Math.max(0, now - service.safePointMillis())) + " behind";
+    return new JobsView.JobRow(
+        service.purpose(), service.name(), service.owner(), "registered", 0, 0, behind, null);
+  }
+
+  private static JobsView.JobRow reported(JobRegistry.Entry job, ClusterStatus cluster, long now) {
+    JobReport report = job.report();
+    boolean running = report.getState() == JobReport.State.RUNNING;
+    long done =
+        report.getTableId() == 0 ? report.getDone() : tableBytes(cluster, report.getTableId());
+    return new JobsView.JobRow(
+        report.getKind(),
+        report.getSubject(),
+        job.owner(),
+        running && now - job.reportedMillis() > SILENCE_MAX.toMillis()
+            ? "no contact"
+            : report.getState().name().toLowerCase(Locale.ROOT),
+        done,
+        report.getTotal(),
+        describe(done, report.getTotal(), report.getUnit()),
+        report.getElapsedMillis());
+  }
+
+  /** Returns the size of the regions that start within a table. */
+  private static long tableBytes(ClusterStatus cluster, long tableId) {
+    KeyRange keys = Memcomparable.encode(KeyRange.prefix(TableKeys.tablePrefix(tableId)));
+    ByteString start = ByteString.copyFrom(keys.start().unsafeArray());
+    ByteString end = ByteString.copyFrom(keys.end().unsafeArray());
+    return cluster.regions().stream()
+        .dropWhile(region -> RegionKeyOrder.compare(region.startKey(), start) < 0)
+        .takeWhile(region -> RegionKeyOrder.compare(region.startKey(), end) < 0)
+        .mapToLong(RegionInfo::approximateBytes)
+        .sum();
+  }
+
+  private static String describe(long done, long total, String unit) {
+    Function<Number, String> format = unit.equals("bytes") ? Formats::bytes : Formats::count;
+    return format.apply(done)
+        + (total > 0 ? " of " + format.apply(total) : "")
+        + (unit.equals("bytes") ? "" : " " + unit);
+  }
+}

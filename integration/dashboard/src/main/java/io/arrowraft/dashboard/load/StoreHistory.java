@@ -1,0 +1,140 @@
+package io.arrowraft.dashboard.load;
+
+import io.arrowraft.dashboard.source.DashboardSources;
+import io.arrowraft.dashboard.source.Observed;
+import io.arrowraft.dashboard.source.StoreFanOut;
+import io.arrowraft.pd.state.NotLeaderException;
+import io.arrowraft.proto.store.ReadLoadRequest;
+import io.arrowraft.proto.store.ReadLoadResponse;
+import io.arrowraft.proto.store.StoreReportsGrpc;
+import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.runtime.Async;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Samples all stores while this member is the leader, and keeps the cluster's totals for an hour.
+ */
+public final class StoreHistory {
+  public static final String CERTIFICATE_EXPIRY =
+      "arrowraft_tls_certificate_expiry_timestamp_seconds";
+  public static final String FAILED_TASKS = "arrowraft_runtime_failed_tasks_total";
+
+  private static final Logger LOG = LoggerFactory.getLogger(StoreHistory.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final int SAMPLES_MAX = 720;
+  private static final ReadLoadRequest REQUEST =
+      ReadLoadRequest.newBuilder()
+          .addAllMetrics(
+              List.of(
+                  LoadInterval.SCANNED_ROWS,
+                  LoadInterval.FRESHNESS,
+                  LoadInterval.CPU_NANOS,
+                  CERTIFICATE_EXPIRY,
+                  FAILED_TASKS))
+          .build();
+
+  /**
+   * The cluster's totals at one time.
+   *
+   * @param load null if no store responded, or this member was not the leader
+   */
+  public record Sample(long seconds, LoadInterval.Load load) {}
+
+  /**
+   * The last sample of one store.
+   *
+   * @param load null until the store has responded twice
+   * @param clockOffsetMillis a lower bound on how far the store's clock is ahead of this member's,
+   *     or behind it if negative
+   */
+  public record Latest(
+      Observed<ReadLoadResponse> report, LoadInterval.Load load, long clockOffsetMillis) {}
+
+  private final DashboardSources sources;
+  private final StoreFanOut<ReadLoadRequest, ReadLoadResponse> stores;
+  private final Deque<Sample> samples = new ArrayDeque<>();
+  private Map<Long, Latest> latest = Map.of();
+
+  public StoreHistory(DashboardSources sources) {
+    this.sources = sources;
+    this.stores = new StoreFanOut<>(sources, RpcMethods.of(StoreReportsGrpc.getReadLoadMethod()));
+  }
+
+  /** Samples until the event loop is closed. */
+  public void start() {
+    sources.loop().schedule(INTERVAL, () -> sample().thenRun(this::start));
+  }
+
+  /** Returns the samples, oldest first. */
+  public List<Sample> samples() {
+    return List.copyOf(samples);
+  }
+
+  /** Returns the last sample of each store, by store id. */
+  public Map<Long, Latest> latest() {
+    return latest;
+  }
+
+  /** Takes one sample. Never fails. */
+  CompletableFuture<Void> sample() {
+    long beganMillis = sources.time().wallMillis();
+    return sources
+        .stores()
+        .thenCompose(all -> stores.call(all, REQUEST))
+        .thenApply(reports -> update(reports, beganMillis))
+        .exceptionally(
+            failure -> {
+              if (!(Async.cause(failure) instanceof NotLeaderException)) {
+                LOG.warn("Failed to sample the load of the stores", failure);
+              }
+              latest = Map.of();
+              return null;
+            })
+        .thenAccept(load -> append(new Sample(beganMillis / 1000, load)));
+  }
+
+  private void append(Sample sample) {
+    // Charts need ascending times, and the wall clock may jump backwards.
+    while (!samples.isEmpty() && samples.getLast().seconds() >= sample.seconds()) {
+      samples.removeLast();
+    }
+    samples.addLast(sample);
+    if (samples.size() > SAMPLES_MAX) {
+      samples.removeFirst();
+    }
+  }
+
+  private LoadInterval.Load update(
+      Map<Long, Observed<ReadLoadResponse>> reports, long beganMillis) {
+    long endedMillis = sources.time().wallMillis();
+    LoadInterval cluster = new LoadInterval();
+    Map<Long, Latest> updated = new TreeMap<>();
+    reports.forEach(
+        (id, report) -> {
+          Latest known = latest.get(id);
+          if (report.staleness() != null) {
+            updated.put(id, new Latest(report, known == null ? null : known.load(), 0));
+            return;
+          }
+          ReadLoadResponse before = known == null ? null : known.report().value();
+          LoadInterval.Load load = null;
+          if (before != null && LoadInterval.continues(before, report.value())) {
+            cluster.add(before, report.value());
+            load = new LoadInterval().add(before, report.value()).summary();
+          }
+          long clock = report.value().getWallMillis();
+          long offset = clock - Math.max(beganMillis, Math.min(endedMillis, clock));
+          updated.put(id, new Latest(report, load, offset));
+        });
+    latest = updated;
+    return cluster.summary();
+  }
+}

@@ -1,0 +1,121 @@
+package io.arrowraft.dashboard.tables;
+
+import io.arrowraft.dashboard.label.KeyLabels;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.pd.http.ClusterStatus;
+import io.arrowraft.pd.region.RegionInfo;
+import io.arrowraft.table.IndexSchema;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Assigns the regions of a cluster to tables, and estimates the size and traffic of key ranges. */
+final class TableRegions {
+  /** A region and its range of plain keys. */
+  record Located(RegionInfo region, KeyRange range) {}
+
+  private final KeyLabels labels;
+  private final Set<Long> hot = new TreeSet<>();
+  private final Map<Long, List<Located>> byTable = new TreeMap<>();
+  private final Set<Long> sharedRegions = new TreeSet<>();
+
+  /**
+   * Groups the regions.
+   *
+   * @param labels null if the catalog is unavailable; a region then belongs to the table in whose
+   *     keys it starts
+   */
+  TableRegions(ClusterStatus cluster, KeyLabels labels) {
+    this.labels = labels == null ? KeyLabels.NONE : labels;
+    cluster.hotReads().forEach(region -> hot.add(region.regionId()));
+    cluster.hotWrites().forEach(region -> hot.add(region.regionId()));
+    this.labels.tables().forEach(table -> byTable.put(table.tableId(), new ArrayList<>()));
+    for (RegionInfo region : cluster.regions()) {
+      Located located =
+          new Located(region, KeyLabels.plainRange(region.startKey(), region.endKey()));
+      List<Long> ids =
+          labels == null
+              ? KeyLabels.tableIdOf(located.range().start()).stream().boxed().toList()
+              : labels.tablesIn(located.range()).stream().map(TableSchema::tableId).toList();
+      ids.forEach(id -> byTable.computeIfAbsent(id, absent -> new ArrayList<>()).add(located));
+      if (ids.size() > 1) {
+        sharedRegions.add(region.id());
+      }
+    }
+  }
+
+  Set<Long> tableIds() {
+    return byTable.keySet();
+  }
+
+  /** Returns a table's regions in key order. */
+  List<Located> of(long tableId) {
+    return byTable.getOrDefault(tableId, List.of());
+  }
+
+  boolean isHot(RegionInfo region) {
+    return hot.contains(region.id());
+  }
+
+  /** Estimates a whole table. Rows are the keys of its regions, without the index entries. */
+  TablesView.Usage usage(long tableId) {
+    KeyRange rows = TableKeys.tableRange(tableId);
+    List<KeyRange> indexes =
+        labels.table(tableId).map(TableSchema::indexes).orElse(List.of()).stream()
+            .map(index -> TableKeys.indexRange(tableId, index.id()))
+            .toList();
+    long count = 0;
+    for (Located each : of(tableId)) {
+      if (overlaps(each, rows)) {
+        count +=
+            each.region().approximateKeys()
+                / (1 + indexes.stream().filter(index -> overlaps(each, index)).count());
+      }
+    }
+    return sum(
+        of(tableId),
+        count,
+        of(tableId).stream().anyMatch(each -> sharedRegions.contains(each.region().id())));
+  }
+
+  /** Estimates one index. */
+  TablesView.Usage usage(TableSchema table, IndexSchema index) {
+    KeyRange range = TableKeys.indexRange(table.tableId(), index.id());
+    List<Located> regions =
+        of(table.tableId()).stream().filter(each -> overlaps(each, range)).toList();
+    return sum(
+        regions,
+        regions.stream().mapToLong(each -> each.region().approximateKeys()).sum(),
+        regions.stream()
+            .anyMatch(each -> !index.name().equals(labels.of(each.range(), false).index())));
+  }
+
+  private TablesView.Usage sum(List<Located> located, long rows, boolean shared) {
+    List<RegionInfo> regions = located.stream().map(Located::region).toList();
+    return new TablesView.Usage(
+        regions.size(),
+        (int) regions.stream().filter(this::isHot).count(),
+        regions.stream().mapToLong(RegionInfo::approximateBytes).sum(),
+        rows,
+        shared,
+        regions.stream().mapToDouble(TableRegions::readRate).sum(),
+        regions.stream().mapToDouble(TableRegions::writeRate).sum());
+  }
+
+  static double readRate(RegionInfo region) {
+    return (double) region.traffic().reads() / Math.max(1, region.traffic().seconds());
+  }
+
+  static double writeRate(RegionInfo region) {
+    return (double) region.traffic().writes() / Math.max(1, region.traffic().seconds());
+  }
+
+  private static boolean overlaps(Located located, KeyRange range) {
+    return !located.range().within(range).isEmpty();
+  }
+}

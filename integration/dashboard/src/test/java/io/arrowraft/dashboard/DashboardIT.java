@@ -1,0 +1,234 @@
+package io.arrowraft.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.job.ReportedJob;
+import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.dashboard.main.DashboardExtension;
+import io.arrowraft.dashboard.page.Page;
+import io.arrowraft.embedded.EmbeddedCluster;
+import io.arrowraft.embedded.EmbeddedOptions;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.pd.operator.Operator;
+import io.arrowraft.pd.operator.OperatorProgress;
+import io.arrowraft.pd.operator.Step;
+import io.arrowraft.pd.region.RegionInfo;
+import io.arrowraft.proto.pdpb.OperatorStatus;
+import io.arrowraft.proto.store.ListChunksResponse;
+import io.arrowraft.rpc.grpc.tls.LocalCertificates;
+import io.arrowraft.rpc.http.HttpResult;
+import io.arrowraft.runtime.security.Role;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableSchema;
+import io.grpc.util.CertificateUtils;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the dashboard of a cluster with TLS and three placement driver members. */
+class DashboardIT {
+  private static final String TABLE = "shop.<img src=x onerror=alert(1)> \"a+b%\"";
+  private static final String SECRET = "<b>secret";
+
+  @TempDir private static Path directory;
+  private static LocalCertificates certificates;
+  private static EmbeddedCluster cluster;
+  private static AsyncClient client;
+
+  @BeforeAll
+  static void start() throws IOException {
+    certificates = LocalCertificates.in(Files.createDirectory(directory.resolve("tls")));
+    cluster =
+        EmbeddedCluster.start(
+                EmbeddedOptions.defaults(directory.resolve("data"))
+                    .withStores(1)
+                    .withPlacementDrivers(3)
+                    .withSecurity(certificates.options(Role.MEMBER)))
+            .extendPlacementDrivers(DashboardExtension::new);
+    client = AsyncClient.connect(cluster.clientOptions());
+    TableSchema table =
+        client.await(
+            client
+                .tables()
+                .createTable(
+                    TableDefinition.named(TABLE)
+                        .required("<i>id", DataType.STRING)
+                        .primaryKey("<i>id")
+                        .build()));
+    client.await(
+        client.split(
+            KeySpace.TRANSACTIONAL,
+            List.of(Bytes.wrap(TableKeys.rowKey(table, new Object[] {SECRET}, 0)))));
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    cluster.close();
+  }
+
+  @Test
+  void everyMemberShowsKeysOnlyToAdministrators() throws Exception {
+    HttpClient administrator = browser(Role.ADMINISTRATOR);
+    List<HttpClient> others = List.of(browser(Role.CLIENT), browser(Role.MONITOR));
+    await(() -> get(administrator, 0, Page.tableUrl(TABLE)).body().contains("secret"));
+
+    for (int member = 0; member < 3; member++) {
+      for (String format : List.of("", "?format=json")) {
+        assertThat(get(administrator, member, Page.tableUrl(TABLE) + format).body())
+            .contains("secret");
+        for (HttpClient other : others) {
+          HttpResponse<String> response = get(other, member, Page.tableUrl(TABLE) + format);
+          assertThat(response.statusCode()).isEqualTo(200);
+          assertThat(response.body()).contains("onerror").doesNotContain("secret");
+        }
+      }
+    }
+  }
+
+  @Test
+  void escapesTableNamesAndKeysAndForbidsInlineScripts() throws Exception {
+    HttpClient administrator = browser(Role.ADMINISTRATOR);
+    await(() -> get(administrator, 0, Page.tableUrl(TABLE)).body().contains("&lt;b&gt;secret"));
+
+    for (String path : List.of("/dashboard/tables", Page.tableUrl(TABLE))) {
+      HttpResponse<String> response = get(administrator, 0, path);
+      assertThat(response.body())
+          .contains("&lt;img src=x")
+          .doesNotContain("<img src=x", "<b>", "<i>");
+      assertThat(response.headers().firstValue("content-security-policy").orElseThrow())
+          .contains("script-src 'self'")
+          .doesNotContain("unsafe");
+    }
+    assertThat(get(administrator, 0, Page.tableUrl("shop.absent")).statusCode()).isEqualTo(404);
+  }
+
+  @Test
+  void followsAJobToItsEndAndMeasuresTheStores() throws Exception {
+    HttpClient monitor = browser(Role.MONITOR);
+    ReportedJob job = client.reportJob("import", "shop.orders", "keys");
+    job.progress(10, 40);
+    await(() -> json(monitor, "/jobs").at("/jobs/0/progress").asText().equals("10 of 40 keys"));
+
+    client.await(job.end(false));
+
+    assertThat(json(monitor, "/jobs").at("/jobs/0/state").asText()).isEqualTo("failed");
+    await(
+        () -> {
+          client.await(client.raw().put(Bytes.ofUtf8("a"), Bytes.ofUtf8("1")));
+          return json(monitor, "/stores").at("/stores/0/load/write_p99_millis").asDouble() > 0;
+        });
+  }
+
+  @Test
+  void limitsTheSizeOfPagesAtTenThousandRegions() throws Exception {
+    try (FakePlacement large = new FakePlacement().serve(() -> client)) {
+      long id =
+          client
+              .await(
+                  client
+                      .tables()
+                      .createTable(
+                          TableDefinition.named("shop.large")
+                              .required("id", DataType.BIGINT)
+                              .primaryKey("id")
+                              .build()))
+              .tableId();
+      large.addRegions(id, 10_000);
+      for (RegionInfo region : large.regions) {
+        Operator operator =
+            new Operator(
+                region.id(),
+                Operator.Kind.SPLIT,
+                "split-region",
+                List.of(Step.Split.at(List.of())));
+        large.operators.add(new OperatorProgress(operator, OperatorStatus.RUNNING, 0, 0, 0, ""));
+      }
+      large.stores.forEach(
+          store ->
+              large.respond(store.id(), "ListChunks", ListChunksResponse.getDefaultInstance()));
+      await(() -> large.get("/dashboard/tables/shop.large").status() == 200);
+
+      for (String path : List.of("", "/stores", "/tables", "/tables/shop.large", "/jobs")) {
+        long began = System.nanoTime();
+        HttpResult page = large.get("/dashboard" + path);
+        System.out.printf(
+            "/dashboard%s: %d ms, %d bytes%n",
+            path, (System.nanoTime() - began) / 1_000_000, page.bytes().length);
+        assertThat(page.status()).isEqualTo(200);
+        assertThat(page.bytes().length).as(path).isLessThan(100_000);
+      }
+      JsonNode last = large.json("/dashboard/tables/shop.large?offset=9950");
+      assertThat(last.at("/table/usage/rows").asLong()).isEqualTo(10_000_000);
+      assertThat(last.at("/regions/items")).hasSize(50);
+      assertThat(last.at("/regions/items/49/range/key").asText()).isEqualTo("(9999000)");
+    }
+  }
+
+  private static void await(Callable<Boolean> condition) throws Exception {
+    long deadline = System.nanoTime() + Duration.ofSeconds(90).toNanos();
+    while (!condition.call()) {
+      assertThat(System.nanoTime() - deadline).as("time after the deadline").isNegative();
+      Thread.sleep(200);
+    }
+  }
+
+  private static JsonNode json(HttpClient browser, String path) throws Exception {
+    return new ObjectMapper().readTree(get(browser, 0, Page.url(path, "format", "json")).body());
+  }
+
+  private static HttpResponse<String> get(HttpClient browser, int member, String path)
+      throws Exception {
+    URI uri = URI.create("https://" + cluster.pdAddress().split(",", -1)[member] + path);
+    return browser.send(
+        java.net.http.HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  private static HttpClient browser(Role role) throws Exception {
+    KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    store.setCertificateEntry("ca", read(certificates.authority()));
+    try (InputStream key = Files.newInputStream(certificates.key(role))) {
+      store.setKeyEntry(
+          "own",
+          CertificateUtils.getPrivateKey(key),
+          new char[0],
+          new Certificate[] {read(certificates.certificate(role))});
+    }
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+    keys.init(store, new char[0]);
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(store);
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+    return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build();
+  }
+
+  private static Certificate read(Path file) throws Exception {
+    try (InputStream in = Files.newInputStream(file)) {
+      return CertificateFactory.getInstance("X.509").generateCertificate(in);
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.arrowraft.server.store;
+
+import io.arrowraft.proto.store.ListChunksRequest;
+import io.arrowraft.proto.store.ListChunksResponse;
+import io.arrowraft.proto.store.MetricValue;
+import io.arrowraft.proto.store.ReadLoadRequest;
+import io.arrowraft.proto.store.ReadLoadResponse;
+import io.arrowraft.proto.store.StoreReportsGrpc;
+import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.runtime.Environment;
+import io.arrowraft.runtime.rpc.RpcException;
+import io.arrowraft.runtime.rpc.RpcService;
+import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.server.region.RegionStore;
+import io.arrowraft.server.service.StoreServices;
+import io.arrowraft.server.slowlog.RequestLatencies;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Timer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Serves the statistics that the dashboard shows. */
+final class StoreReportService {
+  private static final int QUEUE_MAX = 32;
+
+  private final Environment environment;
+  private final StoreServices services;
+  private final RegionStore regions;
+  private final Executor pool;
+
+  StoreReportService(Environment environment, StoreServices services, RegionStore regions) {
+    this.environment = environment;
+    this.services = services;
+    this.regions = regions;
+    this.pool = environment.loops().newPool("report", 1, QUEUE_MAX);
+  }
+
+  RpcService bind() {
+    return RpcService.named(StoreReportsGrpc.SERVICE_NAME)
+        .unary(
+            RpcMethods.of(StoreReportsGrpc.getReadLoadMethod()),
+            (request, call) -> onPool(() -> load(request)))
+        .unary(
+            RpcMethods.of(StoreReportsGrpc.getListChunksMethod()),
+            (request, call) -> onPool(() -> chunks(request)))
+        .build();
+  }
+
+  private <R> CompletableFuture<R> onPool(Supplier<R> work) {
+    try {
+      return CompletableFuture.supplyAsync(work, pool);
+    } catch (RejectedExecutionException full) {
+      throw new RpcException(
+          RpcStatus.RESOURCE_EXHAUSTED,
+          "Too many concurrent requests for statistics. Retry later.");
+    }
+  }
+
+  private ReadLoadResponse load(ReadLoadRequest request) {
+    ReadLoadResponse.Builder response =
+        ReadLoadResponse.newBuilder()
+            .setWallMillis(environment.time().wallMillis())
+            .setNanos(environment.time().nanos())
+            .addAllBucketMicros(RequestLatencies.bounds())
+            .addAllReads(services.slowLog().reads().counts())
+            .addAllWrites(services.slowLog().writes().counts());
+    for (Meter meter : environment.meters().getMeters()) {
+      if (request.getMetricsList().contains(meter.getId().getName())) {
+        MetricValue.Builder value = response.addMetricsBuilder().setName(meter.getId().getName());
+        if (meter instanceof Timer timer) {
+          value.setValue(timer.totalTime(TimeUnit.SECONDS)).setCount(timer.count());
+        } else {
+          value.setValue(meter.measure().iterator().next().getValue());
+        }
+      }
+    }
+    return response.build();
+  }
+
+  private ListChunksResponse chunks(ListChunksRequest request) {
+    Map<Long, Long> applied = new HashMap<>();
+    regions.regions().forEach(view -> applied.put(view.region().getId(), view.appliedIndex()));
+    return services.columnar().list(request, applied);
+  }
+}
