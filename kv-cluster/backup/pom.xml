@@ -11,11 +11,14 @@
   </parent>
   <artifactId>arrowraft-backup</artifactId>
   <name>Arrowraft :: backup</name>
-  <description>Backup of a cluster into a directory, and restore from it</description>
+  <description>Backup of a cluster into a directory or object storage, and restore from it</description>
 
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-client</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
+    <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId></dependency>
     <!-- Not managed by the parent, which would force them on other versions of Spark. -->
     <dependency><groupId>org.apache.parquet</groupId><artifactId>parquet-hadoop</artifactId><version>${parquet.version}</version></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><version>${hadoop.version}</version></dependency>

@@ -59,9 +59,11 @@ public final class EmbeddedCluster implements AutoCloseable {
   private final List<PdProcess> pds = new ArrayList<>();
 
   private final SecurityOptions security;
+  private final HostedServices hosted;
 
-  private EmbeddedCluster(SecurityOptions security) {
+  private EmbeddedCluster(SecurityOptions security, HostedServices hosted) {
     this.security = security;
+    this.hosted = hosted;
   }
 
   /**
@@ -71,7 +73,12 @@ public final class EmbeddedCluster implements AutoCloseable {
    *     directory
    */
   public static EmbeddedCluster start(EmbeddedOptions options) {
-    EmbeddedCluster cluster = new EmbeddedCluster(options.security());
+    return start(options, new HostedServices(List.of()));
+  }
+
+  /** Starts a cluster whose stores host additional services. Not part of the supported API. */
+  public static EmbeddedCluster start(EmbeddedOptions options, HostedServices hosted) {
+    EmbeddedCluster cluster = new EmbeddedCluster(options.security(), hosted);
     try {
       cluster.open(options);
       return cluster;
@@ -231,7 +238,9 @@ public final class EmbeddedCluster implements AutoCloseable {
                 options.directory().resolve(name),
                 settings,
                 this::onFault,
-                Telemetry.unexposed(meters))));
+                Telemetry.unexposed(meters),
+                level -> {},
+                hosted)));
   }
 
   private void startPlacementDrivers(EmbeddedOptions options, Configuration settings) {

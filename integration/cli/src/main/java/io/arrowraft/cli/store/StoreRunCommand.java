@@ -9,6 +9,7 @@ import io.arrowraft.cli.process.ServingProcess;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.JvmSizes;
 import io.arrowraft.config.MachineResources;
+import io.arrowraft.embedded.HostedServices;
 import io.arrowraft.server.main.OnlineConfigFile;
 import io.arrowraft.server.main.StoreProcess;
 import io.arrowraft.server.settings.MemorySettings;
@@ -92,7 +93,8 @@ final class StoreRunCommand implements Callable<Integer> {
             StoreSettings.inJvm(settings, JvmSizes.current()),
             ServingProcess::onFault,
             ProcessMeters.prometheus(),
-            ServingProcess::setLogLevel);
+            ServingProcess::setLogLevel,
+            new HostedServices(List.of()));
     store.warmUp();
     AutoCloseable both =
         () -> {

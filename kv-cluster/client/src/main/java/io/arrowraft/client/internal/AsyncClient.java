@@ -13,6 +13,7 @@ import io.arrowraft.client.internal.raw.AsyncRawClient;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.internal.region.RegionCalls;
 import io.arrowraft.client.internal.region.RegionSplits;
+import io.arrowraft.client.internal.table.BackupStatus;
 import io.arrowraft.client.internal.table.Tables;
 import io.arrowraft.client.internal.table.schema.SchemaLeases;
 import io.arrowraft.client.internal.table.schema.TableIdFence;
@@ -169,6 +170,16 @@ public final class AsyncClient implements AutoCloseable {
    */
   public PdClient placement() {
     return pd;
+  }
+
+  /** Returns the record of the last backup and of running backups and restores. */
+  public BackupStatus backupStatus() {
+    return new BackupStatus(transactions);
+  }
+
+  /** Returns the routing layer, which also provides the client's transport, clock and threads. */
+  public RegionCalls calls() {
+    return calls;
   }
 
   public ClientOptions options() {

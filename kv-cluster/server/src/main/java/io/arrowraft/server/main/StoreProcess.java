@@ -64,9 +64,11 @@ public final class StoreProcess implements AutoCloseable {
   private record Serving(long clusterId, StoreNode node, OnlineConfig online) {}
 
   private final Consumer<String> logLevels;
+  private final StoreExtension extension;
 
-  private StoreProcess(Consumer<String> logLevels) {
+  private StoreProcess(Consumer<String> logLevels, StoreExtension extension) {
     this.logLevels = logLevels;
+    this.extension = extension;
   }
 
   /**
@@ -81,11 +83,12 @@ public final class StoreProcess implements AutoCloseable {
    */
   public static StoreProcess start(
       Path root, Configuration settings, FaultHandler faults, Telemetry telemetry) {
-    return start(root, settings, faults, telemetry, level -> {});
+    return start(root, settings, faults, telemetry, level -> {}, StoreExtension.NONE);
   }
 
   /**
-   * Starts a store and waits until it is serving, with a callback for log level changes.
+   * Starts a store and waits until it is serving, with an extension and a callback for log level
+   * changes.
    *
    * @param logLevels applies a new log level, such as {@code debug}, to this process
    */
@@ -94,8 +97,9 @@ public final class StoreProcess implements AutoCloseable {
       Configuration settings,
       FaultHandler faults,
       Telemetry telemetry,
-      Consumer<String> logLevels) {
-    StoreProcess process = new StoreProcess(logLevels);
+      Consumer<String> logLevels,
+      StoreExtension extension) {
+    StoreProcess process = new StoreProcess(logLevels, extension);
     try {
       process.open(root, settings, new TaskFailures(faults, telemetry.meters()), telemetry);
       return process;
@@ -221,6 +225,7 @@ public final class StoreProcess implements AutoCloseable {
                 .withMeters(telemetry.meters()),
             pd,
             Optional.of(new FileDiskSpace(root)));
+    opened.add(extension.install(new StoreExtension.Host(node, settings, environment)));
     opened.add(this::stopNode);
     long storeId =
         Blocking.await(

@@ -82,6 +82,7 @@ public final class StoreNode implements AutoCloseable {
   private final StartupPdRetry pdRetry;
   private final EventLoop transportLoop;
   private final List<RegionObserver> observers = new ArrayList<>();
+  private final List<RpcService> hosted = new ArrayList<>();
 
   // Initialized in sequence by start(), on the worker.
   private volatile long storeId;
@@ -148,6 +149,14 @@ public final class StoreNode implements AutoCloseable {
    */
   public void observe(RegionObserver observer) {
     observers.add(observer);
+  }
+
+  /**
+   * Adds a service to the store's address, with the same role checks and request limits as the
+   * store's own services. Must be called before {@link #start}.
+   */
+  public void serve(RpcService service) {
+    hosted.add(service);
   }
 
   /**
@@ -233,6 +242,7 @@ public final class StoreNode implements AutoCloseable {
     imports.start();
     bound.addAll(imports.services());
     bound.add(new StoreReportService(environment, services, regions.regions()).bind());
+    bound.addAll(hosted);
     bound.add(waits.service());
     bound.add(StoreAdminService.of(regions));
     bound.add(RaftRpcService.of(storeId, regions.receiver()));

@@ -51,6 +51,11 @@ public final class Imports {
     this.workers = workers;
   }
 
+  /** Returns the same API with another executor, for sources that block. */
+  public Imports withWorkers(Executor others) {
+    return new Imports(calls, transactions, pd, others);
+  }
+
   /**
    * Imports transactional pairs into an empty range. See the package documentation for the caller's
    * contract.

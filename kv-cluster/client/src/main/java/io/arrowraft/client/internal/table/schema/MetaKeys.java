@@ -20,6 +20,7 @@ public final class MetaKeys {
   private static final String FILLS = ROOT + "fill/";
   private static final String RECLAIMS = ROOT + "reclaim/";
   private static final String DROPPED = ROOT + "dropped/";
+  private static final String BACKUP_JOBS = ROOT + "backup/job/";
 
   private MetaKeys() {}
 
@@ -31,6 +32,20 @@ public final class MetaKeys {
   /** Returns the key of the progress record of an unfinished backup restore. */
   public static Bytes restore() {
     return Bytes.ofUtf8(ROOT + "restore");
+  }
+
+  /** Returns the key that records the last successful backup. */
+  public static Bytes lastBackup() {
+    return Bytes.ofUtf8(ROOT + "backup/last");
+  }
+
+  /** Returns the key that records the progress of a running backup or restore. */
+  public static Bytes backupJob(String kind, String location) {
+    return Bytes.ofUtf8(BACKUP_JOBS + kind + "/" + location.replace('\n', ' '));
+  }
+
+  public static Bytes backupJobs() {
+    return Bytes.ofUtf8(BACKUP_JOBS);
   }
 
   public static Bytes namespace(String namespace) {

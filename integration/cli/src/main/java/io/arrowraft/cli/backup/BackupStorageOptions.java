@@ -1,0 +1,53 @@
+package io.arrowraft.cli.backup;
+
+import io.arrowraft.backup.storage.BackupStorage;
+import io.arrowraft.backup.storage.S3Options;
+import io.arrowraft.backup.storage.StorageAddress;
+import io.arrowraft.backup.storage.StorageEncryption;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options with which a command opens a backup location: a directory or an S3 URL. */
+final class BackupStorageOptions {
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      description = "File with the master key of encrypted backups, as 64 hexadecimal digits.")
+  private Path keyFile;
+
+  @Option(
+      names = "--s3-endpoint",
+      paramLabel = "URL",
+      description = "URL of an S3-compatible service (default: Amazon S3).")
+  private String endpoint = "";
+
+  @Option(
+      names = "--s3-region",
+      paramLabel = "REGION",
+      description = "Region of the bucket (default: $AWS_REGION, the AWS profile, or us-east-1).")
+  private String region = "";
+
+  @Option(
+      names = "--s3-path-style",
+      description =
+          "Name the bucket in the path of requests instead of the host name, as most self-hosted"
+              + " services require.")
+  private boolean pathStyle;
+
+  /** Opens a location without modifying it. The caller closes the result. */
+  BackupStorage openForReading(String location) throws IOException {
+    return StorageEncryption.openForReading(address(location), Optional.ofNullable(keyFile));
+  }
+
+  /** Opens a location, and sets up encryption if it is empty. The caller closes the result. */
+  BackupStorage openForWriting(String location) throws IOException {
+    return StorageEncryption.openForWriting(address(location), Optional.ofNullable(keyFile));
+  }
+
+  private StorageAddress address(String location) {
+    return StorageAddress.of(
+        location, new S3Options(endpoint, region, pathStyle, Optional.empty()));
+  }
+}

@@ -1,0 +1,192 @@
+package io.arrowraft.client.internal.table;
+
+import io.arrowraft.client.internal.table.schema.MetaKeys;
+import io.arrowraft.client.internal.txn.OptimisticTransaction;
+import io.arrowraft.client.internal.txn.TransactionMode;
+import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.client.internal.txn.Transactions;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Timestamp;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The cluster's record of its last successful backup and of running backups and restores, for
+ * monitoring. All times are milliseconds since the epoch on the placement driver's clock.
+ *
+ * <p>A record is stored as lines of text. Readers ignore additional lines, so that later releases
+ * can add fields.
+ */
+public final class BackupStatus {
+  /** A job whose record is older than this has been killed or has lost its connection. */
+  public static final Duration JOB_EXPIRY = Duration.ofSeconds(8);
+
+  private static final Duration JOB_RETENTION = Duration.ofDays(1);
+  private static final int JOBS_MAX = 256;
+
+  /**
+   * A successful backup.
+   *
+   * @param location a directory or an S3 URL; never contains credentials
+   * @param timestamp the snapshot that the backup contains, from which its age is measured
+   * @param wholeCluster false if it contains only selected tables
+   */
+  public record Completed(
+      String location, int number, Timestamp timestamp, long fileBytes, boolean wholeCluster) {}
+
+  /**
+   * A backup or restore that is running, or whose process was killed within the last day.
+   *
+   * @param kind {@code backup} or {@code restore}
+   * @param phase a description such as {@code reading keys}
+   * @param done the completed steps of the phase
+   * @param expected the approximate steps of the phase; 0 if unknown
+   */
+  public record Job(
+      String kind,
+      String location,
+      long startedMillis,
+      long updatedMillis,
+      String phase,
+      long done,
+      long expected) {
+    public boolean isRunning(long nowMillis) {
+      return nowMillis - updatedMillis < JOB_EXPIRY.toMillis();
+    }
+  }
+
+  private final Transactions transactions;
+
+  public BackupStatus(Transactions transactions) {
+    this.transactions = transactions;
+  }
+
+  /** Returns the successful backup with the latest timestamp. */
+  public CompletableFuture<Optional<Completed>> lastBackup() {
+    return transactions.timestamp().thenCompose(now -> last(transactions.snapshotAt(now)));
+  }
+
+  /** Returns the jobs, of which there is at most one for each kind and location. */
+  public CompletableFuture<List<Job>> jobs() {
+    return transactions.timestamp().thenCompose(this::jobsAt);
+  }
+
+  /** Records a successful backup, unless one with a later timestamp is recorded. */
+  public CompletableFuture<Void> recordBackup(Completed backup) {
+    return change(
+        transaction ->
+            last(transaction)
+                .thenAccept(
+                    last -> {
+                      if (last.isEmpty() || backup.timestamp().isAfter(last.get().timestamp())) {
+                        transaction.put(MetaKeys.lastBackup(), encode(backup));
+                      }
+                    }));
+  }
+
+  /**
+   * Creates or updates the record of a job, and removes expired records.
+   *
+   * @param job builds the record from the current time
+   */
+  public CompletableFuture<Void> recordJob(Function<Long, Job> job) {
+    return change(
+        transaction ->
+            jobsAt(transaction.timestamp())
+                .thenAccept(
+                    jobs -> {
+                      long now = transaction.timestamp().physicalMillis();
+                      jobs.stream()
+                          .filter(old -> now - old.updatedMillis() > JOB_RETENTION.toMillis())
+                          .forEach(
+                              old ->
+                                  transaction.delete(MetaKeys.backupJob(old.kind, old.location)));
+                      Job next = job.apply(now);
+                      transaction.put(MetaKeys.backupJob(next.kind, next.location), encode(next));
+                    }));
+  }
+
+  /** Removes the record of a job that has ended. */
+  public CompletableFuture<Void> removeJob(String kind, String location) {
+    return change(
+        transaction -> {
+          transaction.delete(MetaKeys.backupJob(kind, location));
+          return CompletableFuture.completedFuture(null);
+        });
+  }
+
+  private CompletableFuture<Void> change(
+      Function<OptimisticTransaction, CompletableFuture<Void>> body) {
+    return transactions.retrying(TransactionMode.OPTIMISTIC, body);
+  }
+
+  private static CompletableFuture<Optional<Completed>> last(TransactionalReader reader) {
+    return reader.get(MetaKeys.lastBackup()).thenApply(found -> found.map(BackupStatus::completed));
+  }
+
+  private CompletableFuture<List<Job>> jobsAt(Timestamp at) {
+    return transactions
+        .snapshotAt(at)
+        .scan(MetaKeys.backupJobs(), MetaKeys.endOf(MetaKeys.backupJobs()), JOBS_MAX)
+        .thenApply(page -> page.pairs().stream().map(pair -> job(pair.value())).toList());
+  }
+
+  private static Bytes encode(Completed backup) {
+    return join(
+        backup.location,
+        backup.number,
+        backup.timestamp.value(),
+        backup.fileBytes,
+        backup.wholeCluster);
+  }
+
+  private static Completed completed(Bytes stored) {
+    String[] fields = split(stored);
+    return new Completed(
+        fields[0],
+        Integer.parseInt(fields[1]),
+        new Timestamp(Long.parseLong(fields[2])),
+        Long.parseLong(fields[3]),
+        Boolean.parseBoolean(fields[4]));
+  }
+
+  private static Bytes encode(Job job) {
+    return join(
+        job.kind,
+        job.location,
+        job.startedMillis,
+        job.updatedMillis,
+        job.phase,
+        job.done,
+        job.expected);
+  }
+
+  private static Job job(Bytes stored) {
+    String[] fields = split(stored);
+    return new Job(
+        fields[0],
+        fields[1],
+        Long.parseLong(fields[2]),
+        Long.parseLong(fields[3]),
+        fields[4],
+        Long.parseLong(fields[5]),
+        Long.parseLong(fields[6]));
+  }
+
+  private static Bytes join(Object... fields) {
+    return Bytes.ofUtf8(
+        Stream.of(fields)
+            .map(field -> field.toString().replace('\n', ' '))
+            .collect(Collectors.joining("\n")));
+  }
+
+  private static String[] split(Bytes stored) {
+    return new String(stored.unsafeArray(), StandardCharsets.UTF_8).split("\n", -1);
+  }
+}
