@@ -96,6 +96,7 @@ nav:
       - Configure: operations/configuration.md
       - Secure: operations/security.md
       - Back up and restore: operations/backup.md
+      - Point-in-time restore: operations/point-in-time-restore.md
       - Monitor: operations/monitoring.md
       - Upgrade: operations/upgrade.md
       - Add, remove and replace nodes: operations/nodes.md

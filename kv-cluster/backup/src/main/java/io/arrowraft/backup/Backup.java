@@ -1,5 +1,6 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
@@ -44,6 +45,13 @@ public final class Backup {
       AsyncClient client, Path directory, BackupOptions options, BackupListener listener)
       throws IOException {
     return new Backup(client, directory, options, listener).run();
+  }
+
+  /** Same as {@link #run(AsyncClient, Path, BackupOptions, BackupListener)}, for a storage. */
+  static BackupSummary run(
+      AsyncClient client, BackupStorage storage, BackupOptions options, BackupListener listener)
+      throws IOException {
+    return run(client, BackupDirectory.pathOf(storage), options, listener);
   }
 
   /** Returns the completed backups in a directory, oldest first. */

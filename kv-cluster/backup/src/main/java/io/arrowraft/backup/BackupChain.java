@@ -13,6 +13,7 @@ import java.util.List;
  */
 final class BackupChain {
   private final BackupDirectory directory;
+  private final BackupFolder newestFolder;
   private final List<Manifest> newestFirst = new ArrayList<>();
 
   /**
@@ -22,7 +23,13 @@ final class BackupChain {
   record Layer(BackupFolder folder, Manifest manifest, BackupPart part) {}
 
   BackupChain(BackupDirectory directory, Manifest newest) {
+    this(directory, newest, directory.folder(newest.number()));
+  }
+
+  /** Creates a chain whose newest backup is stored outside the directory. */
+  BackupChain(BackupDirectory directory, Manifest newest, BackupFolder newestFolder) {
     this.directory = directory;
+    this.newestFolder = newestFolder;
     newestFirst.add(newest);
   }
 
@@ -36,7 +43,8 @@ final class BackupChain {
     do {
       Manifest manifest = manifest(layers.size());
       part = manifest.part(id).orElseThrow();
-      layers.add(new Layer(directory.folder(manifest.number()), manifest, part));
+      BackupFolder folder = layers.isEmpty() ? newestFolder : directory.folder(manifest.number());
+      layers.add(new Layer(folder, manifest, part));
     } while (!part.whole());
     return layers;
   }

@@ -1,5 +1,6 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.runtime.files.LocalFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 /** A directory of backups. Backups are numbered from 1, and each has a separate folder. */
 record BackupDirectory(Path path) {
   private static final Pattern FINISHED = Pattern.compile("backup-(\\d{6,9})");
+  private static final String PRUNED = "backup-pruned";
   private static final String LOCK = "backup.lock";
   private static final String UNFINISHED = "backup-unfinished";
 
@@ -28,6 +30,35 @@ record BackupDirectory(Path path) {
       LocalFiles.requireLocal(path);
     } catch (IllegalArgumentException url) {
       throw new BackupException(url.getMessage(), url);
+    }
+  }
+
+  BackupDirectory(BackupStorage storage) {
+    this(pathOf(storage));
+  }
+
+  /** Returns the directory of a storage, and rejects one that backups cannot be written to. */
+  static Path pathOf(BackupStorage storage) {
+    if (storage.address().isS3() || storage.address().dataKey().isPresent()) {
+      throw new BackupException(
+          storage.describe("") + " is in S3 or encrypted. Specify an unencrypted directory.");
+    }
+    return Path.of(storage.address().location());
+  }
+
+  /** Deletes a completed backup. The rename removes it from the list atomically. */
+  void delete(int number) throws IOException {
+    deleteRemains();
+    Files.move(folder(number).path(), path.resolve(PRUNED), StandardCopyOption.ATOMIC_MOVE);
+    BackupFolder.sync(path);
+    deleteRemains();
+  }
+
+  /** Completes an interrupted {@link #delete}. */
+  void deleteRemains() throws IOException {
+    BackupFolder remains = new BackupFolder(path.resolve(PRUNED));
+    if (remains.exists()) {
+      remains.delete();
     }
   }
 

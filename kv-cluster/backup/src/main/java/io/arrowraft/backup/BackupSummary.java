@@ -36,6 +36,12 @@ public record BackupSummary(
             .sum());
   }
 
+  /** Numbers the summary of a replayed log like the backup that the log follows. */
+  BackupSummary ofBase() {
+    return new BackupSummary(
+        number - 1, timestamp, incremental, tables, rows, keys, rawKeys, fileBytes);
+  }
+
   private static long count(List<BackupPart> parts, PartId.Kind kind) {
     return parts.stream()
         .filter(part -> part.id().kind() == kind)

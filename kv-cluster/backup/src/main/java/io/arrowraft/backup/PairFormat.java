@@ -94,7 +94,7 @@ final class PairFormat implements FileFormat {
     }
   }
 
-  private static final class FastGzipOutputStream extends GZIPOutputStream {
+  static final class FastGzipOutputStream extends GZIPOutputStream {
     FastGzipOutputStream(OutputStream out) throws IOException {
       super(out, BUFFER_BYTES);
       def.setLevel(Deflater.BEST_SPEED);

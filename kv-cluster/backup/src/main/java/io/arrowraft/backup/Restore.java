@@ -1,5 +1,6 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.bulk.ImportOptions;
 import io.arrowraft.client.internal.table.change.DeleteRangeTasks;
@@ -53,6 +54,37 @@ public final class Restore {
             options.checkpointBytes(),
             listener)
         .run(directory);
+  }
+
+  /**
+   * Restores the state at a point in time from a backup and the log that follows it. The summary
+   * has the number of that backup.
+   */
+  public static BackupSummary run(
+      AsyncClient client,
+      BackupStorage storage,
+      PointInTime point,
+      RestoreOptions options,
+      BackupListener listener)
+      throws IOException {
+    try (ReplayedBackup replayed = new ReplayedBackup(storage, point)) {
+      RestorePlan plan = replayed.plan(options, listener);
+      return new Restore(client, plan, options.checkpointBytes(), listener)
+          .run(BackupDirectory.pathOf(storage))
+          .ofBase();
+    }
+  }
+
+  /** Verifies all files that a point-in-time restore would need. Does not require a cluster. */
+  public static BackupSummary check(
+      BackupStorage storage, PointInTime point, RestoreOptions options, BackupListener listener)
+      throws IOException {
+    try (ReplayedBackup replayed = new ReplayedBackup(storage, point)) {
+      RestorePlan plan = replayed.plan(options, listener);
+      plan.checkFiles(listener);
+      plan.checkKeys(listener);
+      return plan.summary().ofBase();
+    }
   }
 
   /**

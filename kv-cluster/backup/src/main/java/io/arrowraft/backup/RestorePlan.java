@@ -49,6 +49,10 @@ record RestorePlan(
       listener.note("The newest backup is unfinished; using backup " + number);
     }
     Manifest manifest = directory.manifest(number);
+    return of(manifest, new BackupChain(directory, manifest), options);
+  }
+
+  static RestorePlan of(Manifest manifest, BackupChain chain, RestoreOptions options) {
     SavedCatalog catalog = manifest.catalog();
     Map<TableName, SavedTable> tables = tables(catalog, options);
     boolean everything = options.tables().isEmpty() && options.as().isEmpty();
@@ -74,7 +78,7 @@ record RestorePlan(
     Set<Long> ids = tables.values().stream().map(SavedTable::id).collect(Collectors.toSet());
     return new RestorePlan(
         manifest,
-        new BackupChain(directory, manifest),
+        chain,
         tables,
         views,
         users,

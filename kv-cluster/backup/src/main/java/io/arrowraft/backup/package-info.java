@@ -14,6 +14,8 @@
  *   <li>Tables are restored under new ids, and are invisible until a single transaction writes all
  *       their schemas.
  *   <li>A restore run imports only at timestamps at which it owned the restore.
+ *   <li>Up to its checkpoint, the log has every version of every visible part, or records a gap.
+ *       Its service safe point advances only after the state with the new checkpoint is durable.
  * </ol>
  *
  * <p>Threading: backup and restore run on the caller's thread and block it. During an import, the

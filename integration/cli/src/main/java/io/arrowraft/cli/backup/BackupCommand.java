@@ -17,6 +17,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
@@ -25,6 +26,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,
+    subcommands = {BackupLogCommand.class, BackupPruneCommand.class},
     description = {
       "Back up a running cluster, or selected tables, as of a single timestamp.",
       "The first backup in a directory is a full backup. Later backups are incremental, provided"
@@ -34,6 +36,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class BackupCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "DIR",
+      arity = "0..1",
       description = "Backup directory. Must be new, be empty, or contain earlier backups.")
   private Path directory;
 
@@ -68,6 +71,9 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (directory == null) {
+      throw new ParameterException(spec.commandLine(), "Missing the backup directory (DIR).");
+    }
     BackupOptions options =
         BackupOptions.defaults()
             .withTables(tables)

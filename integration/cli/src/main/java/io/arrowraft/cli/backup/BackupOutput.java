@@ -2,7 +2,9 @@ package io.arrowraft.cli.backup;
 
 import io.arrowraft.backup.BackupListener;
 import io.arrowraft.backup.BackupSummary;
+import io.arrowraft.backup.LogWindow;
 import io.arrowraft.cli.progress.ProgressBars;
+import io.arrowraft.keys.Timestamps;
 import java.time.Instant;
 import java.util.Locale;
 import me.tongfei.progressbar.ProgressBar;
@@ -41,6 +43,31 @@ final class BackupOutput implements BackupListener, AutoCloseable {
   void result(String text) {
     close();
     spec.commandLine().getOut().println(text);
+  }
+
+  /** Prints the times that the log can restore. */
+  void result(LogWindow window) {
+    if (window.intervals().isEmpty()) {
+      result("The log has no restorable time yet.");
+      return;
+    }
+    window.intervals().forEach(interval -> result("Restorable with --at: " + interval));
+    window.gaps().forEach(gap -> result("Incomplete: " + gap));
+    result("Compared with the cluster up to " + Timestamps.describe(window.verifiedUpTo().value()));
+  }
+
+  /** Prints a one-line summary of a point-in-time restore. */
+  void replayed(String prefix, BackupSummary state) {
+    result(
+        "%sbackup %d and the log up to %s: %s with %s, %s, %s"
+            .formatted(
+                prefix,
+                state.number(),
+                Timestamps.describe(state.timestamp().value()),
+                count(state.tables(), "table"),
+                count(state.rows(), "row"),
+                count(state.keys(), "other key"),
+                count(state.rawKeys(), "raw key")));
   }
 
   /** Prints a one-line summary of a backup. */

@@ -1,8 +1,12 @@
 package io.arrowraft.cli.backup;
 
 import io.arrowraft.backup.Backup;
+import io.arrowraft.backup.LogWindow;
+import io.arrowraft.backup.PointInTime;
 import io.arrowraft.backup.Restore;
 import io.arrowraft.backup.RestoreOptions;
+import io.arrowraft.backup.storage.BackupStorage;
+import io.arrowraft.backup.storage.StorageAddress;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.table.TableName;
 import java.io.IOException;
@@ -70,6 +74,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(names = "--abort", description = "Abort the cluster's unfinished restore. Takes no DIR.")
   private boolean abort;
 
+  @Mixin private PointInTimeOptions pointInTime;
   @Mixin private BackupConnectionOptions cluster;
   @Spec private CommandSpec spec;
 
@@ -85,6 +90,11 @@ public final class RestoreCommand implements Callable<Integer> {
     try (BackupOutput output = new BackupOutput(spec)) {
       if (list) {
         Backup.list(directory).forEach(backup -> output.result("", backup));
+        try (BackupStorage storage = StorageAddress.of(directory).open()) {
+          LogWindow.read(storage).ifPresent(output::result);
+        }
+      } else if (pointInTime.isSet()) {
+        restoreOrCheck(pointInTime.target(output), options, output);
       } else if (check) {
         output.result("Verified all files of ", Restore.check(directory, options, output));
       } else {
@@ -92,6 +102,19 @@ public final class RestoreCommand implements Callable<Integer> {
       }
     }
     return 0;
+  }
+
+  private void restoreOrCheck(PointInTime point, RestoreOptions options, BackupOutput output)
+      throws IOException {
+    try (BackupStorage storage = StorageAddress.of(directory).open()) {
+      if (check) {
+        output.replayed("Verified all files of ", Restore.check(storage, point, options, output));
+        return;
+      }
+      try (AsyncClient client = cluster.connect()) {
+        output.replayed("Restored from ", Restore.run(client, storage, point, options, output));
+      }
+    }
   }
 
   private void restoreOrAbort(RestoreOptions options, BackupOutput output) throws IOException {
@@ -113,6 +136,10 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private void validateArguments() {
     boolean hasSelection = check || number != null || as != null || !tables.isEmpty();
+    if (pointInTime.isSet() && (abort || list || number != null)) {
+      throw new ParameterException(
+          spec.commandLine(), "--at cannot be combined with --abort, --list or --backup.");
+    }
     if (abort && (hasSelection || list || directory != null)) {
       throw new ParameterException(
           spec.commandLine(),
