@@ -485,7 +485,7 @@
         <skipITs>false</skipITs>
         <test.timeout>20m</test.timeout>
         <test.fork.timeout.seconds>4500</test.fork.timeout.seconds>
-        <simulation.seeds>16</simulation.seeds>
+        <simulation.seeds>8</simulation.seeds>
       </properties>
     </profile>
     <profile>

@@ -62,7 +62,12 @@ public final class SqlEngine implements AutoCloseable {
     // DDL uses the connector's client, and is fast only if that client also holds the schema
     // leases.
     AsyncClient client = SharedClients.instance().retain(location).client();
-    return new SqlEngine(new EngineContext(settings, location, client, meters));
+    try {
+      return new SqlEngine(new EngineContext(settings, location, client, meters));
+    } catch (RuntimeException failure) {
+      SharedClients.instance().release(location);
+      throw failure;
+    }
   }
 
   public EngineContext context() {

@@ -53,11 +53,7 @@ public final class SqlSession implements AutoCloseable {
         && (text.token(1).is("WARNINGS") || text.token(1).is("ERRORS")))) {
       state.clearConditions();
     }
-    if (arguments.size() != text.placeholders()) {
-      throw SqlError.INVALID_ARGUMENT.exception(
-          "The statement has %d placeholders, but %d arguments were given.",
-          text.placeholders(), arguments.size());
-    }
+    text.requireArguments(arguments.size());
     if (!PLANNED.contains(text.token(0).keyword())) {
       Optional<SqlCommand> account = parse(() -> engine.accounts().parse(text));
       if (account.isPresent()) {

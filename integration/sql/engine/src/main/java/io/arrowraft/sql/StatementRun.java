@@ -34,7 +34,7 @@ final class StatementRun implements RowStream {
   private long remainingRows;
   private boolean finished;
 
-  /** What a later read reports if the statement ended before its last row; otherwise null. */
+  /** The error for later reads if the statement ended before its last row; otherwise null. */
   private SqlException failure;
 
   StatementRun(RunningStatement statement, StatementMeters meters, StatementMeters.Kind kind) {

@@ -86,6 +86,33 @@ class SqlSessionTest {
   }
 
   @Test
+  void findsSnapshotRowsByUniqueIndexAfterWritingNewerRowsWithTheirKeys() {
+    first.run(
+        "CREATE TABLE u (id INT PRIMARY KEY, k INT, v INT, UNIQUE KEY (k))",
+        "INSERT INTO u VALUES (1, 1, 0), (2, 2, 0), (3, 3, 0), (4, 4, 0)",
+        "BEGIN");
+    first.rows("SELECT * FROM u");
+    second.run("UPDATE u SET k = k + 10 WHERE id < 4", "INSERT INTO u VALUES (5, 1, 0), (6, 2, 0)");
+    first.run(
+        "UPDATE u SET k = 20 WHERE id = 5",
+        "UPDATE u SET k = 1 WHERE id = 6",
+        "INSERT INTO u VALUES (7, 3, 0)",
+        "UPDATE u SET v = 1 WHERE id = 4");
+
+    assertThat(first.rows("SELECT id FROM u WHERE k = 1")).containsExactlyInAnyOrder("1", "6");
+    for (String condition : List.of("= 2", "= 3", "= 4", "IN (1, 2, 3, 4)", "BETWEEN 1 AND 30")) {
+      assertThat(first.rows("SELECT * FROM u WHERE k " + condition))
+          .as(condition)
+          .containsExactlyInAnyOrderElementsOf(
+              first.rows("SELECT * FROM u WHERE abs(k) " + condition));
+    }
+    assertThat(first.rows("SELECT k FROM u WHERE k < 9 ORDER BY k DESC LIMIT 4"))
+        .containsExactly("4", "3", "3", "2");
+    assertThat(first.rows("SELECT k FROM u WHERE k > 0 ORDER BY k LIMIT 3"))
+        .containsExactly("1", "1", "2");
+  }
+
+  @Test
   void keepsSnapshotOfFirstReadInRepeatableRead() {
     first.run("BEGIN");
     second.run("UPDATE t SET v = 11 WHERE id = 1");

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ class ConfigurationIT {
   @TempDir private Path directory;
 
   @Test
+  @Tag("nightly")
   void upCommandPassesConfigFileToAddedAndRestartedProcesses() throws Exception {
     Path data = directory.resolve("data");
     Path file = directory.resolve("cluster.toml");

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,7 @@ class ProcessBadInputIT {
   }
 
   @Test
+  @Tag("nightly")
   void rejectsAndPreservesDataDirectoryOfAnotherCluster() throws Exception {
     Path data = directory.resolve("data");
     int[] ports = LocalCluster.freePorts(2);

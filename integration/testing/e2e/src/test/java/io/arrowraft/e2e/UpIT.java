@@ -7,6 +7,7 @@ import io.arrowraft.client.options.ClientOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ class UpIT {
   @TempDir private Path folder;
 
   @Test
+  @Tag("nightly")
   void storesDataUnderWorkingDirectoryAndLoadsDemoTablesOnlyOnce() throws Exception {
     int[] ports = LocalCluster.freePorts(2);
     String[] arguments = {"--stores=1", "--store-port=" + ports[1], "--demo=0.001"};

@@ -9,6 +9,7 @@ import io.arrowraft.proto.errorpb.KeyNotInRegion;
 import io.arrowraft.proto.errorpb.MaxTimestampNotSynced;
 import io.arrowraft.proto.errorpb.MismatchPeerId;
 import io.arrowraft.proto.errorpb.NotLeader;
+import io.arrowraft.proto.errorpb.ProposalInMergingMode;
 import io.arrowraft.proto.errorpb.RaftEntryTooLarge;
 import io.arrowraft.proto.errorpb.ReadIndexNotReady;
 import io.arrowraft.proto.errorpb.RegionNotFound;
@@ -80,7 +81,8 @@ public final class RegionErrors {
   }
 
   /**
-   * Returns a retryable error.
+   * Returns a retryable error. The Rust client passes it to the application, so routine events such
+   * as a leader transfer or a merge must use another error for reads and writes.
    *
    * @param cause the temporary condition; see {@link BusyCause} for what must not be reported here
    * @param backoff how long the client should wait before it retries
@@ -107,7 +109,10 @@ public final class RegionErrors {
 
   /** Returns the retryable error for a region that is being merged into its neighbor. */
   public static RegionErrorException merging(long regionId) {
-    return serverIsBusy(BusyCause.OPERATION_IN_PROGRESS, "region " + regionId + " is being merged");
+    return of(
+        "region " + regionId + " is being merged",
+        Error.newBuilder()
+            .setProposalInMergingMode(ProposalInMergingMode.newBuilder().setRegionId(regionId)));
   }
 
   public static RegionErrorException staleCommand(String reason) {

@@ -12,6 +12,7 @@ import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.state.KeyRanges;
 import java.util.List;
+import java.util.Optional;
 
 /** Request checks that throw the protocol's region errors on failure. */
 final class RequestChecks {
@@ -93,15 +94,15 @@ final class RequestChecks {
           BusyCause.BUDGET_IN_USE, "too many writes are waiting to be committed");
     }
     if (result instanceof ProposalResult.Rejected rejected) {
-      return rejection(rejected.reason());
+      return rejection(peer.regionId(), rejected.reason());
     }
     return RegionErrors.other("the proposal was rejected: " + result);
   }
 
-  private static RegionErrorException rejection(ProposeResult.Rejection reason) {
+  private static RegionErrorException rejection(long regionId, ProposeResult.Rejection reason) {
     if (reason instanceof ProposeResult.Transferring) {
-      return RegionErrors.serverIsBusy(
-          BusyCause.OPERATION_IN_PROGRESS, "a leader transfer is in progress");
+      // As in TiKV, without a hint, because the transfer may fail.
+      return RegionErrors.notLeader(regionId, Optional.empty());
     }
     if (reason instanceof ProposeResult.MembershipChangePending) {
       return RegionErrors.serverIsBusy(

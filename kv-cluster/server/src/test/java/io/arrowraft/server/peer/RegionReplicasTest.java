@@ -15,6 +15,8 @@ import io.arrowraft.server.region.RegionEvent;
 import io.arrowraft.server.snapshot.SnapshotRanges;
 import io.arrowraft.server.state.RegionRecords;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -211,6 +213,33 @@ class RegionReplicasTest {
         () -> target.regions().region(1).orElseThrow().isLeader());
     cluster.mustPut(1, "a", "1");
     assertThat(cluster.pd.report(1).orElseThrow().getLeader().getStoreId()).isEqualTo(target.id);
+  }
+
+  /** The Rust client retries after NotLeader, but not after ServerIsBusy. */
+  @Test
+  void reportsWriteDuringLeaderTransferAsNotLeader() {
+    RegionTestCluster.Node leader = cluster.leaderOf(1);
+    cluster.pd.sendTransferLeader(1, cluster.request(cluster.followersOf(1).get(0), 1).peer());
+
+    List<CompletableFuture<Void>> writes = new ArrayList<>();
+    cluster.world.until(
+        "the transfer",
+        Duration.ofSeconds(10),
+        () -> {
+          if (writes.isEmpty() || writes.get(writes.size() - 1).isDone()) {
+            writes.add(cluster.put(leader, 1, "a", "1").toCompletableFuture());
+          }
+          return writes.stream().anyMatch(CompletableFuture::isCompletedExceptionally);
+        });
+
+    Throwable first =
+        writes.stream()
+            .filter(CompletableFuture::isCompletedExceptionally)
+            .findFirst()
+            .orElseThrow()
+            .handle((done, failure) -> failure)
+            .join();
+    assertThat(first).hasMessageContaining("not the leader");
   }
 
   /**

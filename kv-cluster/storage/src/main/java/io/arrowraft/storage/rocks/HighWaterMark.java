@@ -206,10 +206,13 @@ final class HighWaterMark {
     // Sync the manifest after reading its size, because a RocksDB thread may have appended a record
     // that is not synced yet.
     long size = Files.size(path);
+    boolean continues = !first && current == manifest;
+    if (continues && size == manifestBytes) {
+      return;
+    }
     try (FileInputStream in = new FileInputStream(path.toFile())) {
       in.getFD().sync();
     }
-    boolean continues = !first && current == manifest;
     CRC32C digest = continues ? manifestDigest : new CRC32C();
     // If reading fails, the running checksum is unusable and the last good values are kept.
     manifestDigest = null;

@@ -49,6 +49,9 @@ public final class RocksEngine implements Engine {
    */
   private final HighWaterMark highWater;
 
+  /** Null unless the high-water mark is being recorded. */
+  volatile ManifestFollower manifestFollower;
+
   private final RocksDB db;
   private final ColumnFamilyHandle[] handles = new ColumnFamilyHandle[ColumnFamily.values().length];
   private final List<ColumnFamily> families;
@@ -380,6 +383,8 @@ public final class RocksEngine implements Engine {
   void startMarking() throws IOException {
     highWater.requireReachedBy(db.getLatestSequenceNumber());
     highWater.start();
+    manifestFollower = new ManifestFollower(directory, highWater);
+    manifestFollower.start();
     writer.anchor();
   }
 
@@ -474,6 +479,9 @@ public final class RocksEngine implements Engine {
   private void release() {
     if (highWater != null && writer.failure() == null) {
       RocksOpener.flushIfWalIsMissing(directory, db, families.stream().map(this::handle).toList());
+    }
+    if (manifestFollower != null) {
+      manifestFollower.close();
     }
     for (ColumnFamilyHandle handle : handles) {
       if (handle != null) {

@@ -7,10 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.rocksdb.AbstractEventListener;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.FlushJobInfo;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -52,7 +50,6 @@ final class RocksOpener {
         // RocksDB can recover.
         highWater.requireReachedBy(recoverableSequence(directory, configuration));
       }
-      configuration.listen(new FlushListener(directory, highWater));
     }
     if (!hasChunkFamily(directory)) {
       return RocksDB.open(
@@ -118,35 +115,6 @@ final class RocksOpener {
             configuration.database(), directory.toString(), configuration.descriptors(), handles)) {
       handles.forEach(ColumnFamilyHandle::close);
       return db.getLatestSequenceNumber();
-    }
-  }
-
-  /**
-   * Advances the high-water mark after each flush. RocksDB then deletes the flushed WAL files, and
-   * only the manifest refers to their data.
-   */
-  private static final class FlushListener extends AbstractEventListener {
-    private final Path directory;
-    private final HighWaterMark highWater;
-
-    FlushListener(Path directory, HighWaterMark highWater) {
-      super(EnabledEventCallback.ON_FLUSH_COMPLETED);
-      this.directory = directory;
-      this.highWater = highWater;
-    }
-
-    @Override
-    public void onFlushCompleted(RocksDB db, FlushJobInfo job) {
-      try {
-        highWater.advanceManifest();
-      } catch (IOException | RuntimeException failure) {
-        // Log the failure, because RocksDB ignores exceptions from listeners. The previous
-        // high-water mark remains valid.
-        LOG.atError()
-            .addKeyValue("directory", directory)
-            .setCause(failure)
-            .log("Failed to record the manifest in the high-water mark");
-      }
     }
   }
 }

@@ -454,6 +454,7 @@ class LostFilesTest {
       try (FlushOptions wait = new FlushOptions().setWaitForFlush(true)) {
         engine.db().flush(wait, engine.handle(family));
       }
+      engine.manifestFollower.follow();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.ddl;
 
-/** What a statement that creates a table or a view does if the name is in use, and if it is not. */
+/** The behaviour of a CREATE statement for an existing and for a missing table or view. */
 enum CreateMode {
   CREATE,
   IF_NOT_EXISTS,

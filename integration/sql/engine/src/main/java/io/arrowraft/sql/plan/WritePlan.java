@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** The plan of DML: queries that compute the values to write, and where those values go. */
 public sealed interface WritePlan extends PlannedStatement {
-  /** What an insert does with a row whose primary key or unique key exists. */
+  /** The action for an inserted row whose primary key or unique key exists. */
   enum OnDuplicate {
     FAIL,
     IGNORE,

@@ -27,7 +27,7 @@ public final class RunningStatement implements StatementContext {
   /** The longest time for which any statement may run. */
   private static final Duration TIMEOUT_MAX = Duration.ofHours(24);
 
-  /** How long a cancelled write may take to stop before the whole transaction is rolled back. */
+  /** The time in which a cancelled write must stop before the whole transaction is rolled back. */
   private static final Duration WRITE_GRACE = Duration.ofSeconds(5);
 
   private final SessionRegistry registry;

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Accounts for the heap that running statements use for buffered rows. Thread-safe. */
 public final class StatementMemoryPool {
   /**
-   * What a statement may reserve even if the pool is full, so that large queries cannot make short
-   * transactions fail. The number of sessions limits the sum.
+   * The bytes that a statement may reserve even if the pool is full, so that large queries cannot
+   * make short transactions fail. The number of sessions limits the sum.
    */
   private static final long GUARANTEED_BYTES = 256 << 10;
 

@@ -140,6 +140,14 @@ public final class SqlText {
     return token.kind() == Token.Kind.WORD ? token.keyword() : "";
   }
 
+  /** Fails unless there is one argument for each placeholder. */
+  public void requireArguments(int count) {
+    if (count != placeholders) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "The statement has %d placeholders, but %d arguments were given.", placeholders, count);
+    }
+  }
+
   /** Returns the number of {@code ?} placeholders. */
   public int placeholders() {
     return placeholders;

@@ -1,6 +1,5 @@
 package io.arrowraft.sql.text;
 
-import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.text.Token.Kind;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -55,10 +54,8 @@ public record StatementTemplate(
    */
   public static Iterator<StatementTemplate> of(
       SqlText text, List<SqlValue> arguments, Function<String, SqlValue> variables) {
-    if (arguments != null && arguments.size() != text.placeholders()) {
-      throw SqlError.INVALID_ARGUMENT.exception(
-          "The statement has %d placeholders, but %d arguments were given.",
-          text.placeholders(), arguments.size());
+    if (arguments != null) {
+      text.requireArguments(arguments.size());
     }
     List<Token> tokens = text.tokens();
     Map<Integer, DataType> rowTypes = new HashMap<>();

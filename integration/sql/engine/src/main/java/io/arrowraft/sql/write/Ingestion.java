@@ -24,7 +24,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.types.StructType;
 
@@ -135,13 +134,12 @@ public final class Ingestion implements SqlCommand {
 
   private long create(
       StatementContext context, TikvCluster cluster, TableName name, Optional<TableSchema> old) {
-    Map<String, String> properties = new TreeMap<>();
+    ForeignKeyReferences references = new ForeignKeyReferences(context);
     if (old.isPresent()) {
       require(context, Privilege.DROP, name);
-      new ForeignKeyReferences(context).requireUnreferenced(old.get(), "replace", List.of());
-      properties.putAll(old.get().properties());
-      properties.keySet().removeIf(key -> !ForeignKeyReferences.isProperty(key));
+      references.requireUnreferenced(old.get(), "replace", List.of());
     }
+    Map<String, String> properties = references.propertiesOfNewTable(name);
     if (!primaryKey.isEmpty()) {
       properties.put(TableProperty.PRIMARY_KEY.key(), String.join(",", primaryKey));
     }

@@ -21,7 +21,10 @@ import java.util.Optional;
  * It counts rows as MySQL does.
  */
 final class RowInserter {
-  /** How often a batch gets new keys because explicit values have taken its generated ones. */
+  /**
+   * Limits the attempts to generate new keys for a batch after explicit values have taken its
+   * generated ones.
+   */
   private static final int RENUMBERINGS_MAX = 16;
 
   /** The assignments of {@code ON DUPLICATE KEY UPDATE}. */

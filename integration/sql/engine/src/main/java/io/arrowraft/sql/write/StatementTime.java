@@ -35,7 +35,7 @@ final class StatementTime {
     };
   }
 
-  /** Returns the time if {@code value} asks for a default that is the time, or else the value. */
+  /** Returns the time if {@code value} requests a default that is the time, or else the value. */
   static Object ifDefault(Object value, StatementContext context, TableSchema table, int position) {
     Column column = table.columns().get(position);
     return ColumnValue.DEFAULT.equals(value) && defaultsToTime(column)

@@ -83,6 +83,21 @@ class SqlAccountsTest {
   }
 
   @Test
+  void hidesStoredValuesInCheckViolationFromUserWithoutSelect() {
+    root.run(
+        "CREATE TABLE pay (id INT PRIMARY KEY, bonus INT, salary INT, CHECK (bonus < salary))",
+        "INSERT INTO pay VALUES (1, 0, 98765)",
+        "CREATE USER ann IDENTIFIED BY 'pw'",
+        "GRANT UPDATE ON pay TO ann");
+    String update = "UPDATE " + namespace + ".pay SET bonus = 1000000";
+
+    assertThat(root.fails(SqlError.CHECK_VIOLATED, update)).contains("98765");
+    try (TestSession ann = sessionOf(accounts.authenticate("ann", "pw", LOCAL))) {
+      assertThat(ann.fails(SqlError.CHECK_VIOLATED, update)).doesNotContain("98765");
+    }
+  }
+
+  @Test
   void grantsApplyByClusterNamespaceAndTableToExistingLogins() {
     createTable("Orders");
     root.run("CREATE USER 'ann'@'%' IDENTIFIED WITH caching_sha2_password BY 'pw'");

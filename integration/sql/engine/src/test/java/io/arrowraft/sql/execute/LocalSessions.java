@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 final class LocalSessions {
   private static final int ROWS_PER_INSERT = 500;
 
-  /** What a query returned, and what that took. */
+  /** The result and the cost of a query. */
   record Measured(List<String> rows, long rowsRead, long roundTrips) {}
 
   private LocalSessions() {}

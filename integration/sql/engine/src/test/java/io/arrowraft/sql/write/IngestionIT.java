@@ -82,6 +82,18 @@ final class IngestionIT extends WriteFixture {
   }
 
   @Test
+  void enforcesForeignKeyOfChildThatExistedBeforeItsParent() {
+    sql.run(
+        "SET foreign_key_checks = 0",
+        "CREATE TABLE child (id INT PRIMARY KEY, parent BIGINT, FOREIGN KEY (parent) REFERENCES t (id))",
+        "SET foreign_key_checks = 1");
+    ingest(Mode.CREATE, rows(0, 3, 1));
+    sql.run("INSERT INTO child VALUES (1, 1)");
+
+    sql.fails(SqlError.ROW_IS_REFERENCED, "DELETE FROM t WHERE id = 1");
+  }
+
+  @Test
   void largeAppendsAreAtomicWhetherOrNotTheTableIsEmpty() {
     sql.run(
         "CREATE TABLE t (n INT DEFAULT 7, id INT AUTO_INCREMENT PRIMARY KEY, s LONGTEXT, KEY (n), CHECK (id <> 500))");

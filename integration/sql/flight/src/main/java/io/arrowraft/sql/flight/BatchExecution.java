@@ -51,18 +51,9 @@ final class BatchExecution {
     return 0;
   }
 
-  /** Fails unless the client has sent a column for each placeholder. */
-  static void checkArgumentCount(SqlText text, int count) {
-    if (count != text.placeholders()) {
-      throw SqlError.INVALID_ARGUMENT.exception(
-          "The statement has %d placeholders, but %d arguments were given.",
-          text.placeholders(), count);
-    }
-  }
-
   /** Returns the total number of matched rows. */
   long run() {
-    checkArgumentCount(text, upload.schema().size());
+    text.requireArguments(upload.schema().size());
     if (text.placeholders() == 0) {
       return count(sql.execute(text, List.of()));
     }

@@ -39,7 +39,6 @@ record StatementCalls(FlightSession session) {
    */
   FlightInfo query(
       SqlSession sql, SqlText text, List<SqlValue> arguments, FlightDescriptor descriptor) {
-    BatchExecution.checkArgumentCount(text, arguments.size());
     StatementResult result = sql.execute(text, arguments);
     if (!(result instanceof QueryResult query)) {
       return new FlightInfo(NO_COLUMNS, descriptor, List.of(), -1, BatchExecution.count(result));
@@ -113,7 +112,7 @@ record StatementCalls(FlightSession session) {
   void bind(ByteString handle, Upload upload) {
     SqlText text = session.prepared().get(handle).text();
     session.prepared().bind(handle, List.of(), 0);
-    BatchExecution.checkArgumentCount(text, upload.start().schema().size());
+    text.requireArguments(upload.start().schema().size());
     List<SqlValue> arguments = upload.nextArguments();
     if (text.placeholders() == 0) {
       return;

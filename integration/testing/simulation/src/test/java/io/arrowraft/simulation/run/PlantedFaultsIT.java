@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -111,6 +112,7 @@ class PlantedFaultsIT {
   }
 
   @Test
+  @Tag("nightly")
   void reportsNoViolationsWithoutInjectedBugs() {
     SimulationReport report = Simulation.of(1, SimulationOptions.calm());
     assertThat(report.violations()).as(report.details()).isEmpty();

@@ -49,7 +49,23 @@ record BufferedReads(
 
   CompletableFuture<Map<Bytes, Bytes>> batchGet(Collection<Bytes> keys) {
     Map<Bytes, Bytes> found = new TreeMap<>();
-    List<Bytes> toFetch = ownValues(keys, found);
+    return fetch(ownValues(keys, found), found);
+  }
+
+  CompletableFuture<Map<Bytes, Bytes>> overwritten(List<ScanRange> ranges) {
+    List<Bytes> written =
+        ranges.stream()
+            .filter(range -> !range.isEmpty())
+            .flatMap(range -> buffer.copyOf(range.start(), range.end()).values().stream())
+            .filter(Mutation::decidesReads)
+            .map(Mutation::key)
+            .sorted()
+            .distinct()
+            .toList();
+    return fetch(written, new TreeMap<>());
+  }
+
+  private CompletableFuture<Map<Bytes, Bytes>> fetch(List<Bytes> toFetch, Map<Bytes, Bytes> found) {
     return toFetch.isEmpty()
         ? CompletableFuture.completedFuture(found)
         : calls.operation(

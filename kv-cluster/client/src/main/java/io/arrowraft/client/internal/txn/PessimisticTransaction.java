@@ -111,6 +111,11 @@ public final class PessimisticTransaction implements WritableTransaction {
     return afterWrites(() -> reads.scan(range, limit));
   }
 
+  /** Returns the pairs of the snapshot, within ranges, whose keys the transaction has written. */
+  public CompletableFuture<Map<Bytes, Bytes>> overwritten(List<ScanRange> ranges) {
+    return afterWrites(() -> reads.overwritten(ranges));
+  }
+
   @Override
   public boolean hasWritten(Bytes key) {
     return buffer.bufferedWrite(key).isPresent();

@@ -14,8 +14,8 @@ import org.apache.spark.sql.catalyst.expressions.SortOrder;
 import org.apache.spark.sql.types.DataTypes;
 
 /**
- * What the consumers of an operator need from it, so that the scans below can read less. The
- * expressions refer to the operator's output. An operator may ignore any hint.
+ * The requirements of an operator's consumers, passed down so that the scans below can read less.
+ * The expressions refer to the operator's output. An operator may ignore any hint.
  *
  * @param filters predicates that a consumer applies
  * @param lookup the join keys of which only certain values are needed, or null

@@ -1,6 +1,9 @@
 package io.arrowraft.sql.execute.join;
 
-/** What a join returns for an outer row. A right join is a left join with swapped inputs. */
+/**
+ * The join type, which determines the output for an outer row. A right join is a left join with
+ * swapped inputs.
+ */
 public enum JoinKind {
   INNER("inner"),
   LEFT("left outer"),
