@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the metadata commands. */
-class FlightMetadataTest {
+class FlightMetadataIT {
   private static final String DB = SqlFixture.newNamespace();
   private static final FlightTestClient CLIENT = FlightTestClient.connect(SERVER, DB);
   private static final FlightSqlClient SQL = CLIENT.sql();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * Sends corrupt requests to the decoders and to a server. A failure names its seed, which {@code
  * -Dfuzz.seed=N -Dfuzz.runs=1} replays.
  */
-class ProtocolFuzzTest {
+class ProtocolFuzzIT {
   private static final long FIRST_SEED = Long.getLong("fuzz.seed", 0);
   private static final int RUNS = Integer.getInteger("fuzz.runs", 60);
   private static final int DECODER_RUNS_PER_RUN = 100;

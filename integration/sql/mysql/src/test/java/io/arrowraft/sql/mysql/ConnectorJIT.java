@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ConnectorJTest {
+class ConnectorJIT {
   private static final String SERVER_PREPARED =
       "useServerPrepStmts=true&emulateUnsupportedPstmts=false";
   private static final String TEXT = "useServerPrepStmts=false";

@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class AuthenticationTest {
+class AuthenticationIT {
   private static final String PLAIN = "sslMode=DISABLED";
   private static final String FETCH_KEY = "allowPublicKeyRetrieval=true";
   private static final String PASSWORD = "a password longer than the nonce: päß€";

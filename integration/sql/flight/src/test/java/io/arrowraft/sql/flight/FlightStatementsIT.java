@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests statements, transactions and cancellation through Arrow's Java client. */
-class FlightStatementsTest {
+class FlightStatementsIT {
   private final String namespace = SqlFixture.newNamespace();
   private final FlightTestClient client = FlightTestClient.connect(SERVER, namespace);
   private final FlightTestClient other = FlightTestClient.connect(SERVER, namespace);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests how results are split into batches, paced, buffered and cancelled. */
-class FlightResultsTest {
+class FlightResultsIT {
   private static final int ROWS = 2_000;
   private static final String NAMESPACE = SqlFixture.newNamespace();
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests the packets and limits that drivers hide. Status 2 is autocommit, 1 an open transaction.
  */
-class ProtocolTest {
+class ProtocolIT {
   private static final int STRING_TYPE = 254;
   private static final String LOCK = "SELECT id FROM t WHERE id = 1 FOR UPDATE";
 

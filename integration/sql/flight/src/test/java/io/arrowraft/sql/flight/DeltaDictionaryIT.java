@@ -38,7 +38,7 @@ import org.apache.arrow.vector.types.pojo.Schema;
 import org.junit.jupiter.api.Test;
 
 /** Sends raw messages, because Flight's Java client cannot send a delta. */
-final class DeltaDictionaryTest {
+final class DeltaDictionaryIT {
   private static final ArrowType.Int INT = new ArrowType.Int(32, true);
 
   @Test
