@@ -1,5 +1,7 @@
 package io.arrowraft.dashboard;
 
+import io.arrowraft.dashboard.activity.ActivityPages;
+import io.arrowraft.dashboard.heat.HeatMapPage;
 import io.arrowraft.dashboard.jobs.JobsPage;
 import io.arrowraft.dashboard.load.StoreHistory;
 import io.arrowraft.dashboard.overview.OverviewPage;
@@ -22,7 +24,9 @@ public final class Dashboard {
     pages.add(new OverviewPage(sources, history).page());
     pages.add(new StoresPage(sources, history).page());
 
+    pages.add(new HeatMapPage(sources).page());
     pages.addAll(new TablePages(sources).pages());
+    pages.addAll(new ActivityPages(sources).pages());
 
     pages.add(new JobsPage(sources).page());
 

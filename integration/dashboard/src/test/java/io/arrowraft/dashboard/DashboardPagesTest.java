@@ -8,6 +8,8 @@ import io.arrowraft.keys.Timestamps;
 import io.arrowraft.pd.job.JobRegistry;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.state.ServiceSafePointRecord;
+import io.arrowraft.proto.activity.ListQueriesResponse;
+import io.arrowraft.proto.activity.ListSlowRequestsResponse;
 import io.arrowraft.proto.pd.JobReport;
 import io.arrowraft.proto.store.ChunkSummary;
 import io.arrowraft.proto.store.ListChunksResponse;
@@ -39,6 +41,8 @@ class DashboardPagesTest {
     cluster.addRegions(7, 3);
     for (long store = 1; store <= 3; store++) {
       cluster.respond(store, "ListChunks", chunks(100));
+      cluster.respond(store, "ListQueries", ListQueriesResponse.getDefaultInstance());
+      cluster.respond(store, "ListSlowRequests", ListSlowRequestsResponse.getDefaultInstance());
     }
   }
 
@@ -55,7 +59,8 @@ class DashboardPagesTest {
 
   @Test
   void everyPageHasAnHtmlAndAJsonFormWithoutACatalog() throws IOException {
-    for (String path : List.of("", "/stores", "/tables", "/jobs")) {
+    for (String path :
+        List.of("", "/stores", "/heat-map", "/tables", "/queries", "/slow-requests", "/jobs")) {
       HttpResult page = cluster.get("/dashboard" + path);
       assertThat(page.status()).as(path).isEqualTo(200);
       assertThat(page.body())
@@ -137,6 +142,9 @@ class DashboardPagesTest {
             "/jobs",
             "/tables?name=" + encoded,
             "/tables?offset=" + encoded,
+            "/heat-map?table=" + encoded,
+            "/queries?table=" + encoded + "&caller=" + encoded,
+            "/slow-requests?from=" + encoded,
             "/tables/\"><script>alert(1)")) {
       assertThat(cluster.get("/dashboard" + path).body())
           .as(path)

@@ -4,6 +4,7 @@ import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.coprocessor.QueryTag;
 import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.internal.table.TableHandle;
@@ -25,6 +26,7 @@ import io.arrowraft.spark.cluster.connection.ClusterHistory;
 import io.arrowraft.spark.cluster.connection.ClusterStatistics;
 import io.arrowraft.spark.cluster.connection.KeyValueSource;
 import io.arrowraft.spark.cluster.connection.SharedClients;
+import io.arrowraft.spark.cluster.connection.SparkCallers;
 import io.arrowraft.spark.cluster.connection.StoredHistory;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.options.ClusterLocation;
@@ -275,7 +277,8 @@ public final class ConnectedCluster implements TikvCluster {
         options.prefetchBatches(),
         options.timeout().toSeconds(),
         options.routing(),
-        host.regionsPerTask().orElse(0));
+        host.regionsPerTask().orElse(0),
+        host.query().orElse(null));
   }
 
   @Override
@@ -298,13 +301,15 @@ public final class ConnectedCluster implements TikvCluster {
    * values.
    *
    * @param streams the number of regions to read at the same time, or 0 for the default
+   * @param query null for the query of the Spark job that reads
    */
   private record StoreBatchSource(
       ClusterLocation location,
       int prefetchBatches,
       long timeoutSeconds,
       ReplicaRouting routing,
-      int streams)
+      int streams,
+      QueryTag query)
       implements BatchSource {
     private static final long serialVersionUID = 1L;
 
@@ -350,7 +355,8 @@ public final class ConnectedCluster implements TikvCluster {
                   plan.onlyIfCheap()
                       ? limits.withStreamsFirst(CHEAP_STREAMS).withStreamsMax(CHEAP_STREAMS)
                       : limits,
-                  routing));
+                  routing,
+                  query == null ? SparkCallers.currentQuery() : query));
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.arrowraft.spark.cluster;
 
+import io.arrowraft.client.internal.coprocessor.QueryTag;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -26,6 +28,11 @@ public interface ScanHost {
    * with the connector's session extensions. {@code PushDownRule} pushes aggregates in either case.
    */
   boolean acceptsSparkAggregates();
+
+  /** Returns the query of all scans, or empty if each task derives it from its Spark job. */
+  default Optional<QueryTag> query() {
+    return Optional.empty();
+  }
 
   /** Protects the versions that a scan reads from garbage collection, before its tasks run. */
   void protect(RunningQueries.Read read);

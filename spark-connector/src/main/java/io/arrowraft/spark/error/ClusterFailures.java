@@ -67,6 +67,9 @@ public final class ClusterFailures {
       return TikvException.of(codeOf(placement), placement.getMessage(), placement);
     }
     if (failure instanceof ReadFailedException read) {
+      if (read.code() == ReadFailedException.Code.QUERY_CANCELLED) {
+        return TikvException.of(Code.QUERY_CANCELLED, read.getMessage(), read);
+      }
       return read.evaluationError()
           .<RuntimeException>map(ArithmeticErrors::of)
           .orElseGet(() -> TikvException.of(Code.READ_FAILED, read.getMessage(), read));

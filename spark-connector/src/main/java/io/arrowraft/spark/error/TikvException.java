@@ -73,6 +73,12 @@ public sealed interface TikvException extends SparkThrowable {
      */
     OVERLOADED("53000"),
     /**
+     * An administrator cancelled the query, in the dashboard or with {@code ctl query cancel}.
+     *
+     * <p>Remedy: Find out why the query was cancelled before you run it again.
+     */
+    QUERY_CANCELLED("57014"),
+    /**
      * The connector does not support the operation.
      *
      * <p>Remedy: Rewrite the statement without the feature that the message names.
@@ -107,7 +113,12 @@ public sealed interface TikvException extends SparkThrowable {
       case INVALID_OPTION, INVALID_TIMESTAMP, INVALID_REQUEST, KEY_EXISTS ->
           new InvalidArgument(code, message, cause);
       case UNSUPPORTED -> new Unsupported(message, cause);
-      case NO_PLACEMENT_DRIVER, READ_FAILED, CONFLICT, OUTCOME_UNKNOWN, OVERLOADED ->
+      case NO_PLACEMENT_DRIVER,
+          READ_FAILED,
+          CONFLICT,
+          OUTCOME_UNKNOWN,
+          OVERLOADED,
+          QUERY_CANCELLED ->
           new Failed(code, message, cause);
     };
   }

@@ -19,7 +19,19 @@ public final class PlanPrinter {
 
   private PlanPrinter() {}
 
+  /** The names of the input columns, and whether literals are shown. */
+  private record Scope(List<String> columns, boolean showsLiterals) {}
+
   public static String print(Plan plan) {
+    return print(plan, true);
+  }
+
+  /** Formats a plan with {@code ?} for each literal, for users who may not see the data. */
+  public static String printWithoutLiterals(Plan plan) {
+    return print(plan, false);
+  }
+
+  private static String print(Plan plan, boolean showsLiterals) {
     List<String> names =
         plan.scan().columns().stream()
             .map(column -> "#" + column.columnId() + column.path())
@@ -28,7 +40,7 @@ public final class PlanPrinter {
     lines.add(line(plan.scan()));
     List<DataType> columns = plan.scan().types();
     for (PlanStep step : plan.steps()) {
-      lines.add(line(step, names));
+      lines.add(line(step, new Scope(names, showsLiterals)));
       columns = step.columns(columns);
       if (step instanceof PlanStep.Projection || step instanceof PlanStep.PartialAggregation) {
         names = IntStream.range(0, columns.size()).mapToObj(Plan::columnName).toList();
@@ -52,7 +64,7 @@ public final class PlanPrinter {
         + (scan.descending() ? " descending" : "");
   }
 
-  private static String line(PlanStep step, List<String> names) {
+  private static String line(PlanStep step, Scope names) {
     if (step instanceof PlanStep.Selection selection) {
       return "Selection " + join(selection.conditions(), names, " AND ");
     }
@@ -90,7 +102,7 @@ public final class PlanPrinter {
     return "#" + column.columnId() + column.path() + " " + column.type().sql() + stored + source;
   }
 
-  private static String join(List<Expression> expressions, List<String> names, String separator) {
+  private static String join(List<Expression> expressions, Scope names, String separator) {
     return expressions.stream()
         .map(each -> print(each, names))
         .collect(Collectors.joining(separator));
@@ -102,13 +114,17 @@ public final class PlanPrinter {
    * @param names the names of the input columns
    */
   public static String print(AggregateCall aggregate, List<String> names) {
+    return print(aggregate, new Scope(names, true));
+  }
+
+  private static String print(AggregateCall aggregate, Scope names) {
     return aggregate
         .argument()
         .map(argument -> aggregate.function().symbol() + "(" + print(argument, names) + ")")
         .orElse(aggregate.function().symbol());
   }
 
-  private static String print(SortKey key, List<String> names) {
+  private static String print(SortKey key, Scope names) {
     return print(key.expression(), names)
         + (key.descending() ? " DESC" : " ASC")
         + (key.nullsFirst() ? " NULLS FIRST" : " NULLS LAST");
@@ -125,16 +141,22 @@ public final class PlanPrinter {
    * @param names the names of the input columns; a column without a name is shown by its index
    */
   public static String print(Expression expression, List<String> names) {
+    return print(expression, new Scope(names, true));
+  }
+
+  private static String print(Expression expression, Scope names) {
     if (expression instanceof Expression.ColumnReference column) {
-      return column.index() < names.size()
-          ? names.get(column.index())
+      return column.index() < names.columns().size()
+          ? names.columns().get(column.index())
           : Plan.columnName(column.index());
     }
     if (expression instanceof Expression.PathReference reference) {
       return reference.name();
     }
     if (expression instanceof Expression.Literal literal) {
-      return literal.value().map(value -> literal(literal.type(), value)).orElse("NULL");
+      return names.showsLiterals()
+          ? literal.value().map(value -> literal(literal.type(), value)).orElse("NULL")
+          : "?";
     }
     return call((Expression.Call) expression, names);
   }
@@ -155,7 +177,7 @@ public final class PlanPrinter {
     return value.length() > BYTES_SHOWN ? "<" + value.length() + " bytes>" : "X'" + value + "'";
   }
 
-  private static String call(Expression.Call call, List<String> names) {
+  private static String call(Expression.Call call, Scope names) {
     List<Expression> arguments = call.arguments();
     String symbol = call.function().symbol();
     return switch (call.function().notation()) {
@@ -170,7 +192,7 @@ public final class PlanPrinter {
     };
   }
 
-  private static String in(List<Expression> arguments, List<String> names) {
+  private static String in(List<Expression> arguments, Scope names) {
     List<Expression> values = arguments.subList(1, arguments.size());
     String more = values.size() > LITERALS_SHOWN ? ", ... " + values.size() + " values" : "";
     return print(arguments.get(0), names)
@@ -180,7 +202,7 @@ public final class PlanPrinter {
         + ")";
   }
 
-  private static String caseWhen(List<Expression> arguments, List<String> names) {
+  private static String caseWhen(List<Expression> arguments, Scope names) {
     StringBuilder text = new StringBuilder("CASE");
     int i = 0;
     for (; i + 1 < arguments.size(); i += 2) {

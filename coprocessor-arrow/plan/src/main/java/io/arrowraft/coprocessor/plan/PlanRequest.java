@@ -33,6 +33,12 @@ public record PlanRequest(
   /** The coprocessor request type that identifies a plan. */
   public static final int REQUEST_TYPE = 7001;
 
+  /**
+   * The {@code plan_error} of a request whose query has been cancelled. Smaller numbers belong to
+   * {@link EvaluationError}.
+   */
+  public static final int QUERY_CANCELLED = 1000;
+
   public static final int BATCH_ROWS_DEFAULT = 4096;
   public static final int BATCH_ROWS_LIMIT = 65_536;
   public static final long MEMORY_LIMIT_BYTES_DEFAULT = 128L << 20;

@@ -1,6 +1,7 @@
 package io.arrowraft.coprocessor.read;
 
 import io.arrowraft.coprocessor.plan.EvaluationError;
+import io.arrowraft.coprocessor.plan.PlanRequest;
 import java.util.Optional;
 
 /** Thrown when a read fails and cannot continue. The code identifies the cause. */
@@ -20,6 +21,8 @@ public final class ReadFailedException extends RuntimeException {
     RESULT_TOO_LARGE,
     /** The stores did not respond in time, despite retries. */
     TIMED_OUT,
+    /** An administrator has cancelled the query. The stores reject its further reads. */
+    QUERY_CANCELLED,
     /** The reader was closed, or its thread was interrupted. */
     CANCELLED
   }
@@ -49,6 +52,9 @@ public final class ReadFailedException extends RuntimeException {
    * @param planError the error number from the store, or 0 if the store sent only a message
    */
   public static ReadFailedException planFailed(String message, int planError) {
+    if (planError == PlanRequest.QUERY_CANCELLED) {
+      return new ReadFailedException(Code.QUERY_CANCELLED, message);
+    }
     return new ReadFailedException(message, EvaluationError.of(planError).orElse(null));
   }
 

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.read;
 
+import io.arrowraft.client.internal.coprocessor.QueryTag;
 import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.keys.KeyRange;
@@ -17,7 +18,8 @@ public record ReadRequest(
     List<KeyRange> ranges,
     Timestamp timestamp,
     ReadLimits limits,
-    ReplicaRouting routing) {
+    ReplicaRouting routing,
+    QueryTag query) {
   public ReadRequest {
     Objects.requireNonNull(plan, "plan");
     ranges = List.copyOf(ranges);
@@ -32,10 +34,14 @@ public record ReadRequest(
    */
   public ReadRequest(
       PlanRequest plan, List<KeyRange> ranges, Timestamp timestamp, ReadLimits limits) {
-    this(plan, ranges, timestamp, limits, ReplicaRouting.AUTO);
+    this(plan, ranges, timestamp, limits, ReplicaRouting.AUTO, QueryTag.NONE);
   }
 
   public ReadRequest withRouting(ReplicaRouting other) {
-    return new ReadRequest(plan, ranges, timestamp, limits, other);
+    return new ReadRequest(plan, ranges, timestamp, limits, other, query);
+  }
+
+  public ReadRequest withQuery(QueryTag other) {
+    return new ReadRequest(plan, ranges, timestamp, limits, routing, other);
   }
 }

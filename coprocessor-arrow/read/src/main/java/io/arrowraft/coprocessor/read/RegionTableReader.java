@@ -78,7 +78,8 @@ final class RegionTableReader implements TableReader {
             Bytes.wrap(PlanCodec.encode(read.plan())),
             read.timestamp(),
             PassableLocks.NONE,
-            read.routing());
+            read.routing(),
+            read.query());
     this.session = await(calls.session(limits.retryTimeout()));
     for (RegionRanges target : await(calls.regionsOf(read.ranges(), read.routing(), session))) {
       regions.add(new RegionRead(target));

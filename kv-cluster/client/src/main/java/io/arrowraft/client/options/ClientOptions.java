@@ -20,6 +20,8 @@ import java.util.Objects;
  * @param waitsForBusyStores whether every operation waits for busy stores up to {@link
  *     Timeouts#stall}, which suits batch applications; bulk loads, imports and distributed
  *     transactions always do
+ * @param applicationName the caller under which the stores list this client's queries and slow
+ *     requests; at most 200 characters, and empty by default
  * @param security security settings for all connections
  */
 @RecordBuilder
@@ -34,8 +36,11 @@ public record ClientOptions(
     boolean batchedCommands,
     Priority priority,
     boolean waitsForBusyStores,
+    String applicationName,
     SecurityOptions security)
     implements ClientOptionsBuilder.With {
+  private static final int APPLICATION_NAME_MAX = 200;
+
   /** Validates the components. */
   public ClientOptions {
     pdAddresses = List.copyOf(pdAddresses);
@@ -44,6 +49,11 @@ public record ClientOptions(
     }
     for (String address : pdAddresses) {
       checkAddress(address);
+    }
+    if (applicationName.length() > APPLICATION_NAME_MAX) {
+      throw new IllegalArgumentException(
+          "applicationName has %d characters, and the limit is %d"
+              .formatted(applicationName.length(), APPLICATION_NAME_MAX));
     }
     Objects.requireNonNull(timeouts, "timeouts");
     Objects.requireNonNull(locks, "locks");
@@ -72,6 +82,7 @@ public record ClientOptions(
         true,
         Priority.NORMAL,
         false,
+        "",
         SecurityOptions.none());
   }
 

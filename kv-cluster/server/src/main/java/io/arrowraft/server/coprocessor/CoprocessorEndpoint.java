@@ -5,7 +5,6 @@ import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanException;
 import io.arrowraft.coprocessor.plan.PlanRequest;
-import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.proto.coprocessor.Response;
@@ -17,6 +16,9 @@ import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
+import io.arrowraft.server.activity.QueryCancelledException;
+import io.arrowraft.server.activity.QueryRegistry;
+import io.arrowraft.server.activity.QueryTask;
 import io.arrowraft.server.columnar.ColumnarTier;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.flow.MeteredCall;
@@ -35,7 +37,6 @@ import io.arrowraft.storage.mvcc.LockedKey;
 import io.arrowraft.storage.mvcc.ReadView;
 import io.arrowraft.storage.mvcc.ScanOptions;
 import io.arrowraft.table.ColumnSource;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -115,13 +116,15 @@ public final class CoprocessorEndpoint implements AutoCloseable {
       PlanRequest plan, PlanRanges ranges, ReadView view, PlanMemory memory, long arrivedNanos) {}
 
   private final Wiring wiring;
+  private final QueryRegistry queries;
   private final CoprocessorConfig config;
   private final BufferAllocator allocator;
   private final ScanBuffers buffers;
   private final PlanScheduler scheduler;
   private final AtomicInteger open = new AtomicInteger();
 
-  public CoprocessorEndpoint(Wiring wiring, CoprocessorConfig config) {
+  public CoprocessorEndpoint(Wiring wiring, QueryRegistry queries, CoprocessorConfig config) {
+    this.queries = queries;
     this.wiring = wiring;
     this.config = config;
     this.allocator = new RootAllocator();
@@ -162,15 +165,17 @@ public final class CoprocessorEndpoint implements AutoCloseable {
         sink.complete();
         return;
       }
-      admit(job);
+      QueryTask task = admit(work, job);
       snapshot(work, job)
           .whenComplete(
               (snapshot, failure) -> {
                 if (failure != null) {
+                  task.end(failure);
                   release(job);
                   reject(work, sink, failure);
                 } else {
-                  execute(work, job, snapshot, sink, started);
+                  task.onSnapshot();
+                  execute(work, job, task, snapshot, sink, started);
                 }
               });
     } catch (RuntimeException failure) {
@@ -211,6 +216,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
   private void execute(
       Work work,
       Job job,
+      QueryTask task,
       RegionSnapshot snapshot,
       ResponseSink sink,
       Consumer<PlanExecution> started) {
@@ -226,6 +232,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
                 work.errorResponse()
                     .apply(wiring.regions().readFailure(work.region().regionId(), failure)),
             wiring.counters(),
+            task,
             () -> {
               open.decrementAndGet();
               job.memory().closeAfter(work.call(), sink.unsentBytes());
@@ -251,6 +258,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
                             RpcStatus.DEADLINE_EXCEEDED,
                             "The deadline expired while the plan was running."))));
     started.accept(execution);
+    task.onCancel(execution::cancel);
     work.call()
         .onCancel(
             () ->
@@ -264,7 +272,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
     RegionBounds bounds = RegionBounds.of(snapshot.region());
     job.ranges().requireInside(bounds);
     if (snapshot.load().isSampleWanted()) {
-      snapshot.load().sample(spanOf(job.ranges()));
+      snapshot.load().sample(Memcomparable.encode(job.ranges().span()));
     }
     Plan plan = job.plan().plan();
     // Bypass the block cache for a full region scan. Otherwise, scanning a large table would evict
@@ -300,12 +308,6 @@ public final class CoprocessorEndpoint implements AutoCloseable {
         new ExecutionLimits(config.requestMemoryBytesMax(), config.batchBytesMax())
             .within(wiring.flow().memory().bytesMax());
     return new EnginePlanCursor(job.plan(), job.ranges(), source, allocator, limits, job.memory());
-  }
-
-  private static KeyRange spanOf(PlanRanges wanted) {
-    List<KeyRange> ranges = wanted.ranges();
-    return Memcomparable.encode(
-        new KeyRange(ranges.get(0).start(), ranges.get(ranges.size() - 1).end()));
   }
 
   /** Frees the resources shared by plans. Call after the last plan has finished. */
@@ -393,11 +395,17 @@ public final class CoprocessorEndpoint implements AutoCloseable {
         .findFirst();
   }
 
-  private void admit(Job job) {
+  private QueryTask admit(Work work, Job job) {
     if (open.incrementAndGet() > config.requestsMax()) {
       release(job);
       throw RegionErrors.serverIsBusy(
           BusyCause.QUEUE_FULL, "too many coprocessor plans are running or queued");
+    }
+    try {
+      return queries.begin(work.request(), work.call(), job.plan().plan(), job.ranges().span());
+    } catch (QueryCancelledException cancelled) {
+      release(job);
+      throw cancelled;
     }
   }
 

@@ -8,6 +8,7 @@ import io.arrowraft.proto.kvrpcpb.ScanDetailV2;
 import io.arrowraft.proto.kvrpcpb.TimeDetailV2;
 import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.rpc.RpcException;
+import io.arrowraft.server.activity.QueryTask;
 import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.QueryKind;
 import io.arrowraft.server.region.RegionErrors;
@@ -38,6 +39,7 @@ final class PlanExecution {
       Priority priority,
       Function<Throwable, Response> errorResponse,
       CoprocessorCounters counters,
+      QueryTask task,
       Runnable onEnd) {}
 
   private final Callbacks callbacks;
@@ -50,7 +52,7 @@ final class PlanExecution {
   // Number of unprocessed signals. The thread that increments the count from zero owns the
   // execution until the count returns to zero.
   private final AtomicInteger signals = new AtomicInteger();
-  private final AtomicReference<RpcException> cancellation = new AtomicReference<>();
+  private final AtomicReference<RuntimeException> cancellation = new AtomicReference<>();
   private PlanCursor cursor;
   private boolean ended;
   private long rows;
@@ -86,8 +88,13 @@ final class PlanExecution {
     }
   }
 
-  /** Cancels the execution. Takes effect at the worker's next cancellation check. */
-  void cancel(RpcException reason) {
+  /**
+   * Cancels the execution. Takes effect at the worker's next cancellation check.
+   *
+   * @param reason an {@link RpcException} closes the call with its status; any other reason is sent
+   *     as an error response
+   */
+  void cancel(RuntimeException reason) {
     if (cancellation.compareAndSet(null, reason)) {
       signal();
     }
@@ -107,7 +114,7 @@ final class PlanExecution {
 
   private void runOnWorker() {
     try {
-      ticket.submit(this::run, this::end);
+      ticket.submit(this::run, () -> end(null));
     } catch (RejectedExecutionException full) {
       if (!ended) {
         reject(
@@ -142,6 +149,7 @@ final class PlanExecution {
 
   /** Runs one time slice. Returns {@code true} if the plan should be rescheduled immediately. */
   private boolean turn() {
+    callbacks.task().setBlockedByReceiver(false);
     try {
       if (!isCancelled() && !ticket.beginSlice()) {
         return false;
@@ -149,14 +157,19 @@ final class PlanExecution {
       long batchesMax = batches + BATCHES_PER_TURN;
       do {
         if (isCancelled()) {
-          end();
-          sink.fail(cancellation.get());
+          if (cancellation.get() instanceof RpcException status) {
+            end(status);
+            sink.fail(status);
+          } else {
+            reject(cancellation.get());
+          }
           return false;
         }
         if (!sink.isReady()) {
           // Release the scheduler permit while the receiver is not ready: the client may be waiting
           // for another plan that needs the permit.
           ticket.release();
+          callbacks.task().setBlockedByReceiver(true);
           return false;
         }
         if (cursor == null) {
@@ -167,6 +180,7 @@ final class PlanExecution {
         if (!deliver(piece)) {
           return false;
         }
+        reportProgress(cursor.cost());
       } while (batches < batchesMax && !ticket.isSliceOver());
       return true;
     } catch (ReadCancelledException cancelled) {
@@ -198,7 +212,7 @@ final class PlanExecution {
       return true;
     }
     Response details = details(cursor.cost());
-    end();
+    end(null);
     if (piece instanceof PlanCursor.StepResult.Locked locked) {
       locked.covered().ifPresent(covered -> sink.send(confirmation(covered, details)));
       sink.send(Response.newBuilder().setLocked(LockInfos.of(locked.lock())).build());
@@ -214,7 +228,7 @@ final class PlanExecution {
   }
 
   private void reject(RuntimeException failure) {
-    end();
+    end(failure);
     try {
       sink.send(callbacks.errorResponse().apply(failure));
       sink.complete();
@@ -223,8 +237,20 @@ final class PlanExecution {
     }
   }
 
-  /** Releases all resources. Called before the final response is sent. */
-  private void end() {
+  private void reportProgress(PlanCursor.Cost cost) {
+    callbacks
+        .task()
+        .onProgress(
+            new QueryTask.Progress(
+                cost.rowsScanned(), cost.rowsFromChunks(), rows, ticket.costNanos()));
+  }
+
+  /**
+   * Releases all resources. Called before the final response is sent.
+   *
+   * @param failure null if the plan has not failed
+   */
+  private void end(RuntimeException failure) {
     if (ended) {
       return;
     }
@@ -253,6 +279,8 @@ final class PlanExecution {
                   bytes,
                   shape.aggregates() ? 1 : 0,
                   shape.selects() ? 1 : 0));
+      reportProgress(cost);
+      callbacks.task().end(failure);
       callbacks.onEnd().run();
       ticket.release();
     }

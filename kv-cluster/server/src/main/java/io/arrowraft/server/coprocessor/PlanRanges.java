@@ -76,6 +76,11 @@ record PlanRanges(List<KeyRange> ranges) {
   }
 
   /** Returns the range that spans all requested ranges. */
+  KeyRange span() {
+    return new KeyRange(ranges.get(0).start(), ranges.get(ranges.size() - 1).end());
+  }
+
+  /** Returns the {@link #span} as a message. */
   io.arrowraft.proto.coprocessor.KeyRange coveredWhole() {
     return covered(ranges.get(0).start(), ranges.get(ranges.size() - 1).end());
   }

@@ -27,7 +27,8 @@
  *   <li>A rejection is a single response with {@code region_error} or {@code other_error}. An error
  *       that cannot be expressed in a response closes the stream with a status. If evaluation fails
  *       for a row, {@code plan_error} holds the number of the {@link
- *       io.arrowraft.coprocessor.plan.EvaluationError}; the message is not meant to be parsed.
+ *       io.arrowraft.coprocessor.plan.EvaluationError}; the message is not meant to be parsed. For
+ *       a cancelled query, it is {@code PlanRequest.QUERY_CANCELLED}.
  *   <li>The unary {@code Coprocessor} RPC returns the same content merged into one response, with
  *       the batches concatenated in {@code data}.
  * </ul>

@@ -1,7 +1,9 @@
 package io.arrowraft.server.region;
 
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.runtime.TimeSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
@@ -32,6 +34,14 @@ public final class RequestTimes {
   private final AtomicLongArray marks = new AtomicLongArray(STAGES);
   private final List<RequestTimes> others;
 
+  private volatile LockWaits lockWaits;
+
+  /** The total of a request's lock waits, and the last of them. */
+  private record LockWaits(long totalNanos, long lastNanos, long lastEndNanos, Bytes lastKey) {}
+
+  /** The parts of a request's latency, in nanoseconds. */
+  public record Breakdown(long queue, long lock, long raft, long storage) {}
+
   private RequestTimes(TimeSource time, List<RequestTimes> others) {
     this.time = time;
     this.others = others;
@@ -60,15 +70,52 @@ public final class RequestTimes {
     }
   }
 
+  /** Starts to time a wait for another transaction's lock. Run the result when the wait ends. */
+  public Runnable beginLockWait(Bytes key) {
+    if (time == null) {
+      return () -> {};
+    }
+    long began = time.nanos();
+    return () -> {
+      long now = time.nanos();
+      LockWaits earlier = lockWaits;
+      long total = (earlier == null ? 0 : earlier.totalNanos()) + now - began;
+      lockWaits = new LockWaits(total, now - began, now, key);
+    };
+  }
+
+  /** Returns the key for whose lock the request waited last. */
+  public Optional<Bytes> awaitedKey() {
+    return Optional.ofNullable(lockWaits).map(LockWaits::lastKey);
+  }
+
+  /**
+   * Divides the time since the request arrived. A stage that the request never left, because it
+   * failed there, lasts until now.
+   */
+  public Breakdown breakdown() {
+    long now = time.nanos();
+    long arrived = marks.get(Stage.ARRIVED.ordinal());
+    long begun = reached(Stage.BEGUN, now);
+    long queue = begun - arrived;
+    LockWaits waits = lockWaits;
+    long lock = waits == null ? 0 : waits.totalNanos();
+    if (waits != null) {
+      // A request begins again after each lock wait, except after one that timed out.
+      queue -= waits.lastEndNanos() - begun > 0 ? lock - waits.lastNanos() : lock;
+    }
+    queue = Math.max(0, queue);
+    long raft = Math.max(0, reached(Stage.COMMITTED, now) - reached(Stage.PROPOSED, now));
+    return new Breakdown(queue, lock, raft, Math.max(0, now - arrived - queue - lock - raft));
+  }
+
+  private long reached(Stage stage, long otherwise) {
+    long mark = marks.get(stage.ordinal());
+    return mark == 0 ? otherwise : mark;
+  }
+
   /** Returns the nanoseconds since the request arrived. */
   public long total() {
     return time == null ? 0 : time.nanos() - marks.get(Stage.ARRIVED.ordinal());
-  }
-
-  /** Returns the nanoseconds between two stages, or -1 if either was not reached. */
-  public long between(Stage from, Stage to) {
-    long begin = marks.get(from.ordinal());
-    long end = marks.get(to.ordinal());
-    return begin == 0 || end == 0 ? -1 : Math.max(0, end - begin);
   }
 }

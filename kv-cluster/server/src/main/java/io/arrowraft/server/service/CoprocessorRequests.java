@@ -1,5 +1,6 @@
 package io.arrowraft.server.service;
 
+import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.proto.coprocessor.BatchRequest;
 import io.arrowraft.proto.coprocessor.BatchResponse;
 import io.arrowraft.proto.coprocessor.KeyRange;
@@ -12,6 +13,7 @@ import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
+import io.arrowraft.server.activity.QueryCancelledException;
 import io.arrowraft.server.coprocessor.CoprocessorEndpoint;
 import io.arrowraft.server.coprocessor.PlanRejectedException;
 import io.arrowraft.server.region.RegionContext;
@@ -130,6 +132,12 @@ final class CoprocessorRequests {
 
   private Response errorResponse(Throwable failure) {
     Throwable cause = Async.cause(failure);
+    if (cause instanceof QueryCancelledException) {
+      return Response.newBuilder()
+          .setOtherError(cause.getMessage())
+          .setPlanError(PlanRequest.QUERY_CANCELLED)
+          .build();
+    }
     return cause instanceof PlanRejectedException rejected
         ? rejected.response()
         : responder.errorResponse(FORM, cause);

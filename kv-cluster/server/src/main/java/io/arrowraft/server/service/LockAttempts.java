@@ -136,7 +136,11 @@ final class LockAttempts {
             request.waitDeadline().get(),
             request.detect(),
             releases.get(locked.key()));
-    return queues.await(wait).thenCompose(end -> afterWait(end, locked.key(), result));
+    Runnable waitEnded = request.region().times().beginLockWait(locked.key());
+    return queues
+        .await(wait)
+        .whenComplete((end, failure) -> waitEnded.run())
+        .thenCompose(end -> afterWait(end, locked.key(), result));
   }
 
   private CompletionStage<Outcome> afterWait(

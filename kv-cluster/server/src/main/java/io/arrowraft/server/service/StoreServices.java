@@ -8,6 +8,7 @@ import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.runtime.rpc.RpcService;
+import io.arrowraft.server.activity.StoreActivity;
 import io.arrowraft.server.batch.BatchStreams;
 import io.arrowraft.server.changes.RecentChanges;
 import io.arrowraft.server.columnar.ChunkFiles;
@@ -43,6 +44,8 @@ import java.util.function.Supplier;
  * before the engine is closed.
  */
 public final class StoreServices implements AutoCloseable {
+  private static final int ACTIVITY_REQUESTS_MAX = 32;
+
   private final List<RpcService> services;
   private final CoprocessorCounters counters;
   private final CoprocessorEndpoint coprocessor;
@@ -52,7 +55,7 @@ public final class StoreServices implements AutoCloseable {
   private final BatchStreams batchStreams = new BatchStreams();
   private final MemoryLocks memoryLocks;
   private final MaxTsLimit maxTsLimit;
-  private final SlowLog slow;
+  private final StoreActivity activity;
   private final RecentChanges recentChanges;
   private final TimestampResolver resolver;
 
@@ -120,6 +123,7 @@ public final class StoreServices implements AutoCloseable {
     this.commands = new TxnCommands(scheduler, memoryLocks, lockQueues::released);
     this.counters = new CoprocessorCounters(environment.meters());
     this.columnar = newColumnarTier(environment, served, config.columnar(), schedulerLoop);
+    this.activity = StoreActivity.of(environment, regions, config.slowRequest());
     this.coprocessor = coprocessor(environment, regions, config.coprocessor(), schedulerLoop);
     this.maxTsLimit = new MaxTsLimit(time, timestamps);
     maxTsLimit.reconfigure(config.maxTsDrift());
@@ -144,13 +148,13 @@ public final class StoreServices implements AutoCloseable {
             new HistoryRequests(gate, responder, reads, time),
             new RangeRequests(
                 gate, responder, regions, safePoint, schedulerLoop, forwarder::apply));
-    this.slow = new SlowLog(config.slowRequest(), time, environment.meters());
     MemoryGuard memory = new MemoryGuard(flow.memory());
     this.services =
         List.of(
-            tikv.bind(slow, memory, batchStreams),
+            tikv.bind(activity, memory, batchStreams),
             new ChangeRequests(gate, responder, reads, memoryLocks, recentChanges)
-                .bind(slow, memory));
+                .bind(activity.slowLog(), memory),
+            activity.service(environment.loops().newPool("activity", 1, ACTIVITY_REQUESTS_MAX)));
   }
 
   private ColumnarTier newColumnarTier(
@@ -175,6 +179,7 @@ public final class StoreServices implements AutoCloseable {
     return new CoprocessorEndpoint(
         new CoprocessorEndpoint.Wiring(
             regions, workers, timers, environment.time(), memoryLocks, counters, columnar, flow),
+        activity.queries(),
         config);
   }
 
@@ -232,7 +237,12 @@ public final class StoreServices implements AutoCloseable {
   }
 
   public SlowLog slowLog() {
-    return slow;
+    return activity.slowLog();
+  }
+
+  /** Returns the records of queries, slow requests and traffic. */
+  public StoreActivity activity() {
+    return activity;
   }
 
   /** Returns the in-memory lock table shared by this store's readers and writers. */

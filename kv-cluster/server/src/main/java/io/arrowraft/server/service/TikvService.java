@@ -11,9 +11,9 @@ import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.server.activity.StoreActivity;
 import io.arrowraft.server.batch.BatchStreams;
 import io.arrowraft.server.flow.MemoryGuard;
-import io.arrowraft.server.slowlog.SlowLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -37,7 +37,7 @@ record TikvService(
    * @param memory accounts for the memory of requests and responses
    * @param streams tracks the open batch command streams
    */
-  RpcService bind(SlowLog slow, MemoryGuard memory, BatchStreams streams) {
+  RpcService bind(StoreActivity activity, MemoryGuard memory, BatchStreams streams) {
     RpcService.Builder service = RpcService.named(TikvGrpc.SERVICE_NAME);
     bindTransactions(service);
     bindRaw(service);
@@ -51,13 +51,13 @@ record TikvService(
     // The store checks request limits only for a BatchCommands message as a whole, so check each
     // request in the batch here.
     RpcService unary =
-        RequestLimits.guard(memory.guard(slow.watch(service.build())), LimitErrors::ofBatched);
+        RequestLimits.guard(memory.guard(activity.watch(service.build())), LimitErrors::ofBatched);
     RpcService all =
         service.stream(RpcMethods.of(TikvGrpc.getCoprocessorStreamMethod()), coprocessor::stream)
             .stream(RpcMethods.of(TikvGrpc.getBatchCoprocessorMethod()), coprocessor::batch)
             .stream(RpcMethods.of(TikvGrpc.getBatchCommandsMethod()), streams.handlerFor(unary))
             .build();
-    return memory.guard(slow.watch(all));
+    return memory.guard(activity.watch(all));
   }
 
   private void bindTransactions(RpcService.Builder service) {

@@ -1,34 +1,48 @@
 package io.arrowraft.server.slowlog;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.proto.activity.ListSlowRequestsResponse;
+import io.arrowraft.proto.activity.SlowRequest;
 import io.arrowraft.proto.kvrpcpb.Context;
-import io.arrowraft.runtime.Deadline;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcCall;
+import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.security.AccessRule;
 import io.arrowraft.runtime.security.Effect;
 import io.arrowraft.runtime.security.RoleTable;
 import io.arrowraft.server.region.RequestTimes;
-import io.arrowraft.server.region.RequestTimes.Stage;
+import io.arrowraft.table.KeyOwner;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs slow requests with a breakdown of their latency. All slow requests are counted, but only a
- * few per second are logged. Keys and values are never logged. Thread-safe.
+ * Logs slow requests with a breakdown of their latency, and keeps the most recent ones in memory.
+ * All slow requests are counted, but only a few per second are logged. Keys and values are never
+ * logged. Thread-safe.
  */
 public final class SlowLog {
   private static final Logger LOG = LoggerFactory.getLogger(SlowLog.class);
-  private static final int CONTEXT_FIELD = 1;
+
+  /** Plans are timed as the tasks of their queries; see {@link #recordTask}. */
+  private static final String PLAN_METHOD = "Coprocessor";
+
+  private static final int KEPT_MAX = 512;
+  private static final int KEPT_PER_SECOND = 100;
 
   /**
    * Maximum number of slow requests logged per second. Under overload every request is slow, and
@@ -42,6 +56,12 @@ public final class SlowLog {
   private final LogLineRateLimiter lines;
   private final RequestLatencies reads = new RequestLatencies();
   private final RequestLatencies writes = new RequestLatencies();
+  private final LogLineRateLimiter entries;
+
+  // Oldest first, and guarded by this object. The tasks of one large query would otherwise evict
+  // all other requests.
+  private final Deque<SlowRequest> requests = new ArrayDeque<>();
+  private final Deque<SlowRequest> tasks = new ArrayDeque<>();
 
   /**
    * Creates the slow log.
@@ -52,9 +72,11 @@ public final class SlowLog {
     this.threshold = threshold;
     this.time = time;
     this.lines = new LogLineRateLimiter(LINES_PER_SECOND, time);
+    this.entries = new LogLineRateLimiter(KEPT_PER_SECOND, time);
     this.slow =
         Counter.builder("arrowraft_server_slow_requests_total")
-            .description("Requests that took longer than slow-log-threshold")
+            .description(
+                "Requests other than coprocessor plans that took longer than slow-log-threshold")
             .register(meters);
   }
 
@@ -98,6 +120,8 @@ public final class SlowLog {
   private <Q, R> void add(RpcService.Builder watched, RpcService.Binding<Q, R> binding) {
     if (binding.unary() == null) {
       watched.stream(binding.method(), binding.stream());
+    } else if (binding.method().name().equals(PLAN_METHOD)) {
+      watched.unary(binding.method(), binding.unary());
     } else {
       watched.unary(binding.method(), watch(binding.method(), binding.unary()));
     }
@@ -115,70 +139,112 @@ public final class SlowLog {
             if (latencies != null) {
               latencies.record(total);
             }
-            if (total >= threshold.toNanos()) {
+            if (isSlow(total)) {
               slow.increment();
-              lines
-                  .take()
-                  .ifPresent(
-                      suppressed ->
-                          log(method, request, call.deadline(), times, failure, suppressed));
+              if (entries.take().isPresent()) {
+                String outcome = failure == null ? outcomeOf((Message) value) : outcomeOf(failure);
+                keep(
+                    requests, describe(method, (Message) request, call, times).setOutcome(outcome));
+              }
             }
           });
       return response;
     };
   }
 
-  private void log(
-      RpcMethod<?, ?> method,
-      Object request,
-      Optional<Deadline> deadline,
-      RequestTimes times,
-      Throwable failure,
-      long suppressed) {
-    Message message = request instanceof Message known ? known : null;
-    LOG.atWarn()
-        .addKeyValue("kind", method.name())
-        .addKeyValue("region", message == null ? 0 : region(message))
-        .addKeyValue("items", message == null ? 0 : items(message))
-        .addKeyValue("requestBytes", message == null ? 0 : message.getSerializedSize())
-        .addKeyValue("totalMs", TimeUnit.NANOSECONDS.toMillis(times.total()))
-        .addKeyValue("queueMs", millis(times.between(Stage.ARRIVED, Stage.BEGUN)))
-        .addKeyValue("raftMs", millis(times.between(Stage.PROPOSED, Stage.COMMITTED)))
-        .addKeyValue("applyMs", millis(times.between(Stage.COMMITTED, Stage.APPLIED)))
-        .addKeyValue(
-            "deadlineLeftMs",
-            deadline.map(end -> Long.toString(end.remaining(time).toMillis())).orElse("none"))
-        .addKeyValue("outcome", failure == null ? "answered" : failure.getClass().getSimpleName())
-        .addKeyValue("leftOutBefore", suppressed)
-        .log("Slow request");
-  }
-
-  /** Formats a stage's duration, or a dash if the request did not go through that stage. */
-  private static String millis(long nanos) {
-    return nanos < 0 ? "-" : Long.toString(TimeUnit.NANOSECONDS.toMillis(nanos));
-  }
-
-  private static long region(Message request) {
-    FieldDescriptor field = request.getDescriptorForType().findFieldByNumber(CONTEXT_FIELD);
-    return field != null
-            && !field.isRepeated()
-            && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-            && request.getField(field) instanceof Context context
-        ? context.getRegionId()
-        : 0;
+  public boolean isSlow(long latencyNanos) {
+    return latencyNanos >= threshold.toNanos();
   }
 
   /**
-   * Returns the length of the request's longest list (keys, pairs, mutations or ranges), at least
-   * 1.
+   * Records a slow task of a query. It is not counted in the metric, because a scan of a whole
+   * region may well take seconds.
    */
-  private static int items(Message request) {
-    int max = 1;
-    for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
-      if (field.isRepeated()) {
-        max = Math.max(max, request.getRepeatedFieldCount(field));
-      }
+  public void recordTask(SlowRequest.Builder task) {
+    keep(tasks, task);
+  }
+
+  /**
+   * Names the outcome of a request that failed with {@code failure}, or succeeded if it is null.
+   */
+  public static String outcomeOf(Throwable failure) {
+    if (failure == null) {
+      return "ok";
     }
-    return max;
+    return Async.cause(failure) instanceof RpcException rpc
+        ? rpc.status().name().toLowerCase(Locale.ROOT).replace('_', ' ')
+        : "failed";
+  }
+
+  private static String outcomeOf(Message response) {
+    if (RequestFields.hasRegionError(response)) {
+      return "region error";
+    }
+    return RequestFields.hasKeyError(response) ? "key error" : "ok";
+  }
+
+  private static SlowRequest.Builder describe(
+      RpcMethod<?, ?> method, Message request, RpcCall call, RequestTimes times) {
+    Context context = RequestFields.context(request);
+    List<ByteString> keys = RequestFields.keys(request);
+    Bytes first = keys.isEmpty() ? Bytes.EMPTY : Bytes.wrap(keys.get(0).toByteArray());
+    byte[] key = RequestFields.truncated(times.awaitedKey().orElse(first)).unsafeArray();
+    KeyOwner owner = method.name().startsWith("Raw") ? KeyOwner.NONE : KeyOwner.of(key);
+    RequestTimes.Breakdown spent = times.breakdown();
+    return SlowRequest.newBuilder()
+        .setMethod(method.name())
+        .setOrigin(RequestFields.origin(context, call))
+        .setRegionId(context.getRegionId())
+        .setTableId(owner.tableId())
+        .setIndexId(owner.indexId())
+        .setKey(ByteString.copyFrom(key))
+        .setItems(keys.size())
+        .setQueueNs(spent.queue())
+        .setLockNs(spent.lock())
+        .setRaftNs(spent.raft())
+        .setStorageNs(spent.storage());
+  }
+
+  private void keep(Deque<SlowRequest> ring, SlowRequest.Builder entry) {
+    SlowRequest request = entry.setEndMs(time.wallMillis()).build();
+    synchronized (this) {
+      if (ring.size() == KEPT_MAX) {
+        ring.removeFirst();
+      }
+      ring.addLast(request);
+    }
+    lines.take().ifPresent(suppressed -> log(request, suppressed));
+  }
+
+  /** Returns the most recent slow requests, with or without their keys. */
+  public ListSlowRequestsResponse list(boolean withKeys) {
+    List<SlowRequest> kept;
+    synchronized (this) {
+      kept = Stream.concat(requests.stream(), tasks.stream()).toList();
+    }
+    ListSlowRequestsResponse.Builder response =
+        ListSlowRequestsResponse.newBuilder().setThresholdMs(threshold.toMillis());
+    kept.forEach(
+        each -> response.addRequests(withKeys ? each : each.toBuilder().clearKey().build()));
+    return response.build();
+  }
+
+  private static void log(SlowRequest request, long suppressed) {
+    long total =
+        request.getQueueNs() + request.getLockNs() + request.getRaftNs() + request.getStorageNs();
+    LOG.atWarn()
+        .addKeyValue("kind", request.getMethod())
+        .addKeyValue("caller", request.getOrigin().getCaller())
+        .addKeyValue("table", request.getTableId())
+        .addKeyValue("region", request.getRegionId())
+        .addKeyValue("items", request.getItems())
+        .addKeyValue("totalMs", TimeUnit.NANOSECONDS.toMillis(total))
+        .addKeyValue("queueMs", TimeUnit.NANOSECONDS.toMillis(request.getQueueNs()))
+        .addKeyValue("lockMs", TimeUnit.NANOSECONDS.toMillis(request.getLockNs()))
+        .addKeyValue("raftMs", TimeUnit.NANOSECONDS.toMillis(request.getRaftNs()))
+        .addKeyValue("storageMs", TimeUnit.NANOSECONDS.toMillis(request.getStorageNs()))
+        .addKeyValue("outcome", request.getOutcome())
+        .addKeyValue("leftOutBefore", suppressed)
+        .log("Slow request");
   }
 }

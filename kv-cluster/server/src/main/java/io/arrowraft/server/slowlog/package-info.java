@@ -3,7 +3,7 @@
  * point is {@code SlowLog}.
  *
  * <ol>
- *   <li>Keys and values are never logged.
+ *   <li>Keys and values are never logged. The entries in memory have one key each.
  *   <li>Every slow request is counted, but only a few per second are logged.
  * </ol>
  *

@@ -3,7 +3,10 @@ package io.arrowraft.server.coprocessor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.proto.coprocessor.KeyRange;
+import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.proto.coprocessor.Response;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.Priority;
@@ -11,16 +14,25 @@ import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.runtime.threads.SystemTime;
+import io.arrowraft.server.activity.QueryRegistry;
+import io.arrowraft.server.activity.QueryTask;
+import io.arrowraft.server.activity.TrafficSampler;
 import io.arrowraft.server.fakes.InMemoryRegions;
+import io.arrowraft.server.fakes.TestCall;
 import io.arrowraft.server.fakes.TikvFixture;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionSnapshot;
+import io.arrowraft.server.slowlog.SlowLog;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -261,12 +273,26 @@ class PlanExecutionTest {
                     ? Response.newBuilder().setRegionError(rejected.error()).build()
                     : Response.newBuilder().setOtherError(failure.getMessage()).build(),
             counters,
+            task(),
             () -> ends++),
         receiver,
         snapshot,
         0,
         new PlanShape(true, false),
         cursor);
+  }
+
+  private static QueryTask task() {
+    TimeSource time = SystemTime.INSTANCE;
+    return new QueryRegistry(
+            time,
+            new SlowLog(Duration.ofHours(1), time, new SimpleMeterRegistry()),
+            new TrafficSampler(id -> Optional.empty(), time, new SplittableRandom(1)))
+        .begin(
+            Request.getDefaultInstance(),
+            new TestCall(),
+            new Plan(new TableScan(1, List.of(), false), List.of()),
+            io.arrowraft.keys.KeyRange.ALL);
   }
 
   private final class CountedCursor implements PlanCursor {

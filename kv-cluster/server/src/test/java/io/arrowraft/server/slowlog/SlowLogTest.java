@@ -2,6 +2,9 @@ package io.arrowraft.server.slowlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.proto.activity.SlowRequest;
 import io.arrowraft.proto.kvrpcpb.RawGetRequest;
 import io.arrowraft.proto.kvrpcpb.RawGetResponse;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
@@ -40,6 +43,7 @@ class SlowLogTest {
       };
   private final MeterRegistry meters = new SimpleMeterRegistry();
   private final CompletableFuture<RawGetResponse> response = new CompletableFuture<>();
+  private final SlowLog log = new SlowLog(Duration.ofSeconds(1), time, meters);
   private RequestTimes seen;
 
   @Test
@@ -70,17 +74,55 @@ class SlowLogTest {
   }
 
   @Test
-  void measuresTimeBetweenMarkedStages() {
+  void dividesLatencyIntoQueueLocksRaftAndStorage() {
     call();
-    advance(Duration.ofMillis(3));
+    advance(Duration.ofNanos(1));
     seen.mark(Stage.BEGUN);
+    waitForLock(20);
+    advance(Duration.ofNanos(2));
+    seen.mark(Stage.BEGUN);
+    advance(Duration.ofNanos(300));
     seen.mark(Stage.PROPOSED);
-    advance(Duration.ofMillis(5));
+    advance(Duration.ofNanos(5000));
     seen.mark(Stage.COMMITTED);
+    advance(Duration.ofNanos(400));
 
-    assertThat(seen.between(Stage.ARRIVED, Stage.BEGUN)).isEqualTo(3_000_000);
-    assertThat(seen.between(Stage.PROPOSED, Stage.COMMITTED)).isEqualTo(5_000_000);
-    assertThat(seen.between(Stage.COMMITTED, Stage.APPLIED)).isEqualTo(-1);
+    assertThat(seen.breakdown()).isEqualTo(new RequestTimes.Breakdown(3, 20, 5000, 700));
+  }
+
+  @Test
+  void attributesTimeToTheStageInWhichTheRequestFailed() {
+    call();
+    advance(Duration.ofNanos(7));
+    assertThat(seen.breakdown()).isEqualTo(new RequestTimes.Breakdown(7, 0, 0, 0));
+    seen.mark(Stage.BEGUN);
+    waitForLock(20);
+    assertThat(seen.breakdown()).isEqualTo(new RequestTimes.Breakdown(7, 20, 0, 0));
+    seen.mark(Stage.PROPOSED);
+    advance(Duration.ofNanos(300));
+    assertThat(seen.breakdown()).isEqualTo(new RequestTimes.Breakdown(7, 20, 300, 0));
+  }
+
+  @Test
+  void keepsTheLatestRequestsAndOmitsTheirKeysOnRequest() {
+    for (int i = 0; i < 600; i++) {
+      log.recordTask(
+          SlowRequest.newBuilder().setRegionId(i).setKey(ByteString.copyFromUtf8("secret")));
+    }
+
+    assertThat(log.list(true).getRequestsList())
+        .hasSize(512)
+        .allMatch(each -> !each.getKey().isEmpty());
+    assertThat(log.list(true).getRequests(0).getRegionId()).isEqualTo(88);
+    assertThat(log.list(false).getRequestsList())
+        .hasSize(512)
+        .allMatch(each -> each.getKey().isEmpty());
+  }
+
+  private void waitForLock(long waitNanos) {
+    Runnable ended = seen.beginLockWait(Bytes.ofUtf8("k"));
+    advance(Duration.ofNanos(waitNanos));
+    ended.run();
   }
 
   @Test
@@ -101,7 +143,7 @@ class SlowLogTest {
 
   private void call() {
     RpcService plain = RpcService.named(TikvGrpc.SERVICE_NAME).unary(GET, this::handle).build();
-    RpcService watched = new SlowLog(Duration.ofSeconds(1), time, meters).watch(plain);
+    RpcService watched = log.watch(plain);
     @SuppressWarnings("unchecked") // The service was built above with this method's types.
     RpcService.Binding<RawGetRequest, RawGetResponse> binding =
         (RpcService.Binding<RawGetRequest, RawGetResponse>) watched.bindings().get(GET.name());

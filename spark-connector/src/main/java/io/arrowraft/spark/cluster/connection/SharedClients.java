@@ -111,7 +111,7 @@ public final class SharedClients {
   }
 
   private static Connection connect(ClusterLocation location) {
-    ClientOptions options = location.client();
+    ClientOptions options = location.client().withApplicationName(SparkCallers.application());
     AsyncClient client = ClusterFailures.translated(() -> AsyncClient.connect(options));
     BufferAllocator allocator = new RootAllocator();
     TableReaders readers =

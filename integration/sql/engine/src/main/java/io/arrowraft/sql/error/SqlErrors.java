@@ -160,6 +160,7 @@ public final class SqlErrors {
       case "EXCEED_LIMIT_LENGTH" -> SqlError.VALUE_TOO_LONG;
       case "NOT_NULL_ASSERT_VIOLATION" -> SqlError.NULL_NOT_ALLOWED;
       case "CHECK_CONSTRAINT_VIOLATION" -> SqlError.CHECK_VIOLATED;
+      case "TIKV_QUERY_CANCELLED" -> SqlError.INTERRUPTED;
       case "TIKV_READ_FAILED" -> SqlError.CLUSTER_UNAVAILABLE;
       default -> ofSqlState(sqlState);
     };

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.route;
 
+import io.arrowraft.client.internal.coprocessor.QueryTag;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.ScanHost;
@@ -33,17 +34,12 @@ final class CoprocessorRoute {
 
   private final LocalExecutor local;
   private final AnalyticsQueue queue;
-  private final PlanBinder binder;
   private final int regions;
 
   CoprocessorRoute(EngineContext engine, LocalExecutor local, AnalyticsQueue queue) {
     this.local = local;
     this.queue = queue;
     this.regions = engine.settings().get(SqlSettings.ANALYTICS_REGIONS);
-    this.binder =
-        new PlanBinder(
-            ConnectedCluster.at(engine.location(), new Host(regions)),
-            Map.of(ConnectorOption.PREFETCH_BATCHES.key(), Integer.toString(PREFETCH_BATCHES)));
   }
 
   /** Plans one execution. It may query the cluster for estimates, but reads no rows. */
@@ -51,6 +47,10 @@ final class CoprocessorRoute {
     AnalyticalRun run = new AnalyticalRun(queue, context);
     SQLConf conf = CatalystSetup.settings(context.session().timeZone());
     long timestamp = context.reader().timestamp().value();
+    PlanBinder binder =
+        new PlanBinder(
+            ConnectedCluster.at(context.engine().location(), new Host(regions, context.query())),
+            Map.of(ConnectorOption.PREFETCH_BATCHES.key(), Integer.toString(PREFETCH_BATCHES)));
     return run.interruptibly(
         () ->
             SQLConf.withExistingConf(
@@ -154,7 +154,12 @@ final class CoprocessorRoute {
   }
 
   /** Runs each scan as one task that reads several regions at a time. */
-  private record Host(int regions) implements ScanHost {
+  private record Host(int regions, QueryTag tag) implements ScanHost {
+    @Override
+    public Optional<QueryTag> query() {
+      return Optional.of(tag);
+    }
+
     @Override
     public int parallelism() {
       return 1;

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.session;
 
+import io.arrowraft.client.internal.coprocessor.QueryTag;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.text.Dialect;
@@ -50,7 +51,12 @@ public final class ClientSession implements SessionState {
     this.address = address;
     this.disconnect = disconnect;
     this.variables = new SessionVariables(engine.settings());
-    this.transaction = new SessionTransaction(engine.client(), variables, registry.memory());
+    this.transaction =
+        new SessionTransaction(
+            engine.client(),
+            QueryTag.caller("sql", user.name(), "connection " + id),
+            variables,
+            registry.memory());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.arrowraft.sql.session;
 
 import io.arrowraft.client.error.OutcomeUnknownException;
+import io.arrowraft.client.internal.coprocessor.QueryTag;
 import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.client.internal.txn.PessimisticTransaction;
 import io.arrowraft.client.internal.txn.Savepoint;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -41,6 +43,7 @@ public final class RunningStatement implements StatementContext {
   private final boolean writing;
   private boolean standalone;
   private boolean detached;
+  private QueryTag query;
 
   private volatile TransactionalReader reader;
   private volatile SqlException cancellation;
@@ -105,6 +108,17 @@ public final class RunningStatement implements StatementContext {
   @Override
   public ClientSession session() {
     return session;
+  }
+
+  @Override
+  public QueryTag query() {
+    if (query == null) {
+      query =
+          new QueryTag(
+              ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE),
+              session.transaction().caller());
+    }
+    return query;
   }
 
   @Override

@@ -26,6 +26,7 @@ public final class SessionTransaction {
   private static final int SAVEPOINTS_MAX = 10_000;
 
   private final AsyncClient client;
+  private final String caller;
   private final SessionVariables variables;
   private final StatementMemoryPool.Reservation memory;
   private final Set<TableName> written = new HashSet<>();
@@ -52,10 +53,17 @@ public final class SessionTransaction {
   /** The state of {@link #started} before its first write. */
   private Savepoint origin;
 
-  SessionTransaction(AsyncClient client, SessionVariables variables, StatementMemoryPool pool) {
+  SessionTransaction(
+      AsyncClient client, String caller, SessionVariables variables, StatementMemoryPool pool) {
+    this.caller = caller;
     this.memory = pool.new Reservation("The transaction");
     this.client = client;
     this.variables = variables;
+  }
+
+  /** Returns the user and the connection, as the stores list them. */
+  String caller() {
+    return caller;
   }
 
   public boolean isOpen() {
@@ -114,7 +122,7 @@ public final class SessionTransaction {
     boolean snapshotPerStatement = !open || isReadCommitted();
     if (started == null) {
       return snapshotPerStatement && !statement.isWriting()
-          ? statement.await(client.snapshot())
+          ? client.transactions().snapshotAt(statement.await(client.timestamp()), caller)
           : start(statement);
     }
     return open && snapshotPerStatement ? statement.await(started.latest()) : started;
@@ -131,7 +139,7 @@ public final class SessionTransaction {
   }
 
   private PessimisticTransaction start(RunningStatement statement) {
-    started = statement.await(client.beginPessimistic());
+    started = statement.await(client.transactions().beginPessimistic(caller));
     origin = savepoints.isEmpty() ? null : started.savepoint();
     return started;
   }

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.session;
 
+import io.arrowraft.client.internal.coprocessor.QueryTag;
 import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.client.internal.txn.WritableTransaction;
@@ -17,6 +18,9 @@ public interface StatementContext {
   EngineContext engine();
 
   SessionState session();
+
+  /** Returns the id and the caller under which the stores list the statement's scans. */
+  QueryTag query();
 
   /** Returns the time at which the statement began, in microseconds since the epoch. */
   long startMicros();

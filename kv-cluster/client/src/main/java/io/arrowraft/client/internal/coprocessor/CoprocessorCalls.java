@@ -15,6 +15,7 @@ import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.proto.coprocessor.Response;
 import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.kvrpcpb.Context;
+import io.arrowraft.proto.kvrpcpb.SourceStmt;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.rpc.RpcMethod;
@@ -134,6 +135,7 @@ public final class CoprocessorCalls {
 
   private Request message(RegionRanges target, CoprocessorRequest request, Duration timeout) {
     Region region = target.region();
+    QueryTag query = request.query();
     Context context =
         Context.newBuilder()
             .setRegionId(region.id())
@@ -141,6 +143,9 @@ public final class CoprocessorCalls {
             .setPeer(target.peer())
             .setReplicaRead(target.replicaRead())
             .setPriority(Wire.of(calls.options().priority()))
+            .setRequestSource(
+                query.caller().isEmpty() ? calls.options().applicationName() : query.caller())
+            .setSourceStmt(SourceStmt.newBuilder().setStmtId(query.id()))
             .setMaxExecutionDurationMs(timeout.toMillis())
             .build();
     Request.Builder message =

@@ -16,7 +16,12 @@ import java.util.Objects;
  * @param routing selects the replicas that receive the request
  */
 public record CoprocessorRequest(
-    int type, Bytes plan, Timestamp readTimestamp, PassableLocks passable, ReplicaRouting routing) {
+    int type,
+    Bytes plan,
+    Timestamp readTimestamp,
+    PassableLocks passable,
+    ReplicaRouting routing,
+    QueryTag query) {
   public CoprocessorRequest {
     Objects.requireNonNull(plan, "plan");
     Objects.requireNonNull(readTimestamp, "readTimestamp");
@@ -24,10 +29,10 @@ public record CoprocessorRequest(
   }
 
   public CoprocessorRequest withRouting(ReplicaRouting other) {
-    return new CoprocessorRequest(type, plan, readTimestamp, passable, other);
+    return new CoprocessorRequest(type, plan, readTimestamp, passable, other, query);
   }
 
   public CoprocessorRequest withPassable(PassableLocks other) {
-    return new CoprocessorRequest(type, plan, readTimestamp, other, routing);
+    return new CoprocessorRequest(type, plan, readTimestamp, other, routing, query);
   }
 }

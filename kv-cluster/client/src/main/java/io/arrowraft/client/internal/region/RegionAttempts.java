@@ -120,6 +120,7 @@ final class RegionAttempts<Q, R> {
             .setClusterId(sender.clusterId())
             .setPriority(sender.priority())
             .setMaxExecutionDurationMs(Math.max(1, timeout.toMillis()))
+            .setRequestSource(sender.caller(backoff))
             .setIsRetryRequest(isRetry)
             .setReplicaRead(asReplica)
             .build();

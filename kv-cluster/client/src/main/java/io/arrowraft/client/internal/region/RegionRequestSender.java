@@ -172,6 +172,12 @@ final class RegionRequestSender {
     return placement.clusterId();
   }
 
+  /** Returns the caller that the stores list for a request of the operation. */
+  String caller(Backoff backoff) {
+    String caller = backoff.trace().caller();
+    return caller.isEmpty() ? options.applicationName() : caller;
+  }
+
   /** Returns the priority of all requests from this client. */
   CommandPri priority() {
     return Wire.of(options.priority());

@@ -101,6 +101,12 @@ public final class Backoff {
     return new Backoff(retries, budget, trace, new Cancellation());
   }
 
+  /** Names the caller in all requests of the operation, and returns this backoff. */
+  public Backoff onBehalfOf(String caller) {
+    trace.setCaller(caller);
+    return this;
+  }
+
   /** Returns the trace of the operation so far, across all its branches. */
   public OperationTrace trace() {
     return trace;

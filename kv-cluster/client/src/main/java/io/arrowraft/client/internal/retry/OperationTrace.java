@@ -19,6 +19,16 @@ public final class OperationTrace {
   private String slowestMethod;
   private long slowestRegion;
   private String slowestAddress;
+  private String caller = "";
+
+  /** Returns the caller that the operation's requests name, or "" for the client's own name. */
+  public String caller() {
+    return caller;
+  }
+
+  void setCaller(String caller) {
+    this.caller = caller;
+  }
 
   /** Records a completed request, whether it succeeded or failed. */
   public void requested(String method, long regionId, String address, Duration took) {

@@ -22,29 +22,31 @@ record BufferedReads(
     RegionCalls calls,
     LockResolvingReader snapshot,
     KeyValueValidator rules,
-    MutationBuffer buffer) {
+    MutationBuffer buffer,
+    String caller) {
 
-  static BufferedReads of(Transactions transactions, long startTs) {
+  static BufferedReads of(Transactions transactions, long startTs, String caller) {
     RegionCalls calls = transactions.calls();
     KeyValueValidator rules = new KeyValueValidator(calls.options().limits());
     return new BufferedReads(
         calls,
         new LockResolvingReader(calls, transactions.resolver(), startTs),
         rules,
-        new MutationBuffer(rules, calls.options().limits().transactionBytesMax()));
+        new MutationBuffer(rules, calls.options().limits().transactionBytesMax()),
+        caller);
   }
 
   /** Returns reads that overlay the same writes on the snapshot at another timestamp. */
   BufferedReads at(LockResolver resolver, long readTs) {
     return new BufferedReads(
-        calls, new LockResolvingReader(calls, resolver, readTs), rules, buffer);
+        calls, new LockResolvingReader(calls, resolver, readTs), rules, buffer, caller);
   }
 
   CompletableFuture<Optional<Bytes>> get(Bytes key) {
     Optional<Mutation> own = buffer.bufferedWrite(rules.key(key));
     return own.isPresent()
         ? CompletableFuture.completedFuture(own.filter(Mutation::storesValue).map(Mutation::value))
-        : calls.operation(backoff -> snapshot.get(key, backoff));
+        : calls.operation(backoff -> snapshot.get(key, backoff.onBehalfOf(caller)));
   }
 
   CompletableFuture<Map<Bytes, Bytes>> batchGet(Collection<Bytes> keys) {
@@ -69,7 +71,10 @@ record BufferedReads(
     return toFetch.isEmpty()
         ? CompletableFuture.completedFuture(found)
         : calls.operation(
-            backoff -> snapshot.batchGet(toFetch, found, backoff).thenApply(done -> found));
+            backoff ->
+                snapshot
+                    .batchGet(toFetch, found, backoff.onBehalfOf(caller))
+                    .thenApply(done -> found));
   }
 
   /**
@@ -95,6 +100,7 @@ record BufferedReads(
       return CompletableFuture.completedFuture(ScanPage.EMPTY);
     }
     SortedMap<Bytes, Mutation> own = buffer.copyOf(range.start(), range.end());
-    return calls.operation(backoff -> new MergedScan(snapshot, own, rows, backoff).from(range));
+    return calls.operation(
+        backoff -> new MergedScan(snapshot, own, rows, backoff.onBehalfOf(caller)).from(range));
   }
 }

@@ -51,7 +51,7 @@ public final class OptimisticTransaction implements WritableTransaction {
     this.startTimestamp = startTimestamp;
     this.age = age;
     this.order = order;
-    this.reads = BufferedReads.of(transactions, startTimestamp.value());
+    this.reads = BufferedReads.of(transactions, startTimestamp.value(), "");
     this.buffer = reads.buffer();
   }
 

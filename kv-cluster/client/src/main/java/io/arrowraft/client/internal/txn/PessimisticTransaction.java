@@ -74,12 +74,13 @@ public final class PessimisticTransaction implements WritableTransaction {
       Transactions transactions,
       CommitBatchLimits shape,
       Timestamp startTimestamp,
-      TransactionAge age) {
+      TransactionAge age,
+      String caller) {
     this.transactions = transactions;
     this.shape = shape;
     this.startTimestamp = startTimestamp;
     this.age = age;
-    this.reads = BufferedReads.of(transactions, startTimestamp.value());
+    this.reads = BufferedReads.of(transactions, startTimestamp.value(), caller);
     this.rules = reads.rules();
     this.buffer = reads.buffer();
     this.locks = new KeyLocks(transactions, age, startTimestamp.value());
@@ -269,7 +270,7 @@ public final class PessimisticTransaction implements WritableTransaction {
         .calls()
         .uncancellable(
             wait.timeout().orElse(Duration.ZERO),
-            backoff -> locks.lock(wanted, mode, wait, backoff))
+            backoff -> locks.lock(wanted, mode, wait, backoff.onBehalfOf(reads.caller())))
         .whenComplete(
             (locked, failure) -> {
               if (failure != null && Async.cause(failure) instanceof TransactionAbortedException) {
@@ -310,7 +311,9 @@ public final class PessimisticTransaction implements WritableTransaction {
     CompletableFuture<Timestamp> committed =
         transactions
             .calls()
-            .uncancellable(buffer.bytes(), backoff -> order.afterWrites(() -> commit(backoff)));
+            .uncancellable(
+                buffer.bytes(),
+                backoff -> order.afterWrites(() -> commit(backoff.onBehalfOf(reads.caller()))));
     committed.whenComplete(
         (timestamp, failure) -> {
           fences.afterCommit(failure);

@@ -22,8 +22,10 @@ public final class SnapshotReader implements TransactionalReader {
   private final LockResolvingReader reads;
   private final KeyValueValidator rules;
   private final Timestamp timestamp;
+  private final String caller;
 
-  SnapshotReader(RegionCalls calls, LockResolver resolver, Timestamp timestamp) {
+  SnapshotReader(RegionCalls calls, LockResolver resolver, Timestamp timestamp, String caller) {
+    this.caller = caller;
     this.calls = calls;
     this.reads = new LockResolvingReader(calls, resolver, timestamp.value());
     this.rules = new KeyValueValidator(calls.options().limits());
@@ -37,7 +39,7 @@ public final class SnapshotReader implements TransactionalReader {
 
   @Override
   public CompletableFuture<Optional<Bytes>> get(Bytes key) {
-    return calls.operation(backoff -> reads.get(rules.key(key), backoff));
+    return calls.operation(backoff -> reads.get(rules.key(key), backoff.onBehalfOf(caller)));
   }
 
   @Override
@@ -47,12 +49,15 @@ public final class SnapshotReader implements TransactionalReader {
         backoff -> {
           ordered.forEach(rules::key);
           Map<Bytes, Bytes> found = new TreeMap<>();
-          return reads.batchGet(ordered, found, backoff).thenApply(done -> found);
+          return reads
+              .batchGet(ordered, found, backoff.onBehalfOf(caller))
+              .thenApply(done -> found);
         });
   }
 
   @Override
   public CompletableFuture<ScanPage> scan(ScanRange range, int limit) {
-    return calls.operation(backoff -> reads.scan(range, rules.scanLimit(limit), backoff));
+    return calls.operation(
+        backoff -> reads.scan(range, rules.scanLimit(limit), backoff.onBehalfOf(caller)));
   }
 }

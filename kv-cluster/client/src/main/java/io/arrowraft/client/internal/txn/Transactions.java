@@ -91,9 +91,18 @@ public final class Transactions {
 
   /** Begins a pessimistic transaction, which locks keys before it modifies them. */
   public CompletableFuture<PessimisticTransaction> beginPessimistic() {
+    return beginPessimistic("");
+  }
+
+  /**
+   * Begins a pessimistic transaction on behalf of one of the client's users.
+   *
+   * @param caller replaces the client's application name in the transaction's requests
+   */
+  public CompletableFuture<PessimisticTransaction> beginPessimistic(String caller) {
     TransactionAge age = TransactionAge.startingNow(calls.environment().time());
     return timestamp()
-        .thenApply(start -> new PessimisticTransaction(this, defaultShape, start, age));
+        .thenApply(start -> new PessimisticTransaction(this, defaultShape, start, age, caller));
   }
 
   /**
@@ -121,7 +130,12 @@ public final class Transactions {
 
   /** Returns a snapshot of the data as of {@code timestamp}, which may be in the past. */
   public SnapshotReader snapshotAt(Timestamp timestamp) {
-    return new SnapshotReader(calls, resolver, timestamp);
+    return snapshotAt(timestamp, "");
+  }
+
+  /** Returns a snapshot whose requests name a caller, as in {@link #beginPessimistic(String)}. */
+  public SnapshotReader snapshotAt(Timestamp timestamp, String caller) {
+    return new SnapshotReader(calls, resolver, timestamp, caller);
   }
 
   /**

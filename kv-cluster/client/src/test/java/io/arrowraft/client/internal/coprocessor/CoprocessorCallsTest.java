@@ -107,7 +107,8 @@ class CoprocessorCallsTest {
             Bytes.ofUtf8("plan"),
             world.await(client.timestamp()),
             PassableLocks.NONE,
-            ReplicaRouting.LEADER);
+            ReplicaRouting.LEADER,
+            QueryTag.NONE);
     CoprocessorCalls.Resumption resumption =
         world.await(
             calls.recover(
@@ -173,7 +174,8 @@ class CoprocessorCallsTest {
         Bytes.ofUtf8("plan"),
         world.await(client.timestamp()),
         PassableLocks.NONE,
-        ReplicaRouting.LEADER);
+        ReplicaRouting.LEADER,
+        QueryTag.NONE);
   }
 
   private static KeyRange range(String start, String end) {

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.route.spark;
 
+import io.arrowraft.spark.cluster.connection.SparkCallers;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.session.StatementContext;
@@ -84,10 +85,12 @@ public final class SparkJob implements AutoCloseable {
     spark.setJobGroup(
         group(), "SQL session " + context.session().id(), /* interruptOnCancel= */ true);
     spark.setLocalProperty("spark.scheduler.pool", "sql-" + id % POOLS);
+    SparkCallers.setQuery(spark, context.query());
     try {
       return session.withActive(action::get);
     } finally {
       spark.clearJobGroup();
+      SparkCallers.setQuery(spark, null);
     }
   }
 
