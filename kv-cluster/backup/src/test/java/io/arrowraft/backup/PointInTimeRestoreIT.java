@@ -9,6 +9,7 @@ import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.internal.bulk.ImportOptions;
 import io.arrowraft.client.internal.bulk.PairSource;
 import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.TableName;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -239,6 +241,7 @@ class PointInTimeRestoreIT extends BackupRestoreFixture {
     assertRestoredExactly(at);
   }
 
+  @Tag("nightly")
   @Test
   void prunesOnlyWhatTheKeptPeriodDoesNotNeed() throws IOException {
     TableHandle table = source.numbers("shop.numbers", 300);
@@ -277,6 +280,15 @@ class PointInTimeRestoreIT extends BackupRestoreFixture {
   }
 
   private void assertRestoredExactly(Timestamp at) throws IOException {
+    // Users are restored only into a cluster that has never had any.
+    target.await(target.client().tables().users().change(Map::clear));
+    target
+        .client()
+        .transact(
+            transaction -> {
+              transaction.delete(MetaKeys.usersVersion());
+              return null;
+            });
     restore(point(at), NEWEST);
     assertThat(RandomHistory.contents(target, target.now()))
         .as("at %s", at)

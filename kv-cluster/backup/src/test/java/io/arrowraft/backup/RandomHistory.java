@@ -9,6 +9,8 @@ import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.client.internal.table.TableRestore;
 import io.arrowraft.client.internal.table.TableStage;
 import io.arrowraft.client.internal.table.Tables;
+import io.arrowraft.client.internal.table.UserAccount;
+import io.arrowraft.client.internal.table.ViewDefinition;
 import io.arrowraft.client.internal.table.change.SchemaChange;
 import io.arrowraft.client.internal.table.change.SchemaJob;
 import io.arrowraft.client.internal.table.schema.CatalogNames;
@@ -30,6 +32,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +46,7 @@ final class RandomHistory {
   }
 
   private static final int IDS = 30;
+  private static final TableName VIEW = TableName.parse("random.view");
 
   private final BackupTestCluster cluster;
   private final Tables tables;
@@ -63,6 +67,8 @@ final class RandomHistory {
     Map<String, Object> contents = new TreeMap<>();
     contents.put("keys", cluster.keys(at));
     contents.put("namespaces", cluster.await(CatalogNames.namespaces(snapshot)));
+    contents.put("users", cluster.await(cluster.client().tables().users().read(snapshot)).users());
+    contents.put("view", cluster.await(cluster.client().tables().views().find(snapshot, VIEW)));
     for (TableSchema table : cluster.await(CatalogNames.schemas(snapshot, any -> true))) {
       long id = table.tableId();
       List<KeyRange> ranges = new ArrayList<>(List.of(TableKeys.tableRange(id)));
@@ -86,7 +92,7 @@ final class RandomHistory {
   void step() throws IOException {
     List<String> existing = cluster.tables();
     if (existing.size() < 2) {
-      write(cluster.create(definition()));
+      write(create());
       return;
     }
     String name = existing.get(random.nextInt(existing.size()));
@@ -115,8 +121,7 @@ final class RandomHistory {
       case 6 -> stage(table.schema());
       case 7 -> {
         var rows = LongStream.range(0, IDS).mapToObj(this::row).toList().iterator();
-        var running =
-            cluster.create(definition()).importRows(rows, ImportOptions.defaults(), n -> {});
+        var running = create().importRows(rows, ImportOptions.defaults(), n -> {});
         interruption.run();
         cluster.await(running);
       }
@@ -140,8 +145,39 @@ final class RandomHistory {
                   Bytes.ofUtf8("s" + random.nextInt()),
                   Bytes.ofUtf8("anz".charAt(random.nextInt(3)) + "key" + random.nextInt(3)),
                   Bytes.ofUtf8("v" + random.nextInt())));
+      case 11, 12 -> changeUserAndView(parsed);
       default -> write(table);
     }
+  }
+
+  /** Creates or replaces the view and a user, or drops them. */
+  private void changeUserAndView(TableName table) {
+    String user = "u" + random.nextInt(2);
+    cluster.await(tables.views().drop(VIEW));
+    if (random.nextInt(4) == 0) {
+      cluster.await(tables.users().change(users -> users.remove(user)));
+      return;
+    }
+    var grant = new UserAccount.Grant(table.namespace(), table.name(), "SELECT");
+    var account = new UserAccount(user, names, Optional.empty(), Set.of(grant));
+    cluster.await(tables.users().change(users -> users.put(user, account)));
+    var view =
+        new ViewDefinition(
+            "SELECT * FROM " + table,
+            "{}",
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            Map.of(),
+            Map.of());
+    cluster.await(tables.views().create(VIEW, view, NameMatching.EXACT));
+  }
+
+  /** Opens the new table, because the client may have cached an earlier one of the same name. */
+  private TableHandle create() {
+    return cluster.open(
+        cluster.await(tables.createTable(definition().build())).tableName().toString());
   }
 
   private TableDefinition.Builder definition() {
