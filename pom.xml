@@ -84,7 +84,8 @@
     <flight-sql.version>18.3.0</flight-sql.version>
     <jline.version>4.6.0</jline.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
-    <tink.version>1.24.0</tink.version>
+    <!-- Spark's version, because the command line tool has both on one class path. -->
+    <tink.version>1.20.0</tink.version>
     <tpch.version>1.2</tpch.version>
     <tpcds.version>1.4</tpcds.version>
 
@@ -207,7 +208,6 @@
         </exclusions>
       </dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws-sdk.version}</version></dependency>
-      <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>${tink.version}</version></dependency>
       <dependency><groupId>com.alibaba</groupId><artifactId>druid</artifactId><version>${druid.version}</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <dependency><groupId>org.apache.arrow</groupId><artifactId>flight-core</artifactId><version>${arrow.version}</version></dependency>

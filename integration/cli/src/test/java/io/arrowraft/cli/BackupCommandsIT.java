@@ -61,8 +61,6 @@ class BackupCommandsIT {
         List.of("s3://bucket/x", "gs://b", "hdfs:/x", "file:x", "file:///x", "me@host:/x")) {
       for (String command :
           List.of(
-              "backup ",
-              "restore ",
               "up --data=",
               "pd --data=",
               "store run --data=",
@@ -70,6 +68,10 @@ class BackupCommandsIT {
               "store drain 1 --data=")) {
         assertThat(run(2, (command + url).split(" ", -1)))
             .contains("'" + url + "' looks like a URL");
+      }
+      for (String command :
+          url.startsWith("s3:") ? List.<String>of() : List.of("backup", "restore")) {
+        assertThat(run(2, command, url)).contains("is not supported", "s3://bucket/prefix");
       }
       assertThat(run(1, "pd", "--config-check", "--set", "data-dir=" + url))
           .contains(url, "not a URL");
@@ -85,6 +87,7 @@ class BackupCommandsIT {
   void reportsInvalidArguments(@TempDir Path empty) {
     assertThat(run(2, "backup", "dir", "--hold=long")).contains("\"long\"");
     assertThat(run(2, "backup", "dir", "--table=notes")).contains("namespace.name");
+    assertThat(run(2, "backup", "dir", "--rate-limit=50")).contains("at least 16KiB");
     assertThat(run(2, "restore")).contains("Missing the backup directory");
     assertThat(run(2, "restore", "dir", "--abort")).contains("--abort accepts only");
     assertThat(run(1, "restore", empty.toString(), "--check"))

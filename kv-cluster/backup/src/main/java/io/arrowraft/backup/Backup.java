@@ -1,62 +1,82 @@
 package io.arrowraft.backup;
 
 import io.arrowraft.backup.storage.BackupStorage;
+import io.arrowraft.backup.storage.StorageAddress;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.runtime.Deadline;
 import io.arrowraft.table.TableName;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Runs one backup into a directory. Decides whether the backup is resumed, incremental or full, and
+ * Runs one backup into a location. Decides whether the backup is resumed, incremental or full, and
  * manages its service safe points. Blocks the calling thread.
  */
 public final class Backup {
+  private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(1);
+
   private final AsyncClient client;
   private final BackupDirectory directory;
   private final BackupOptions options;
-  private final BackupListener listener;
+  private final BackupJob job;
   private final String cluster;
   private final List<String> only;
+  private final TaskRunner runner;
+
+  /** The backup whose service safe point is renewed, and when the next renewal is due. */
+  private Manifest running;
+
+  private Deadline renewal;
 
   private Backup(
-      AsyncClient client, Path directory, BackupOptions options, BackupListener listener) {
+      AsyncClient client, BackupDirectory directory, BackupOptions options, BackupJob job) {
     this.client = client;
-    this.directory = new BackupDirectory(directory);
+    this.directory = directory;
     this.options = options;
-    this.listener = listener;
+    this.job = job;
+    this.runner = new TaskRunner(client, directory, options.transfer(), job, this::renewSafePoint);
     this.cluster = Long.toUnsignedString(client.await(client.placement().clusterId()));
     this.only = options.tables().stream().map(TableName::toString).toList();
   }
 
   /**
-   * Adds a backup to a directory, or completes an interrupted backup in it.
+   * Adds a backup to a location, or completes an interrupted backup in it.
    *
-   * @throws BackupException if the directory is in use or contains anything other than backups of
+   * @throws BackupException if the location is in use or contains anything other than backups of
    *     the same data
    */
   public static BackupSummary run(
-      AsyncClient client, Path directory, BackupOptions options, BackupListener listener)
-      throws IOException {
-    return new Backup(client, directory, options, listener).run();
-  }
-
-  /** Same as {@link #run(AsyncClient, Path, BackupOptions, BackupListener)}, for a storage. */
-  static BackupSummary run(
       AsyncClient client, BackupStorage storage, BackupOptions options, BackupListener listener)
       throws IOException {
-    return run(client, BackupDirectory.pathOf(storage), options, listener);
+    BackupDirectory directory = new BackupDirectory(storage);
+    try (BackupJob job = BackupJob.backup(client, directory, listener)) {
+      BackupSummary written = new Backup(client, directory, options, job).run();
+      job.completed(written, options.tables().isEmpty());
+      return written;
+    }
   }
 
-  /** Returns the completed backups in a directory, oldest first. */
-  public static List<BackupSummary> list(Path directory) throws IOException {
-    BackupDirectory backups = new BackupDirectory(directory);
+  /** Adds a backup to an unencrypted directory. */
+  public static BackupSummary run(
+      AsyncClient client, Path directory, BackupOptions options, BackupListener listener)
+      throws IOException {
+    try (BackupStorage storage = StorageAddress.of(directory).open()) {
+      return run(client, storage, options, listener);
+    }
+  }
+
+  /** Returns the completed backups in a location, oldest first. */
+  public static List<BackupSummary> list(BackupStorage storage) throws IOException {
+    BackupDirectory backups = new BackupDirectory(storage);
     List<BackupSummary> all = new ArrayList<>();
     for (int number : backups.requireNumbers()) {
       Manifest manifest = backups.manifest(number);
@@ -68,29 +88,40 @@ public final class Backup {
   private BackupSummary run() throws IOException {
     if (only.isEmpty()) {
       requireNoKeyspaces();
-    } else if (!directory.unfinished().exists()) {
-      // Validate the table names first, so that a wrong name leaves no directory behind.
-      SavedCatalog.read(client, client.await(client.timestamp()), options.tables());
     }
-    try (Closeable lock = directory.lock()) {
-      TreeSet<Integer> numbers = directory.numbers();
-      Optional<Manifest> before =
-          numbers.isEmpty() ? Optional.empty() : Optional.of(directory.manifest(numbers.last()));
-      before.ifPresent(this::requireSameSource);
-      Optional<Manifest> interrupted = resume(before);
-      Manifest started = interrupted.isPresent() ? interrupted.get() : begin(before);
-      Manifest done =
-          new BackupWriter(client, directory.unfinished(), started, options.fileBytes(), listener)
-              .write(before.filter(base -> base.timestamp() == started.base()));
-      // Register the new backup's service safe point before releasing the old ones, so that the
-      // newest backup has one after a crash at any step.
-      if (!options.hold().isZero()) {
-        BackupSafePoints.require(client, BackupSafePoints.completed(client, done), options.hold());
-      }
-      directory.finish(done);
-      before.ifPresent(last -> client.await(BackupSafePoints.completed(client, last).release()));
-      client.await(BackupSafePoints.running(client, done).release());
-      return BackupSummary.of(done, done.parts());
+    Optional<Manifest> checkpoint = directory.recover(job);
+    TreeSet<Integer> numbers = directory.numbers();
+    Optional<Manifest> before =
+        numbers.isEmpty() ? Optional.empty() : Optional.of(directory.manifest(numbers.last()));
+    before.ifPresent(this::requireSameSource);
+    Manifest started =
+        checkpoint.isPresent() && resume(checkpoint.get(), before)
+            ? checkpoint.get()
+            : begin(before);
+    Manifest done =
+        new BackupWriter(runner, started, options.fileBytes(), job)
+            .write(before.filter(base -> base.timestamp() == started.base()));
+    // Register the new backup's service safe point before releasing the old ones, so that the
+    // newest backup has one after a crash at any step.
+    if (!options.hold().isZero()) {
+      BackupSafePoints.require(client, BackupSafePoints.completed(client, done), options.hold());
+    }
+    directory.finish(done);
+    before.ifPresent(last -> client.await(BackupSafePoints.completed(client, last).release()));
+    client.await(BackupSafePoints.running(client, done).release());
+    return BackupSummary.of(done, done.parts());
+  }
+
+  private void protect(Manifest backup) {
+    BackupSafePoints.require(
+        client, BackupSafePoints.running(client, backup), BackupSafePoints.WHILE_RUNNING);
+    running = backup;
+    renewal = Deadline.after(RENEWAL_INTERVAL, client.calls().environment().time());
+  }
+
+  private void renewSafePoint() {
+    if (renewal.isExpired(client.calls().environment().time())) {
+      protect(running);
     }
   }
 
@@ -106,7 +137,7 @@ public final class Backup {
   private void requireSameSource(Manifest other) {
     if (!other.cluster().equals(cluster)) {
       throw new BackupException(
-          directory.path()
+          directory.describe()
               + " contains backups of cluster "
               + other.cluster()
               + ", but this is cluster "
@@ -115,7 +146,7 @@ public final class Backup {
     }
     if (!other.only().equals(only)) {
       throw new BackupException(
-          directory.path()
+          directory.describe()
               + " contains backups of "
               + scope(other.only())
               + ", not of "
@@ -132,29 +163,19 @@ public final class Backup {
     return before.map(Manifest::number).orElse(0) + 1;
   }
 
-  /**
-   * Returns the checkpoint of an interrupted backup. If that backup cannot be resumed, deletes it
-   * and returns empty.
-   */
-  private Optional<Manifest> resume(Optional<Manifest> before) throws IOException {
-    BackupFolder folder = directory.unfinished();
-    if (folder.hasManifest()) {
-      Manifest checkpoint = folder.manifest();
-      requireSameSource(checkpoint);
-      String which = "the interrupted backup of " + Timestamps.describe(checkpoint.timestamp());
-      Optional<String> obstacle = obstacle(checkpoint, before);
-      if (obstacle.isEmpty()) {
-        listener.note("Resuming " + which);
-        folder.trimTo(checkpoint);
-        return Optional.of(checkpoint);
-      }
-      listener.note("Discarding " + which + ": " + obstacle.get());
-      client.await(BackupSafePoints.running(client, checkpoint).release());
+  /** Returns whether an interrupted backup can be resumed, and deletes it otherwise. */
+  private boolean resume(Manifest checkpoint, Optional<Manifest> before) throws IOException {
+    requireSameSource(checkpoint);
+    String which = "the interrupted backup of " + Timestamps.describe(checkpoint.timestamp());
+    Optional<String> obstacle = obstacle(checkpoint, before);
+    if (obstacle.isEmpty()) {
+      job.note("Resuming " + which);
+      return true;
     }
-    if (folder.exists()) {
-      folder.delete();
-    }
-    return Optional.empty();
+    job.note("Discarding " + which + ": " + obstacle.get());
+    client.await(BackupSafePoints.running(client, checkpoint).release());
+    directory.discard(checkpoint.number());
+    return false;
   }
 
   private Optional<String> obstacle(Manifest checkpoint, Optional<Manifest> before)
@@ -171,11 +192,14 @@ public final class Backup {
         BackupSafePoints.running(client, checkpoint).register(BackupSafePoints.WHILE_RUNNING))) {
       return Optional.of("garbage collection has passed its timestamp");
     }
-    return BackupChain.check(
+    protect(checkpoint);
+    BackupFolder folder = directory.folder(checkpoint.number());
+    return runner
+        .check(
             checkpoint.parts().stream()
-                .map(part -> new BackupChain.Layer(directory.unfinished(), checkpoint, part))
+                .map(part -> new BackupChain.Layer(folder, checkpoint, part))
                 .toList(),
-            listener)
+            job)
         .stream()
         .findFirst();
   }
@@ -198,9 +222,8 @@ public final class Backup {
             options.format(),
             catalog,
             List.of());
-    directory.unfinished().checkpoint(started);
-    BackupSafePoints.require(
-        client, BackupSafePoints.running(client, started), BackupSafePoints.WHILE_RUNNING);
+    protect(started);
+    directory.checkpoint(started);
     return started;
   }
 
@@ -221,18 +244,22 @@ public final class Backup {
                   + before.number()
                   + "; use --hold to retain the changes between backups");
     }
-    obstacle.ifPresent(reason -> listener.note("Taking a full backup: " + reason));
+    obstacle.ifPresent(reason -> job.note("Taking a full backup: " + reason));
     return obstacle.isEmpty();
   }
 
   private Optional<String> findChainProblem(Manifest before) throws IOException {
     try {
+      TreeMap<Integer, List<BackupPart.DataFile>> files = new TreeMap<>();
       for (BackupChain.Layer layer : new BackupChain(directory, before).layers(before.parts())) {
-        for (BackupPart.DataFile file : layer.part().files()) {
-          Optional<String> problem = layer.folder().checkSize(file);
-          if (problem.isPresent()) {
-            return problem;
-          }
+        files
+            .computeIfAbsent(layer.manifest().number(), number -> new ArrayList<>())
+            .addAll(layer.part().files());
+      }
+      for (Map.Entry<Integer, List<BackupPart.DataFile>> backup : files.entrySet()) {
+        Optional<String> problem = directory.folder(backup.getKey()).checkSizes(backup.getValue());
+        if (problem.isPresent()) {
+          return problem;
         }
       }
       return Optional.empty();

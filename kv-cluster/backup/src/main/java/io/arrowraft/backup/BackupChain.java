@@ -2,10 +2,9 @@ package io.arrowraft.backup;
 
 import io.arrowraft.keys.Timestamps;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * A backup and the earlier backups that it depends on, whose manifests are loaded lazily. Not
@@ -59,14 +58,15 @@ final class BackupChain {
   }
 
   /** Verifies all files of the layers and returns the problems found. */
-  static List<String> check(List<Layer> layers, BackupListener listener) throws IOException {
+  static List<String> check(List<Layer> layers, BackupListener listener, LongConsumer eachRead)
+      throws IOException {
     listener.begin(
         "checking files", layers.stream().mapToLong(layer -> layer.part().files().size()).sum());
     List<String> problems = new ArrayList<>();
     long checked = 0;
     for (Layer layer : layers) {
       for (BackupPart.DataFile file : layer.part().files()) {
-        layer.folder().check(file).ifPresent(problems::add);
+        layer.folder().check(file, eachRead).ifPresent(problems::add);
         listener.reached(++checked);
       }
     }
@@ -76,8 +76,8 @@ final class BackupChain {
   private Manifest manifest(int depth) throws IOException {
     if (depth == newestFirst.size()) {
       Manifest after = newestFirst.get(depth - 1);
-      Path folder = directory.folder(after.number() - 1).path();
-      if (Files.notExists(folder)) {
+      String folder = directory.folder(after.number() - 1).describe();
+      if (!directory.numbers().contains(after.number() - 1)) {
         throw new BackupException(
             folder
                 + " is missing, and backup "

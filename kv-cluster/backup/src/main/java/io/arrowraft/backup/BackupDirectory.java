@@ -1,103 +1,93 @@
 package io.arrowraft.backup;
 
 import io.arrowraft.backup.storage.BackupStorage;
-import io.arrowraft.runtime.files.LocalFiles;
-import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** A directory of backups. Backups are numbered from 1, and each has a separate folder. */
-record BackupDirectory(Path path) {
-  private static final Pattern FINISHED = Pattern.compile("backup-(\\d{6,9})");
-  private static final String PRUNED = "backup-pruned";
-  private static final String LOCK = "backup.lock";
-  private static final String UNFINISHED = "backup-unfinished";
+/**
+ * The backups of a location. They are numbered from 1, and each has a separate folder. Object
+ * storage cannot rename a folder, so a marker next to it hides a backup that is being written or
+ * deleted.
+ *
+ * <pre>
+ * backup-000001/  backup-000001.pruned        being deleted
+ * backup-000002/                              completed
+ * backup-000003/  backup-000003.unfinished    being written; the marker is its checkpoint
+ * </pre>
+ */
+record BackupDirectory(BackupStorage storage) {
+  private static final Pattern NUMBERED = Pattern.compile("backup-(\\d{6,9})(.*)");
+  private static final String UNFINISHED = ".unfinished";
+  private static final String PRUNED = ".pruned";
 
-  BackupDirectory {
-    try {
-      LocalFiles.requireLocal(path);
-    } catch (IllegalArgumentException url) {
-      throw new BackupException(url.getMessage(), url);
-    }
-  }
+  // Only earlier releases create these.
+  private static final String OLD_LOCK = "backup.lock";
+  private static final String OLD_UNFINISHED = "backup-unfinished";
 
-  BackupDirectory(BackupStorage storage) {
-    this(pathOf(storage));
-  }
-
-  /** Returns the directory of a storage, and rejects one that backups cannot be written to. */
-  static Path pathOf(BackupStorage storage) {
-    if (storage.address().isS3() || storage.address().dataKey().isPresent()) {
-      throw new BackupException(
-          storage.describe("") + " is in S3 or encrypted. Specify an unencrypted directory.");
-    }
-    return Path.of(storage.address().location());
-  }
-
-  /** Deletes a completed backup. The rename removes it from the list atomically. */
-  void delete(int number) throws IOException {
-    deleteRemains();
-    Files.move(folder(number).path(), path.resolve(PRUNED), StandardCopyOption.ATOMIC_MOVE);
-    BackupFolder.sync(path);
-    deleteRemains();
-  }
-
-  /** Completes an interrupted {@link #delete}. */
-  void deleteRemains() throws IOException {
-    BackupFolder remains = new BackupFolder(path.resolve(PRUNED));
-    if (remains.exists()) {
-      remains.delete();
-    }
+  /** Returns the path or URL, for messages. */
+  String describe() {
+    return storage.describe("");
   }
 
   BackupFolder folder(int number) {
-    return new BackupFolder(path.resolve(String.format(Locale.ROOT, "backup-%06d", number)));
-  }
-
-  /** Returns the folder of the backup in progress. */
-  BackupFolder unfinished() {
-    return new BackupFolder(path.resolve(UNFINISHED));
+    return new BackupFolder(storage, String.format(Locale.ROOT, "backup-%06d", number));
   }
 
   /** Returns the numbers of the completed backups. */
   TreeSet<Integer> numbers() throws IOException {
-    return names().stream()
-        .map(FINISHED::matcher)
-        .filter(Matcher::matches)
-        .map(name -> Integer.valueOf(name.group(1)))
-        .collect(Collectors.toCollection(TreeSet::new));
+    List<String> names = storage.children("");
+    TreeSet<Integer> numbers = numbered(names, "");
+    numbers.removeAll(numbered(names, UNFINISHED));
+    numbers.removeAll(numbered(names, PRUNED));
+    return numbers;
+  }
+
+  /** Returns the numbers of the backups that have a checkpoint. */
+  TreeSet<Integer> unfinished() throws IOException {
+    return numbered(storage.children(""), UNFINISHED);
+  }
+
+  private static TreeSet<Integer> numbered(List<String> names, String suffix) {
+    TreeSet<Integer> numbers = new TreeSet<>();
+    for (String name : names) {
+      Matcher matcher = NUMBERED.matcher(name);
+      if (matcher.matches() && matcher.group(2).equals(suffix)) {
+        numbers.add(Integer.valueOf(matcher.group(1)));
+      }
+    }
+    return numbers;
   }
 
   /** Like {@link #numbers}, but fails if there is no completed backup. */
   TreeSet<Integer> requireNumbers() throws IOException {
-    if (!Files.isDirectory(path)) {
-      throw new BackupException(
-          "The directory " + path + " does not exist. Specify a directory that contains backups.");
-    }
     TreeSet<Integer> numbers = numbers();
-    if (numbers.isEmpty()) {
-      throw new BackupException(
-          path
-              + (unfinished().exists()
-                  ? " contains only an unfinished backup. Run the backup again to finish it."
-                  : new BackupFolder(path).hasManifest()
-                      ? " is the folder of a single backup. Specify its parent directory, and"
-                          + " select the backup with --backup."
-                      : " contains no backup. Specify a directory that a backup was written to."));
+    if (!numbers.isEmpty()) {
+      return numbers;
     }
-    return numbers;
+    if (!storage.address().isS3() && !Files.isDirectory(Path.of(storage.address().location()))) {
+      throw new BackupException(
+          "The directory "
+              + describe()
+              + " does not exist. Specify a directory that contains backups.");
+    }
+    List<String> names = storage.children("");
+    if (names.contains(OLD_UNFINISHED) || !numbered(names, UNFINISHED).isEmpty()) {
+      throw new BackupException(
+          describe() + " contains only an unfinished backup. Run the backup again to finish it.");
+    }
+    throw new BackupException(
+        describe()
+            + (names.contains(BackupFolder.MANIFEST)
+                ? " is the folder of a single backup. Specify its parent directory, and select the"
+                    + " backup with --backup."
+                : " contains no backup. Specify a directory that a backup was written to."));
   }
 
   /** Reads and verifies the manifest of a completed backup. */
@@ -105,7 +95,7 @@ record BackupDirectory(Path path) {
     Manifest manifest = folder(number).checkedManifest();
     if (manifest.number() != number) {
       throw new BackupException(
-          folder(number).path()
+          folder(number).describe()
               + " contains backup "
               + manifest.number()
               + ". Restore the folder's original name.");
@@ -114,61 +104,92 @@ record BackupDirectory(Path path) {
   }
 
   /**
-   * Creates the directory if necessary and locks it against other backups until the result is
-   * closed or the process exits.
+   * Prepares the location for a backup, and completes an interrupted {@link #finish}.
+   *
+   * @return the checkpoint of the backup that remains unfinished
+   * @throws BackupException if the location contains only other files
    */
-  Closeable lock() throws IOException {
-    if (!Files.isDirectory(path)) {
-      LocalFiles.createPrivateDirectories(path);
-      BackupFolder.sync(path.toAbsolutePath().getParent());
-    }
-    List<String> names = names();
-    if (!names.isEmpty() && !names.contains(LOCK) && numbers().isEmpty()) {
+  Optional<Manifest> recover(BackupListener listener) throws IOException {
+    List<String> names = storage.children("");
+    if (!names.isEmpty()
+        && !names.contains(OLD_LOCK)
+        && numbered(names, "").isEmpty()
+        && numbered(names, UNFINISHED).isEmpty()) {
       throw new BackupException(
-          path
-              + " contains files that are not backups ("
-              + SavedCatalog.abbreviate(names)
-              + "). Specify a new or empty directory.");
+          "%s contains files that are not backups (%s). Specify a new or empty directory."
+              .formatted(describe(), SavedCatalog.abbreviate(names)));
     }
-    Path lockFile = path.resolve(LOCK);
-    if (!names.contains(LOCK)) {
-      LocalFiles.createPrivateFile(lockFile);
+    if (names.contains(OLD_UNFINISHED) && !storage.list(OLD_UNFINISHED).isEmpty()) {
+      listener.note("Discarding an interrupted backup: an earlier release started it");
+      new BackupFolder(storage, OLD_UNFINISHED).delete();
     }
-    FileChannel file = FileChannel.open(lockFile, StandardOpenOption.WRITE);
-    String busy = "Another backup is writing to " + path + ". Wait until it has finished.";
-    try {
-      if (file.tryLock() == null) {
-        throw new BackupException(busy);
+    Optional<Manifest> checkpoint = Optional.empty();
+    for (int number : numbered(names, UNFINISHED)) {
+      if (folder(number).hasManifest()) {
+        publish(number);
+      } else {
+        checkpoint = Optional.of(folder(number).readManifest(marker(number, UNFINISHED)));
       }
-      return file;
-    } catch (OverlappingFileLockException inThisProcess) {
-      file.close();
-      throw new BackupException(busy, inThisProcess);
-    } catch (IOException | BackupException failed) {
-      file.close();
-      throw failed;
     }
+    return checkpoint;
   }
 
-  /**
-   * Writes the final manifest and checksums of the backup in progress, then atomically renames its
-   * folder to the final name.
-   */
+  /** Atomically creates or replaces the checkpoint of a backup. */
+  void checkpoint(Manifest manifest) throws IOException {
+    if (folder(manifest.number()).hasManifest()) {
+      throw overtaken(manifest);
+    }
+    storage.write(marker(manifest.number(), UNFINISHED), manifest.encode());
+  }
+
+  /** Deletes an unfinished backup. */
+  void discard(int number) throws IOException {
+    folder(number).delete();
+    storage.delete(marker(number, UNFINISHED));
+  }
+
+  /** Completes a backup. Of several concurrent runs, only one can succeed. */
   void finish(Manifest manifest) throws IOException {
-    unfinished().seal(manifest);
-    Files.move(
-        unfinished().path(), folder(manifest.number()).path(), StandardCopyOption.ATOMIC_MOVE);
-    BackupFolder.sync(path);
+    BackupFolder folder = folder(manifest.number());
+    Optional<String> problem = folder.checkSizes(manifest.files());
+    if (problem.isPresent()) {
+      throw new BackupException(
+          "Cannot complete the backup: " + problem.get() + ". Run the backup again.");
+    }
+    boolean committed = folder.commit(manifest);
+    publish(manifest.number());
+    if (!committed) {
+      throw overtaken(manifest);
+    }
   }
 
-  /** Lists the directory's entries, ignoring {@code lost+found}. */
-  private List<String> names() throws IOException {
-    try (Stream<Path> entries = Files.list(path)) {
-      return entries
-          .map(entry -> entry.getFileName().toString())
-          .filter(name -> !name.equals("lost+found"))
-          .sorted()
-          .toList();
+  private void publish(int number) throws IOException {
+    folder(number).seal();
+    storage.delete(marker(number, UNFINISHED));
+  }
+
+  private BackupException overtaken(Manifest manifest) {
+    return new BackupException(
+        "Another run has completed "
+            + folder(manifest.number()).describe()
+            + ", so this run is stopping.");
+  }
+
+  /** Deletes a completed backup. The marker removes it from the list atomically. */
+  void delete(int number) throws IOException {
+    storage.write(marker(number, PRUNED), new byte[0]);
+    deleteRemains();
+  }
+
+  /** Completes an interrupted {@link #delete}. */
+  void deleteRemains() throws IOException {
+    for (int number : numbered(storage.children(""), PRUNED)) {
+      folder(number).delete();
+      storage.delete(marker(number, PRUNED));
     }
+  }
+
+  private String marker(int number, String suffix) {
+    return folder(number).name() + suffix;
   }
 }

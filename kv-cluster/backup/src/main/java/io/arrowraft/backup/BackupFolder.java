@@ -1,199 +1,257 @@
 package io.arrowraft.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.arrowraft.backup.storage.BackupStorage;
+import io.arrowraft.backup.storage.CorruptFileException;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.runtime.files.LocalFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.security.DigestInputStream;
+import java.nio.file.NoSuchFileException;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The folder of one backup, which contains its manifest, checksums and data files. */
-record BackupFolder(Path path) {
-  private static final String MANIFEST = "manifest.json";
+record BackupFolder(BackupStorage storage, String name) {
+  static final String MANIFEST = "manifest.json";
   private static final String SUMS = "SHA256SUMS";
   private static final String REMEDY = ". Restore it from a copy, or use another backup.";
 
-  boolean exists() {
-    return Files.isDirectory(path);
+  /** Returns the folder's path or URL, for messages. */
+  String describe() {
+    return storage.describe(name);
   }
 
-  boolean hasManifest() {
-    return Files.exists(path.resolve(MANIFEST));
+  String describe(String file) {
+    return storage.describe(file(file));
   }
 
-  /** Resolves a file name, rejecting names that point outside the folder. */
-  Path file(String name) {
-    if (name.startsWith("/") || List.of(name.split("/")).contains("..")) {
+  /** Returns a file's name in the storage, rejecting names that point outside the folder. */
+  String file(String file) {
+    if (file.startsWith("/") || List.of(file.split("/")).contains("..")) {
       throw new BackupException(
-          path.resolve(MANIFEST) + " refers to " + name + ", which is outside the backup" + REMEDY);
+          describe(MANIFEST) + " refers to " + file + ", which is outside the backup" + REMEDY);
     }
-    return path.resolve(name);
+    return name + "/" + file;
+  }
+
+  boolean hasManifest() throws IOException {
+    return storage.children(name).contains(MANIFEST);
   }
 
   /** Reads the manifest of a completed backup and verifies it against the checksums. */
   Manifest checkedManifest() throws IOException {
-    for (Path needed : List.of(path, file(MANIFEST), file(SUMS))) {
-      if (Files.notExists(needed)) {
-        throw new BackupException(needed + " is missing" + REMEDY);
-      }
-    }
-    String sums = Files.readString(file(SUMS), StandardCharsets.ISO_8859_1);
-    if (!sums.startsWith(line(sha256(file(MANIFEST)), MANIFEST))) {
+    byte[] text = read(file(MANIFEST));
+    String sums = new String(read(file(SUMS)), StandardCharsets.ISO_8859_1);
+    if (!sums.startsWith(line(sha256(text), MANIFEST))) {
       throw new BackupException(
-          file(MANIFEST) + " is corrupt, or its checksum in " + file(SUMS) + " is wrong" + REMEDY);
+          "%s is corrupt, or its checksum in %s is wrong%s"
+              .formatted(describe(MANIFEST), describe(SUMS), REMEDY));
     }
-    Manifest manifest = manifest();
-    if (!sums.equals(sums(manifest))) {
-      throw new BackupException(file(SUMS) + " is corrupt" + REMEDY);
+    Manifest manifest = parse(file(MANIFEST), text);
+    if (!sums.equals(sums(text, manifest))) {
+      throw new BackupException(describe(SUMS) + " is corrupt" + REMEDY);
     }
     return manifest;
   }
 
-  /**
-   * Reads the manifest without verifying its checksum, which an unfinished backup does not have.
-   */
-  Manifest manifest() throws IOException {
-    byte[] text = Files.readAllBytes(file(MANIFEST));
+  private byte[] read(String file) throws IOException {
+    try {
+      return storage
+          .read(file)
+          .orElseThrow(() -> new BackupException(storage.describe(file) + " is missing" + REMEDY));
+    } catch (CorruptFileException corrupt) {
+      throw new BackupException(corrupt.getMessage() + REMEDY, corrupt);
+    }
+  }
+
+  /** Reads a manifest or a checkpoint by its name in the storage, without a checksum. */
+  Manifest readManifest(String file) throws IOException {
+    return parse(file, read(file));
+  }
+
+  private Manifest parse(String file, byte[] text) {
     try {
       JsonNode json = Manifest.JSON.readTree(text);
       int version = json.path("version").asInt();
       if (version != Manifest.VERSION) {
         throw new BackupException(
-            file(MANIFEST)
-                + " has format version "
-                + version
-                + ", but this release reads version "
-                + Manifest.VERSION
-                + ". Use the release that wrote the backup.");
+            "%s has format version %d, but this release reads version %d. Use the release that wrote the backup."
+                .formatted(storage.describe(file), version, Manifest.VERSION));
       }
       return Manifest.JSON.treeToValue(json, Manifest.class);
     } catch (IOException malformed) {
-      throw new BackupException(file(MANIFEST) + " is corrupt" + REMEDY, malformed);
+      throw new BackupException(storage.describe(file) + " is corrupt" + REMEDY, malformed);
     }
   }
 
-  /** Checks only that a file exists and has the expected size. Returns the problem, if any. */
-  Optional<String> checkSize(BackupPart.DataFile expected) throws IOException {
-    Path file = file(expected.path());
-    if (Files.notExists(file)) {
-      return Optional.of(file + " is missing");
+  /** Checks only that the files exist and have the expected sizes. Returns the first problem. */
+  Optional<String> checkSizes(List<BackupPart.DataFile> files) throws IOException {
+    Map<String, Long> sizes = new TreeMap<>();
+    storage.list(name).forEach(file -> sizes.put(file.name(), file.bytes()));
+    for (BackupPart.DataFile expected : files) {
+      Long bytes = sizes.get(file(expected.path()));
+      if (bytes == null || bytes != expected.bytes()) {
+        return Optional.of(bytes == null ? missing(expected) : wrongSize(expected, bytes));
+      }
     }
-    long bytes = Files.size(file);
-    return bytes == expected.bytes()
+    return Optional.empty();
+  }
+
+  private String missing(BackupPart.DataFile file) {
+    return describe(file.path()) + " is missing";
+  }
+
+  private String wrongSize(BackupPart.DataFile file, long bytes) {
+    return describe(file.path())
+        + " is corrupt: it has "
+        + bytes
+        + " bytes instead of "
+        + file.bytes();
+  }
+
+  /**
+   * Checks a file's existence, size and checksum. Returns the problem, if any.
+   *
+   * @param eachRead receives the number of bytes of each read
+   */
+  Optional<String> check(BackupPart.DataFile expected, LongConsumer eachRead) throws IOException {
+    MessageDigest digest = newDigest();
+    byte[] buffer = new byte[64 << 10];
+    long bytes = 0;
+    try (InputStream in = storage.open(file(expected.path()))) {
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        digest.update(buffer, 0, count);
+        bytes += count;
+        eachRead.accept(count);
+      }
+    } catch (NoSuchFileException absent) {
+      return Optional.of(missing(expected));
+    } catch (CorruptFileException corrupt) {
+      return Optional.of(corrupt.getMessage());
+    }
+    if (bytes != expected.bytes()) {
+      return Optional.of(wrongSize(expected, bytes));
+    }
+    return HexFormat.of().formatHex(digest.digest()).equals(expected.sha256())
         ? Optional.empty()
-        : Optional.of(
-            file + " is corrupt: it has " + bytes + " bytes instead of " + expected.bytes());
+        : Optional.of(describe(expected.path()) + " is corrupt: its checksum does not match");
   }
 
-  /** Checks a file's existence, size and checksum. Returns the problem, if any. */
-  Optional<String> check(BackupPart.DataFile expected) throws IOException {
-    Optional<String> sizeProblem = checkSize(expected);
-    Path file = file(expected.path());
-    return sizeProblem.isPresent() || sha256(file).equals(expected.sha256())
-        ? sizeProblem
-        : Optional.of(file + " is corrupt: its checksum does not match");
+  /** Supplies entries in key order, and then null. */
+  interface Entries {
+    FileFormat.Entry next() throws IOException;
   }
 
-  /** Syncs a newly written file to disk and returns its manifest entry. */
-  BackupPart.DataFile written(String name, long entries, Bytes lastKey) throws IOException {
-    Path file = file(name);
-    for (Path each = file; !each.equals(path); each = each.getParent()) {
-      sync(each);
-    }
-    return new BackupPart.DataFile(
-        name,
-        Files.size(file),
-        sha256(file),
-        entries,
-        HexFormat.of().formatHex(lastKey.unsafeArray()));
+  /** Writes a data file and returns its manifest entry. */
+  BackupPart.DataFile write(String path, FileFormat format, Entries entries) throws IOException {
+    List<BackupPart.DataFile> written = new ArrayList<>();
+    storage.create(
+        file(path),
+        target -> {
+          Measured measured = new Measured(target);
+          Bytes lastKey = Bytes.EMPTY;
+          long count = 0;
+          try (FileFormat.Writer out = format.create(measured)) {
+            for (FileFormat.Entry entry = entries.next(); entry != null; entry = entries.next()) {
+              out.write(entry);
+              lastKey = entry.key();
+              count++;
+            }
+          }
+          HexFormat hex = HexFormat.of();
+          written.add(
+              new BackupPart.DataFile(
+                  path,
+                  measured.bytes,
+                  hex.formatHex(measured.getMessageDigest().digest()),
+                  count,
+                  hex.formatHex(lastKey.unsafeArray())));
+        });
+    return written.get(0);
   }
 
-  /** Atomically replaces the manifest. */
-  void checkpoint(Manifest manifest) throws IOException {
-    LocalFiles.createPrivateDirectories(path);
-    replace(MANIFEST, Manifest.JSON.writeValueAsString(manifest) + "\n");
+  /** Writes the manifest unless there is one, and returns whether it did. */
+  boolean commit(Manifest manifest) throws IOException {
+    return storage.createIfAbsent(file(MANIFEST), manifest.encode());
   }
 
-  /** Writes the final manifest and the checksums. */
-  void seal(Manifest manifest) throws IOException {
-    checkpoint(manifest);
-    replace(SUMS, sums(manifest));
+  /** Writes the checksums for the committed manifest, and deletes the files that it omits. */
+  void seal() throws IOException {
+    byte[] text = read(file(MANIFEST));
+    Manifest manifest = parse(file(MANIFEST), text);
+    storage.write(file(SUMS), sums(text, manifest).getBytes(StandardCharsets.UTF_8));
+    Set<String> kept = new TreeSet<>(List.of(file(MANIFEST), file(SUMS)));
+    manifest.files().forEach(each -> kept.add(file(each.path())));
+    deleteExcept(kept);
   }
 
-  /** Deletes the files that were written after a checkpoint. */
-  void trimTo(Manifest checkpoint) throws IOException {
-    Set<Path> kept = new TreeSet<>(List.of(file(MANIFEST)));
-    checkpoint.parts().forEach(part -> part.files().forEach(each -> kept.add(file(each.path()))));
-    for (Path each : contents()) {
-      if (!Files.isDirectory(each) && !kept.contains(each)) {
-        Files.delete(each);
+  void delete() throws IOException {
+    deleteExcept(Set.of());
+  }
+
+  private void deleteExcept(Set<String> kept) throws IOException {
+    storage.discardIncomplete(name);
+    for (BackupStorage.StoredFile file : storage.list(name)) {
+      if (!kept.contains(file.name())) {
+        storage.delete(file.name());
       }
     }
   }
 
-  void delete() throws IOException {
-    Files.deleteIfExists(file(MANIFEST));
-    for (Path each : contents()) {
-      Files.delete(each);
-    }
-  }
-
-  /** Lists the contents recursively, with children before their parent folder. */
-  private List<Path> contents() throws IOException {
-    try (Stream<Path> all = Files.walk(path)) {
-      return all.sorted(Comparator.reverseOrder()).toList();
-    }
-  }
-
-  private void replace(String name, String text) throws IOException {
-    Path next = Files.writeString(LocalFiles.createPrivateFile(file(name + ".new")), text);
-    sync(next);
-    Files.move(next, file(name), StandardCopyOption.ATOMIC_MOVE);
-    sync(path);
-  }
-
-  private String sums(Manifest manifest) throws IOException {
-    return line(sha256(file(MANIFEST)), MANIFEST)
-        + manifest.parts().stream()
-            .flatMap(part -> part.files().stream())
+  private static String sums(byte[] text, Manifest manifest) {
+    return line(sha256(text), MANIFEST)
+        + manifest.files().stream()
             .map(each -> line(each.sha256(), each.path()))
             .collect(Collectors.joining());
   }
 
-  private static String line(String sha256, String name) {
-    return sha256 + "  " + name + "\n";
+  private static String line(String sha256, String file) {
+    return sha256 + "  " + file + "\n";
   }
 
-  static void sync(Path fileOrFolder) throws IOException {
-    try (FileChannel channel = FileChannel.open(fileOrFolder, StandardOpenOption.READ)) {
-      channel.force(true);
+  private static String sha256(byte[] bytes) {
+    return HexFormat.of().formatHex(newDigest().digest(bytes));
+  }
+
+  private static MessageDigest newDigest() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException("The JDK does not provide SHA-256", impossible);
     }
   }
 
-  private static String sha256(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      new DigestInputStream(in, digest).transferTo(OutputStream.nullOutputStream());
-      return HexFormat.of().formatHex(digest.digest());
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("The JDK does not provide SHA-256", impossible);
+  /** Computes the size and the checksum of what is written. */
+  private static final class Measured extends DigestOutputStream {
+    private long bytes;
+
+    Measured(OutputStream target) {
+      super(target, newDigest());
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+      super.write(value);
+      bytes++;
+    }
+
+    @Override
+    public void write(byte[] values, int offset, int count) throws IOException {
+      super.write(values, offset, count);
+      bytes += count;
     }
   }
 }

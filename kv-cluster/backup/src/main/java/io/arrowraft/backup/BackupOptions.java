@@ -19,7 +19,12 @@ import java.util.TreeSet;
  */
 @RecordBuilder
 public record BackupOptions(
-    List<TableName> tables, boolean full, RowFormat format, Duration hold, long fileBytes)
+    List<TableName> tables,
+    boolean full,
+    RowFormat format,
+    Duration hold,
+    long fileBytes,
+    BackupTransfer transfer)
     implements BackupOptionsBuilder.With {
   public BackupOptions {
     tables = List.copyOf(new TreeSet<>(tables));
@@ -36,6 +41,7 @@ public record BackupOptions(
 
   /** Returns the defaults: the whole cluster, incremental if possible, in 64 MiB files. */
   public static BackupOptions defaults() {
-    return new BackupOptions(List.of(), false, RowFormat.PAIRS, Duration.ZERO, 64 << 20);
+    return new BackupOptions(
+        List.of(), false, RowFormat.PAIRS, Duration.ZERO, 64 << 20, BackupTransfer.LOCAL);
   }
 }

@@ -1,6 +1,7 @@
 package io.arrowraft.backup;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -34,6 +35,27 @@ record BackupPart(PartId id, boolean whole, KeyDigest keys, List<DataFile> files
   BackupPart with(DataFile file, KeyDigest keysAfterIt) {
     return new BackupPart(
         id, whole, keysAfterIt, Stream.concat(files.stream(), Stream.of(file)).toList());
+  }
+
+  /** Returns the part with only the files that can contain keys of a range. */
+  BackupPart within(KeyRange range) {
+    int first = firstEndingAfter(range.start());
+    int last = range.end().isEmpty() ? files.size() : firstEndingAfter(range.end()) + 1;
+    return new BackupPart(id, whole, keys, files.subList(first, Math.min(last, files.size())));
+  }
+
+  private int firstEndingAfter(Bytes key) {
+    int low = 0;
+    int high = files.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (files.get(middle).end().compareTo(key) > 0) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
   }
 
   /** Returns the exclusive end key of the part's files, or an empty key if it has no files. */

@@ -5,53 +5,52 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.keys.Timestamp;
-import io.arrowraft.runtime.files.LocalFiles;
 import io.arrowraft.table.TableKeys;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Writes the parts of a backup sequentially, starting from its checkpoint. Blocks the calling
- * thread.
+ * Writes the parts of a backup with one task per region, starting from its checkpoint. Blocks the
+ * calling thread.
  */
 final class BackupWriter {
-  /**
-   * Number of scan pages read between renewals of the service safe point. Each page is read within
-   * the client's timeout, so the interval is only a fraction of the safe point's TTL.
-   */
-  private static final int PAGES_PER_RENEWAL = 32;
+  private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(5);
+
+  /** A checkpoint lists all files, so its interval grows by one step for this many of them. */
+  private static final int FILES_PER_STEP = 1024;
 
   private final AsyncClient client;
-  private final BackupFolder folder;
+  private final TaskRunner runner;
   private final Manifest started;
   private final long fileBytes;
   private final BackupListener listener;
-  private final ClusterReader reader;
   private final List<BackupPart> parts;
-  private long pages;
-  private long keysRead;
-  private long bytesSinceCheckpoint;
 
-  BackupWriter(
-      AsyncClient client,
-      BackupFolder folder,
-      Manifest started,
-      long fileBytes,
-      BackupListener listener) {
-    this.client = client;
-    this.folder = folder;
+  /** The number of parts, from the start, that have received a result or are in the checkpoint. */
+  private int begun;
+
+  private long keysRead;
+  private long files;
+  private long bytesSinceCheckpoint;
+  private long checkpointNanos;
+
+  BackupWriter(TaskRunner runner, Manifest started, long fileBytes, BackupListener listener) {
+    this.client = runner.local().client();
+    this.runner = runner;
     this.started = started;
     this.fileBytes = fileBytes;
     this.listener = listener;
-    this.reader = new ClusterReader(client, this::pageRead);
     this.parts = new ArrayList<>(started.parts());
+    this.begun = parts.size();
     this.keysRead = parts.stream().mapToLong(part -> part.keys().count()).sum();
+    this.checkpointNanos = nanos();
+    this.files = started.files().size();
   }
 
   /**
@@ -66,113 +65,87 @@ final class BackupWriter {
         base.map(before -> before.parts().stream().mapToLong(part -> part.keys().count()).sum())
             .orElseGet(this::estimate));
     List<PartId> plan = started.plan();
-    if (!parts.isEmpty()) {
-      completeLastPart();
-    }
-    for (PartId id : plan.subList(parts.size(), plan.size())) {
-      Optional<BackupPart> before =
-          base.flatMap(manifest -> manifest.part(id)).filter(this::canBuildOn);
+    List<PartId> remaining = plan.subList(begun, plan.size());
+    Map<PartId, KeyDigest> incremental =
+        base.isPresent() ? usableBases(base.get(), remaining) : Map.of();
+    for (PartId id : remaining) {
       parts.add(
           new BackupPart(
               id,
-              before.isEmpty(),
-              before.map(BackupPart::keys).orElse(KeyDigest.EMPTY),
+              !incremental.containsKey(id),
+              incremental.getOrDefault(id, KeyDigest.EMPTY),
               List.of()));
-      completeLastPart();
     }
+    List<BackupTask.Write> tasks = new ArrayList<>();
+    for (BackupPart part : parts.subList(Math.max(0, begun - 1), parts.size())) {
+      PartId id = part.id();
+      Manifest backup = started.reducedTo(new BackupPart(id, part.whole(), part.keys(), List.of()));
+      Bytes from = part.end();
+      runner
+          .byRegion(
+              id.space(), ClusterReader.from(from, id.ranges(started.catalog().lastTableId())))
+          .forEach(
+              keys -> tasks.add(new BackupTask.Write(backup, id, part.whole(), keys, fileBytes)));
+    }
+    runner.run(tasks, (task, written) -> add(((BackupTask.Write) task).part(), written));
     return started.withParts(parts);
   }
 
   /**
-   * Returns whether a part can be backed up incrementally, by comparing key digests at the base
-   * timestamp. Two operations rewrite history and so do not appear as changes: an import that ran
-   * during the previous backup, whose pairs carry the import's start timestamp, and a range
-   * deletion that removes all versions. Both alter the digest.
+   * Returns the digests of the parts that can be backed up incrementally, after comparing them with
+   * the cluster at the base timestamp. Two operations rewrite history and so do not appear as
+   * changes: an import that ran during the previous backup, whose pairs carry the import's start
+   * timestamp, and a range deletion that removes all versions. Both alter the digest.
    */
-  private boolean canBuildOn(BackupPart before) {
-    if (before.id().equals(PartId.RAW)) {
-      return false;
-    }
-    boolean same =
-        reader
-            .digest(ranges(before.id()), new Timestamp(started.base()), () -> keysRead++)
-            .equals(before.keys());
-    if (!same) {
-      listener.note(
-          "Copying all of "
-              + started.folderOf(before.id())
-              + ": an import or a range deletion has changed it, bypassing transactions");
-    }
-    return same;
-  }
-
-  private void completeLastPart() throws IOException {
-    int last = parts.size() - 1;
-    BackupPart part = parts.get(last);
-    List<KeyRange> left = ClusterReader.from(part.end(), ranges(part.id()));
-    Iterator<ClusterReader.Found> found =
-        part.whole()
-            ? reader.scanAll(part.id(), left, started.at())
-            : reader.changes(left, new Timestamp(started.base()), started.at());
-    while (found.hasNext()) {
-      parts.set(last, writeFile(parts.get(last), found));
-      if (bytesSinceCheckpoint >= fileBytes) {
-        folder.checkpoint(started.withParts(parts));
-        bytesSinceCheckpoint = 0;
+  private Map<PartId, KeyDigest> usableBases(Manifest base, List<PartId> ids) throws IOException {
+    List<PartId> candidates =
+        ids.stream().filter(id -> !id.equals(PartId.RAW) && base.part(id).isPresent()).toList();
+    Map<PartId, KeyDigest> found =
+        runner.digests(
+            candidates,
+            started.catalog().lastTableId(),
+            new Timestamp(started.base()),
+            this::countKeys);
+    Map<PartId, KeyDigest> usable = new HashMap<>();
+    for (PartId id : candidates) {
+      if (base.part(id).orElseThrow().keys().equals(found.get(id))) {
+        usable.put(id, found.get(id));
+      } else {
+        listener.note(
+            "Copying all of "
+                + started.folderOf(id)
+                + ": an import or a range deletion has changed it, bypassing transactions");
       }
-      listener.reached(keysRead);
     }
+    return usable;
   }
 
-  /** Writes the next file of a part and returns the updated part. */
-  private BackupPart writeFile(BackupPart part, Iterator<ClusterReader.Found> found)
-      throws IOException {
-    FileFormat format = started.formatOf(part.id());
-    String name =
-        String.format(
-            Locale.ROOT,
-            "%s/%06d%s",
-            started.folderOf(part.id()),
-            part.files().size(),
-            format.extension());
-    Path file = folder.file(name);
-    LocalFiles.createPrivateDirectories(file.getParent());
-    KeyDigest keys = part.keys();
-    Bytes lastKey = Bytes.EMPTY;
-    long entries = 0;
-    long bytes = 0;
-    try (FileFormat.Writer out = format.create(LocalFiles.createPrivateFile(file))) {
-      while (bytes < fileBytes && found.hasNext()) {
-        ClusterReader.Found next = found.next();
-        out.write(next.entry());
-        lastKey = next.entry().key();
-        keys = keys.plus(lastKey, next.growth());
-        bytes += next.entry().bytes();
-        entries++;
-        keysRead++;
-      }
-    } catch (IOException failed) {
-      throw new BackupException(
-          "Cannot write "
-              + file
-              + ": "
-              + failed.getMessage()
-              + ". Fix the cause, then run the backup again to resume it.",
-          failed);
+  private void add(PartId id, BackupTask.Written written) throws IOException {
+    while (begun == 0 || !parts.get(begun - 1).id().equals(id)) {
+      begun++;
     }
-    bytesSinceCheckpoint += bytes;
-    return part.with(folder.written(name, entries, lastKey), keys);
+    if (written.file() == null) {
+      return;
+    }
+    BackupPart part = parts.get(begun - 1);
+    parts.set(begun - 1, part.with(written.file(), part.keys().plus(written.growth())));
+    bytesSinceCheckpoint += written.bytes();
+    long steps = 1 + ++files / FILES_PER_STEP;
+    if (bytesSinceCheckpoint / steps >= fileBytes
+        || (nanos() - checkpointNanos) / steps >= CHECKPOINT_INTERVAL.toNanos()) {
+      runner.local().directory().checkpoint(started.withParts(parts.subList(0, begun)));
+      bytesSinceCheckpoint = 0;
+      checkpointNanos = nanos();
+    }
+    countKeys(written.file().entries());
   }
 
-  private List<KeyRange> ranges(PartId id) {
-    return id.ranges(started.catalog().lastTableId());
+  private long nanos() {
+    return client.calls().environment().time().nanos();
   }
 
-  private void pageRead() {
-    if (++pages % PAGES_PER_RENEWAL == 0) {
-      BackupSafePoints.require(
-          client, BackupSafePoints.running(client, started), BackupSafePoints.WHILE_RUNNING);
-    }
+  private void countKeys(long count) {
+    keysRead += count;
     listener.reached(keysRead);
   }
 

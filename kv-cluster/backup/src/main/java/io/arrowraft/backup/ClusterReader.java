@@ -18,6 +18,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * Reads key ranges from a cluster in key order, prefetching the next page while the current one is
@@ -60,8 +61,12 @@ record ClusterReader(AsyncClient client, Runnable eachPage) {
         pair -> pair);
   }
 
-  /** Computes the digest of the transactional keys with a key-only scan. */
-  KeyDigest digest(List<KeyRange> ranges, Timestamp at, Runnable eachKey) {
+  /**
+   * Computes the digest of the transactional keys with a key-only scan.
+   *
+   * @param eachKey receives the length of each key
+   */
+  KeyDigest digest(List<KeyRange> ranges, Timestamp at, LongConsumer eachKey) {
     Iterator<Bytes> keys =
         scan(
             ranges,
@@ -69,8 +74,9 @@ record ClusterReader(AsyncClient client, Runnable eachPage) {
             KeyValue::key);
     KeyDigest digest = KeyDigest.EMPTY;
     while (keys.hasNext()) {
-      digest = digest.plus(keys.next(), 1);
-      eachKey.run();
+      Bytes key = keys.next();
+      digest = digest.plus(key, 1);
+      eachKey.accept(key.length());
     }
     return digest;
   }

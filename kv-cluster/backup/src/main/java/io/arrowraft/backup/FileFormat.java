@@ -1,9 +1,10 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.keys.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.io.OutputStream;
 import java.util.Optional;
 
 /** A format of backup data files. Writers and readers are used by one thread at a time. */
@@ -11,9 +12,10 @@ interface FileFormat {
   /** Returns the file name extension. */
   String extension();
 
-  Writer create(Path file) throws IOException;
+  /** Returns a writer, which closes the stream when it is closed. */
+  Writer create(OutputStream out) throws IOException;
 
-  Reader open(Path file) throws IOException;
+  Reader open(BackupStorage storage, String file) throws IOException;
 
   interface Writer extends Closeable {
     void write(Entry entry) throws IOException;

@@ -11,6 +11,11 @@ import java.util.zip.CRC32;
 record KeyDigest(long count, long crcSum) {
   static final KeyDigest EMPTY = new KeyDigest(0, 0);
 
+  /** Adds the digest of other keys, or of changes. */
+  KeyDigest plus(KeyDigest other) {
+    return new KeyDigest(count + other.count, (crcSum + other.crcSum) & 0xFFFF_FFFFL);
+  }
+
   /** Returns the digest after a key was inserted (1), deleted (-1) or updated (0). */
   KeyDigest plus(Bytes key, int growth) {
     CRC32 crc = new CRC32();

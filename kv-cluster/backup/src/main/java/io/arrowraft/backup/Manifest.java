@@ -5,13 +5,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.arrowraft.keys.Timestamp;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * The manifest of one backup, stored in {@code manifest.json}. While the backup is in progress, the
- * manifest is also its checkpoint, and all listed parts except the last are complete.
+ * checkpoint has the same form, and all listed parts except the last are complete.
  *
  * @param cluster the id of the source cluster
  * @param base the timestamp of the previous backup if this backup may depend on it, otherwise 0
@@ -44,6 +47,24 @@ record Manifest(
 
   Manifest withParts(List<BackupPart> done) {
     return new Manifest(version, number, cluster, timestamp, base, only, format, catalog, done);
+  }
+
+  byte[] encode() throws IOException {
+    return (JSON.writeValueAsString(this) + "\n").getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Returns a manifest with only what a task needs to write or read one part. */
+  Manifest reducedTo(BackupPart part) {
+    List<SavedTable> tables =
+        part.id().inTable() ? List.of(catalog.table(part.id().table()).schemaOnly()) : List.of();
+    SavedCatalog reduced =
+        new SavedCatalog(Map.of(), tables, Map.of(), Map.of(), catalog.lastTableId());
+    return new Manifest(
+        version, number, cluster, timestamp, base, List.of(), format, reduced, List.of(part));
+  }
+
+  List<BackupPart.DataFile> files() {
+    return parts.stream().flatMap(part -> part.files().stream()).toList();
   }
 
   Optional<BackupPart> part(PartId id) {

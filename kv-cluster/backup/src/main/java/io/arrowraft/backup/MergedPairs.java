@@ -2,9 +2,9 @@ package io.arrowraft.backup;
 
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -27,7 +27,7 @@ final class MergedPairs implements Closeable {
       new PriorityQueue<>(
           Comparator.<Cursor, Bytes>comparing(cursor -> cursor.head.key())
               .thenComparingInt(cursor -> cursor.age));
-  private final Bytes from;
+  private final KeyRange range;
   private boolean started;
 
   /**
@@ -35,7 +35,12 @@ final class MergedPairs implements Closeable {
    * @param from the first key to return; smaller keys are skipped
    */
   MergedPairs(List<BackupChain.Layer> layers, Bytes from) {
-    this.from = from;
+    this(layers, new KeyRange(from, Bytes.EMPTY));
+  }
+
+  /** Merges only the keys in a range. */
+  MergedPairs(List<BackupChain.Layer> layers, KeyRange range) {
+    this.range = range;
     layers.forEach(layer -> cursors.add(new Cursor(layer, cursors.size())));
   }
 
@@ -47,10 +52,13 @@ final class MergedPairs implements Closeable {
     }
     while (!heads.isEmpty()) {
       FileFormat.Entry newest = heads.peek().head;
+      if (!range.end().isEmpty() && newest.key().compareTo(range.end()) >= 0) {
+        return null;
+      }
       while (!heads.isEmpty() && heads.peek().head.key().equals(newest.key())) {
         heads.poll().advance();
       }
-      if (newest.value().isPresent() && newest.key().compareTo(from) >= 0) {
+      if (newest.value().isPresent() && range.contains(newest.key())) {
         return new KeyValue(newest.key(), newest.value().get());
       }
     }
@@ -69,7 +77,7 @@ final class MergedPairs implements Closeable {
     private final FileFormat format;
     private final Iterator<BackupPart.DataFile> files;
     private final int age;
-    private Path file;
+    private String file;
     private FileFormat.Reader reader;
     private long entriesLeft;
     private FileFormat.Entry head;
@@ -77,8 +85,7 @@ final class MergedPairs implements Closeable {
     Cursor(BackupChain.Layer layer, int age) {
       this.folder = layer.folder();
       this.format = layer.manifest().formatOf(layer.part().id());
-      this.files =
-          layer.part().files().stream().filter(each -> each.end().compareTo(from) > 0).iterator();
+      this.files = layer.part().within(range).files().iterator();
       this.age = age;
     }
 
@@ -91,8 +98,8 @@ final class MergedPairs implements Closeable {
             return;
           }
           BackupPart.DataFile next = files.next();
-          file = folder.file(next.path());
-          reader = format.open(file);
+          file = next.path();
+          reader = format.open(folder.storage(), folder.file(file));
           entriesLeft = next.entries();
         }
         head = reader.read();
@@ -100,7 +107,11 @@ final class MergedPairs implements Closeable {
         heads.add(this);
       } catch (IOException failure) {
         throw new BackupException(
-            "Cannot read " + file + ": " + failure + ". Fix the cause, then run the restore again.",
+            "Cannot read "
+                + folder.describe(file)
+                + ": "
+                + failure
+                + ". Fix the cause, then run the restore again.",
             failure);
       }
     }

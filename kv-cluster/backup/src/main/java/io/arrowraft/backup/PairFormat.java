@@ -1,5 +1,6 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.keys.Bytes;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -8,8 +9,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
@@ -34,19 +33,18 @@ final class PairFormat implements FileFormat {
   }
 
   @Override
-  public Writer create(Path file) throws IOException {
+  public Writer create(OutputStream out) throws IOException {
     // The inner buffer absorbs the gzip header, so no write can fail before the caller is able to
     // close the file.
     return new PairWriter(
         new DataOutputStream(
             new BufferedOutputStream(
-                new FastGzipOutputStream(new BufferedOutputStream(Files.newOutputStream(file))),
-                BUFFER_BYTES)));
+                new FastGzipOutputStream(new BufferedOutputStream(out)), BUFFER_BYTES)));
   }
 
   @Override
-  public Reader open(Path file) throws IOException {
-    InputStream in = Files.newInputStream(file);
+  public Reader open(BackupStorage storage, String file) throws IOException {
+    InputStream in = storage.open(file);
     try {
       return new PairReader(
           new DataInputStream(

@@ -1,11 +1,12 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.RowReader;
 import io.arrowraft.table.RowWriter;
 import io.arrowraft.table.TableSchema;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import org.apache.parquet.conf.PlainParquetConfiguration;
@@ -18,8 +19,7 @@ import org.apache.parquet.hadoop.api.ReadSupport;
 import org.apache.parquet.hadoop.example.ExampleParquetWriter;
 import org.apache.parquet.hadoop.example.GroupReadSupport;
 import org.apache.parquet.hadoop.metadata.CompressionCodecName;
-import org.apache.parquet.io.LocalInputFile;
-import org.apache.parquet.io.LocalOutputFile;
+import org.apache.parquet.io.InputFile;
 import org.apache.parquet.io.api.Binary;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
@@ -75,11 +75,11 @@ final class ParquetFormat implements FileFormat {
   }
 
   @Override
-  public Writer create(Path file) throws IOException {
+  public Writer create(OutputStream file) throws IOException {
     MessageType type = type();
     RowReader rows = new RowReader(schema);
     ParquetWriter<Group> out =
-        ExampleParquetWriter.builder(new LocalOutputFile(file))
+        ExampleParquetWriter.builder(ParquetStreams.output(file))
             .withConf(new PlainParquetConfiguration())
             .withType(type)
             .withWriteMode(ParquetFileWriter.Mode.OVERWRITE)
@@ -107,9 +107,9 @@ final class ParquetFormat implements FileFormat {
   }
 
   @Override
-  public Reader open(Path file) throws IOException {
+  public Reader open(BackupStorage storage, String file) throws IOException {
     RowWriter rows = new RowWriter();
-    ParquetReader<Group> in = new GroupReaderBuilder(file).build();
+    ParquetReader<Group> in = new GroupReaderBuilder(ParquetStreams.input(storage, file)).build();
     return new Reader() {
       @Override
       public Entry read() throws IOException {
@@ -134,8 +134,8 @@ final class ParquetFormat implements FileFormat {
 
   /** Builds a Parquet reader that does not need a Hadoop file system. */
   private static final class GroupReaderBuilder extends ParquetReader.Builder<Group> {
-    GroupReaderBuilder(Path file) {
-      super(new LocalInputFile(file), new PlainParquetConfiguration());
+    GroupReaderBuilder(InputFile file) {
+      super(file, new PlainParquetConfiguration());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.internal.table.schema.MetaCounter;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.keys.Bytes;
@@ -24,6 +25,10 @@ record PartId(Kind kind, long table, long index) {
     /** Transactional keys that belong to no table. */
     KEYS,
     RAW
+  }
+
+  KeySpace space() {
+    return kind == Kind.RAW ? KeySpace.RAW : KeySpace.TRANSACTIONAL;
   }
 
   boolean inTable() {

@@ -30,7 +30,7 @@ final class ReplayedBackup implements Closeable {
     StorageAddress local = StorageAddress.of(root);
     this.scratch =
         new StorageAddress(local.location(), local.s3(), storage.address().dataKey()).open();
-    this.folder = new BackupDirectory(scratch).unfinished();
+    this.folder = new BackupFolder(scratch, "replayed");
   }
 
   /** Reads the log and returns the plan that restores the result. */
@@ -61,23 +61,23 @@ final class ReplayedBackup implements Closeable {
       throws IOException {
     FileFormat format = manifest.formatOf(part.id());
     String name = manifest.folderOf(part.id()) + "/" + part.files().size() + format.extension();
-    Path file = folder.file(name);
-    Files.createDirectories(file.getParent());
-    Bytes lastKey = Bytes.EMPTY;
-    long entries = 0;
-    long bytes = 0;
-    try (FileFormat.Writer out = format.create(file)) {
-      while (bytes < FILE_BYTES
-          && sorted.hasNext()
-          && ranges.find(sorted.peek().key()).equals(Optional.of(part.id()))) {
-        LogVersion version = sorted.next();
-        out.write(new FileFormat.Entry(version.key(), version.value()));
-        lastKey = version.key();
-        bytes += version.bytes();
-        entries++;
-      }
-    }
-    return part.with(folder.written(name, entries, lastKey), part.keys());
+    BackupFolder.Entries entries =
+        new BackupFolder.Entries() {
+          private long bytes;
+
+          @Override
+          public FileFormat.Entry next() throws IOException {
+            if (bytes >= FILE_BYTES
+                || !sorted.hasNext()
+                || !ranges.find(sorted.peek().key()).equals(Optional.of(part.id()))) {
+              return null;
+            }
+            LogVersion version = sorted.next();
+            bytes += version.bytes();
+            return new FileFormat.Entry(version.key(), version.value());
+          }
+        };
+    return part.with(folder.write(name, format, entries), part.keys());
   }
 
   /** Replaces the digests that follow from the log, which do not hold in a gap. */

@@ -1,59 +1,67 @@
 package io.arrowraft.backup;
 
 import io.arrowraft.backup.storage.BackupStorage;
+import io.arrowraft.backup.storage.StorageAddress;
 import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.bulk.ImportOptions;
 import io.arrowraft.client.internal.table.change.DeleteRangeTasks;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.txn.ServiceSafePoint;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.TableKeys;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /** Restores a backup by importing its data. Blocks the calling thread. */
 public final class Restore {
-  /**
-   * Import options for a restore. Resume mode is set because the target range is not empty after
-   * the first checkpoint.
-   */
-  private static final ImportOptions IMPORT = ImportOptions.defaults().ofSortedPairs().resuming();
-
   private final AsyncClient client;
   private final RestorePlan plan;
   private final RestoreTarget target;
+  private final TaskRunner runner;
   private final long checkpointBytes;
   private final BackupListener listener;
 
+  /** The last checkpoint. */
+  private RestoreRecord restore;
+
   private Restore(
-      AsyncClient client, RestorePlan plan, long checkpointBytes, BackupListener listener) {
-    this.client = client;
+      TaskRunner runner, RestorePlan plan, long checkpointBytes, BackupListener listener) {
+    this.client = runner.local().client();
     this.plan = plan;
     this.target = new RestoreTarget(client, plan);
+    this.runner = runner;
     this.checkpointBytes = checkpointBytes;
     this.listener = listener;
   }
 
   /**
    * Restores a backup, or resumes the same restore if it was interrupted. Does not modify the
-   * backup directory.
+   * backup location.
    *
    * @throws BackupException if a file is corrupt or missing, or if existing data would be
    *     overwritten; thrown before the cluster is modified
    */
   public static BackupSummary run(
+      AsyncClient client, BackupStorage storage, RestoreOptions options, BackupListener listener)
+      throws IOException {
+    BackupDirectory directory = new BackupDirectory(storage);
+    return run(client, directory, RestorePlan.of(directory, options, listener), options, listener);
+  }
+
+  /** Restores a backup from an unencrypted directory. */
+  public static BackupSummary run(
       AsyncClient client, Path directory, RestoreOptions options, BackupListener listener)
       throws IOException {
-    return new Restore(
-            client,
-            RestorePlan.of(directory, options, listener),
-            options.checkpointBytes(),
-            listener)
-        .run(directory);
+    try (BackupStorage storage = StorageAddress.of(directory).open()) {
+      return run(client, storage, options, listener);
+    }
   }
 
   /**
@@ -69,9 +77,23 @@ public final class Restore {
       throws IOException {
     try (ReplayedBackup replayed = new ReplayedBackup(storage, point)) {
       RestorePlan plan = replayed.plan(options, listener);
-      return new Restore(client, plan, options.checkpointBytes(), listener)
-          .run(BackupDirectory.pathOf(storage))
+      // The replayed log is in a temporary directory, which the stores cannot read.
+      BackupTransfer local = new BackupTransfer(false, false, options.transfer().bytesPerSecond());
+      return run(client, new BackupDirectory(storage), plan, options.withTransfer(local), listener)
           .ofBase();
+    }
+  }
+
+  private static BackupSummary run(
+      AsyncClient client,
+      BackupDirectory directory,
+      RestorePlan plan,
+      RestoreOptions options,
+      BackupListener listener)
+      throws IOException {
+    try (BackupJob job = BackupJob.restore(client, directory, listener)) {
+      TaskRunner runner = new TaskRunner(client, directory, options.transfer(), job, () -> {});
+      return new Restore(runner, plan, options.checkpointBytes(), job).restoreAll();
     }
   }
 
@@ -92,9 +114,9 @@ public final class Restore {
    *
    * @throws BackupException listing the files that are corrupt or missing
    */
-  public static BackupSummary check(Path directory, RestoreOptions options, BackupListener listener)
-      throws IOException {
-    RestorePlan plan = RestorePlan.of(directory, options, listener);
+  public static BackupSummary check(
+      BackupStorage storage, RestoreOptions options, BackupListener listener) throws IOException {
+    RestorePlan plan = RestorePlan.of(new BackupDirectory(storage), options, listener);
     plan.checkFiles(listener);
     plan.checkKeys(listener);
     return plan.summary();
@@ -121,7 +143,7 @@ public final class Restore {
         });
   }
 
-  private BackupSummary run(Path directory) throws IOException {
+  private BackupSummary restoreAll() throws IOException {
     // Starting the restore repeats this check. Checking here reports a conflict before the slow
     // verification of all files.
     target
@@ -133,32 +155,94 @@ public final class Restore {
                         Locale.ROOT,
                         "Resuming the restore after %,d keys",
                         begun.position().pairs())));
-    plan.checkFiles(listener);
-    RestoreRecord restore = target.takeOwnership(directory);
+    plan.requireIntact(runner.check(plan.chain().layers(plan.parts()), listener));
+    restore = target.takeOwnership(runner.local().directory());
     listener.begin(
         "restoring keys", plan.parts().stream().mapToLong(part -> part.keys().count()).sum());
-    for (int i = restore.position().part(); i < plan.parts().size(); i++) {
-      PartId part = plan.parts().get(i).id();
-      try (MergedPairs pairs =
-          new MergedPairs(plan.chain().layers(part), restore.position().in(i))) {
-        while (restore.position().part() == i) {
-          RestoreRecord reached = importUntilCheckpoint(restore, part, pairs);
-          if (reached.position().part() > i) {
-            verify(i, reached);
-          }
-          restore = target.checkpoint(reached);
-        }
-      }
+    if (runner.usesStores()) {
+      // Other keys are visible at once, so they are imported only after the tables are verified.
+      loadInStores(PartId::inTable);
+      loadInStores(PartId.KEYS::equals);
+    }
+    // Raw keys have no timestamps, so a late attempt in a store could overwrite a newer value.
+    while (restore.position().part() < plan.parts().size()) {
+      loadLocally(restore.position().part());
     }
     target.publish(restore);
     return plan.summary();
+  }
+
+  private void loadLocally(int index) throws IOException {
+    PartId part = plan.parts().get(index).id();
+    try (MergedPairs pairs =
+        new MergedPairs(plan.chain().layers(part), restore.position().in(index))) {
+      while (restore.position().part() == index) {
+        long before = restore.position().pairs();
+        checkpoint(
+            new RestoreSource(runner.local(), restore, part, pairs, checkpointBytes)
+                .run(RestoreSource.IMPORT, imported -> listener.reached(before + imported)));
+      }
+    }
+  }
+
+  /** Imports the next parts, as long as they match, with one task per file. */
+  private void loadInStores(Predicate<PartId> matching) throws IOException {
+    List<BackupTask.Load> tasks = new ArrayList<>();
+    for (int i = restore.position().part();
+        i < plan.parts().size() && matching.test(plan.parts().get(i).id());
+        i++) {
+      tasks.addAll(tasksOf(i));
+    }
+    runner.run(
+        tasks,
+        (task, result) -> {
+          int part = restore.position().part();
+          long pairs = restore.position().pairs() + result.pairs();
+          String end = ((BackupTask.Load) task).keys().end();
+          String next = result.part() == part ? result.key() : end;
+          checkpoint(new RestoreRecord.Position(next.isEmpty() ? part + 1 : part, next, pairs));
+          listener.reached(pairs);
+        });
+  }
+
+  /** Splits the rest of a part at the file boundaries of the layer that has the most files. */
+  private List<BackupTask.Load> tasksOf(int index) throws IOException {
+    PartId part = plan.parts().get(index).id();
+    List<BackupChain.Layer> layers = plan.chain().layers(part);
+    List<BackupPart.DataFile> files =
+        Collections.max(layers, Comparator.comparingInt(layer -> layer.part().files().size()))
+            .part()
+            .files();
+    List<Bytes> bounds =
+        files.stream().limit(Math.max(0, files.size() - 1)).map(BackupPart.DataFile::end).toList();
+    RestoreRecord start = restore.forPart(index, part);
+    return TaskRunner.split(new KeyRange(restore.position().in(index), Bytes.EMPTY), bounds)
+        .stream()
+        .map(
+            keys ->
+                new BackupTask.Load(
+                    start,
+                    layers.stream()
+                        .map(layer -> layer.manifest().reducedTo(layer.part().within(keys.range())))
+                        .toList(),
+                    keys,
+                    checkpointBytes))
+        .toList();
+  }
+
+  private void checkpoint(RestoreRecord.Position position) throws IOException {
+    RestoreRecord reached = restore.at(position);
+    if (position.part() > restore.position().part()) {
+      verify(restore.position().part(), reached);
+    }
+    restore = target.checkpoint(reached);
   }
 
   /**
    * Checks that a fully imported part has as many entries as the manifest records. Runs before the
    * checkpoint that marks the part as restored.
    */
-  private void verify(int index, RestoreRecord reached) {
+  private void verify(int index, RestoreRecord reached) throws IOException {
     BackupPart part = plan.parts().get(index);
     long before = plan.parts().stream().limit(index).mapToLong(each -> each.keys().count()).sum();
     String remedy =
@@ -172,33 +256,13 @@ public final class Restore {
       ServiceSafePoint hold = client.await(client.imports().hold());
       try {
         KeyDigest stored =
-            new ClusterReader(client, () -> {})
-                .digest(restored.ranges(0), client.await(client.timestamp()), () -> {});
+            runner
+                .digests(List.of(restored), 0, client.await(client.timestamp()), keys -> {})
+                .get(restored);
         plan.requireCount(part, stored.count(), "the cluster contains", remedy);
       } finally {
         hold.close();
       }
-    }
-  }
-
-  /** Runs one import and returns the record for the next checkpoint. */
-  private RestoreRecord importUntilCheckpoint(
-      RestoreRecord restore, PartId part, MergedPairs pairs) {
-    RestoreSource source = new RestoreSource(client, restore, part, pairs, checkpointBytes);
-    LongConsumer progress = imported -> listener.reached(restore.position().pairs() + imported);
-    CompletableFuture<Long> running =
-        part.equals(PartId.RAW)
-            ? client.imports().raw(source, IMPORT, progress)
-            : client
-                .imports()
-                .versions(source.range().start(), source.range().end(), source, IMPORT, progress);
-    try {
-      long slices = checkpointBytes / IMPORT.sliceBytes() + 2;
-      long imported = client.await(running, IMPORT.sliceTimeout().multipliedBy(slices));
-      source.putExpiring(put -> progress.accept(imported + put));
-      return restore.at(source.after(imported));
-    } finally {
-      running.cancel(false);
     }
   }
 }

@@ -19,7 +19,11 @@ import java.util.TreeSet;
  */
 @RecordBuilder
 public record RestoreOptions(
-    Optional<Integer> backup, List<TableName> tables, Optional<TableName> as, long checkpointBytes)
+    Optional<Integer> backup,
+    List<TableName> tables,
+    Optional<TableName> as,
+    long checkpointBytes,
+    BackupTransfer transfer)
     implements RestoreOptionsBuilder.With {
   public RestoreOptions {
     Objects.requireNonNull(backup, "backup");
@@ -37,6 +41,10 @@ public record RestoreOptions(
    */
   public static RestoreOptions defaults() {
     return new RestoreOptions(
-        Optional.empty(), List.of(), Optional.empty(), ImportOptions.defaults().regionBytes());
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        ImportOptions.defaults().regionBytes(),
+        BackupTransfer.LOCAL);
   }
 }

@@ -3,7 +3,6 @@ package io.arrowraft.backup;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.TableName;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -31,21 +30,20 @@ record RestorePlan(
     Map<String, Map<String, String>> namespaces,
     List<BackupPart> parts) {
 
-  static RestorePlan of(Path path, RestoreOptions options, BackupListener listener)
+  static RestorePlan of(BackupDirectory directory, RestoreOptions options, BackupListener listener)
       throws IOException {
-    BackupDirectory directory = new BackupDirectory(path);
     TreeSet<Integer> numbers = directory.requireNumbers();
     int number = options.backup().orElse(numbers.last());
     if (!numbers.contains(number)) {
       throw new BackupException(
-          path
+          directory.describe()
               + " has no backup "
               + number
               + ". Available backups: "
               + SavedCatalog.abbreviate(List.copyOf(numbers.descendingSet()))
               + ".");
     }
-    if (options.backup().isEmpty() && directory.unfinished().exists()) {
+    if (options.backup().isEmpty() && !directory.unfinished().isEmpty()) {
       listener.note("The newest backup is unfinished; using backup " + number);
     }
     Manifest manifest = directory.manifest(number);
@@ -108,7 +106,11 @@ record RestorePlan(
 
   /** Verifies every required file, and fails with a list of all corrupt or missing ones. */
   void checkFiles(BackupListener listener) throws IOException {
-    List<String> problems = BackupChain.check(chain.layers(parts), listener);
+    requireIntact(BackupChain.check(chain.layers(parts), listener, bytes -> {}));
+  }
+
+  /** Fails if verifying the files has found problems. */
+  void requireIntact(List<String> problems) {
     if (!problems.isEmpty()) {
       throw new BackupException(
           "Backup "

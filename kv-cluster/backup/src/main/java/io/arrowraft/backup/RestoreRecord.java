@@ -67,6 +67,13 @@ record RestoreRecord(
     return new RestoreRecord(version, identity, description, owner, tableIds, next);
   }
 
+  /** Returns a copy with only what a task needs to import keys of one part. */
+  RestoreRecord forPart(int index, PartId part) {
+    Map<Long, Long> ids =
+        part.inTable() ? Map.of(part.table(), tableIds.get(part.table())) : Map.of();
+    return new RestoreRecord(version, "", "", owner, ids, new Position(index, "", 0));
+  }
+
   /** Writes this record, and returns it. */
   RestoreRecord store(OptimisticTransaction transaction) {
     transaction.put(MetaKeys.restore(), Bytes.ofUtf8(Manifest.JSON.valueToTree(this).toString()));

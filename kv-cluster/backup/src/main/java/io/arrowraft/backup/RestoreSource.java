@@ -1,16 +1,20 @@
 package io.arrowraft.backup;
 
 import io.arrowraft.client.data.KeyValue;
+import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.bulk.ImportOptions;
 import io.arrowraft.client.internal.bulk.PairSource;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.TableKeys;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
@@ -22,30 +26,71 @@ final class RestoreSource implements PairSource {
   /** Estimated heap overhead of a buffered pair. */
   private static final int HELD_PAIR_BYTES = 128;
 
+  /** Resume mode is set because the target range is not empty after the first checkpoint. */
+  static final ImportOptions IMPORT = ImportOptions.defaults().ofSortedPairs().resuming();
+
+  /** How long an import may go without reading a pair. Its requests have their own timeouts. */
+  private static final Duration STALL_TIMEOUT = Duration.ofMinutes(15);
+
+  private final BackupTask.Context context;
   private final AsyncClient client;
   private final RestoreRecord restore;
   private final MergedPairs pairs;
   private final byte[] prefix;
   private final boolean raw;
   private final List<SavedRawPair> expiring = new ArrayList<>();
-  private long bytesLeft;
+  private final AtomicLong bytesLeft;
   private Bytes lastKey;
   private boolean exhausted;
 
   RestoreSource(
-      AsyncClient client, RestoreRecord restore, PartId part, MergedPairs pairs, long bytes) {
-    this.client = client;
+      BackupTask.Context context,
+      RestoreRecord restore,
+      PartId part,
+      MergedPairs pairs,
+      long bytes) {
+    this.context = context;
+    this.client = context.client();
     this.restore = restore;
     this.pairs = pairs;
     this.prefix =
         part.inTable() ? TableKeys.tablePrefix(restore.tableIds().get(part.table())) : new byte[0];
     this.raw = part.equals(PartId.RAW);
-    this.bytesLeft = bytes;
+    this.bytesLeft = new AtomicLong(bytes);
   }
 
-  /** Returns the target key range. */
-  KeyRange range() {
-    return KeyRange.prefix(prefix);
+  /**
+   * Runs the import, and returns the position after it. Blocks the calling thread.
+   *
+   * @param progress receives the number of pairs imported so far
+   */
+  RestoreRecord.Position run(ImportOptions options, LongConsumer progress) {
+    KeyRange range = KeyRange.prefix(prefix);
+    CompletableFuture<Long> running =
+        raw
+            ? context.imports().raw(this, options, progress)
+            : context.imports().versions(range.start(), range.end(), this, options, progress);
+    try {
+      long imported = await(running);
+      putExpiring(put -> progress.accept(imported + put));
+      return after(imported);
+    } finally {
+      running.cancel(false);
+    }
+  }
+
+  /** Waits as long as the import progresses, because a rate limit can make it arbitrarily slow. */
+  private long await(CompletableFuture<Long> running) {
+    while (true) {
+      long before = bytesLeft.get();
+      try {
+        return client.await(running, STALL_TIMEOUT);
+      } catch (OutcomeUnknownException timeout) {
+        if (running.isCompletedExceptionally() || bytesLeft.get() == before) {
+          throw timeout;
+        }
+      }
+    }
   }
 
   /**
@@ -70,13 +115,13 @@ final class RestoreSource implements PairSource {
         return saved.pair();
       }
       expiring.add(saved);
-      bytesLeft -= HELD_PAIR_BYTES;
+      bytesLeft.addAndGet(-HELD_PAIR_BYTES);
     }
     return null;
   }
 
   private KeyValue nextSaved() {
-    if (bytesLeft <= 0) {
+    if (bytesLeft.get() <= 0) {
       return null;
     }
     KeyValue pair = pairs.next();
@@ -85,7 +130,9 @@ final class RestoreSource implements PairSource {
       return null;
     }
     lastKey = pair.key();
-    bytesLeft -= pair.key().length() + pair.value().length();
+    long bytes = (long) pair.key().length() + pair.value().length();
+    bytesLeft.addAndGet(-bytes);
+    context.throttle().accept(bytes);
     // Only the key prefix needs rewriting. Values contain no table id, and index values refer to
     // rows by handle.
     byte[] key = pair.key().toByteArray();
@@ -98,7 +145,7 @@ final class RestoreSource implements PairSource {
    *
    * @param progress receives the number of these pairs processed so far
    */
-  void putExpiring(LongConsumer progress) {
+  private void putExpiring(LongConsumer progress) {
     for (int from = 0; from < expiring.size(); from += SavedRawPair.IN_FLIGHT_MAX) {
       int to = Math.min(expiring.size(), from + SavedRawPair.IN_FLIGHT_MAX);
       client.await(prepare());
@@ -113,7 +160,7 @@ final class RestoreSource implements PairSource {
   }
 
   /** Returns the restore position after this source's pairs have been written. */
-  RestoreRecord.Position after(long imported) {
+  private RestoreRecord.Position after(long imported) {
     RestoreRecord.Position before = restore.position();
     long done = before.pairs() + imported + expiring.size();
     return exhausted

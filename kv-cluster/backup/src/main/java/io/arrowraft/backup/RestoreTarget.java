@@ -14,7 +14,6 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.TableName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +120,7 @@ record RestoreTarget(AsyncClient client, RestorePlan plan) {
   /**
    * Starts the restore, or takes it over from its current owner, even if that run is still active.
    */
-  RestoreRecord takeOwnership(Path directory) {
+  RestoreRecord takeOwnership(BackupDirectory directory) {
     return client.transact(
         transaction ->
             requireNoConflicts(transaction)
@@ -130,7 +129,7 @@ record RestoreTarget(AsyncClient client, RestorePlan plan) {
                 .store(transaction));
   }
 
-  private RestoreRecord newRecord(OptimisticTransaction transaction, Path directory) {
+  private RestoreRecord newRecord(OptimisticTransaction transaction, BackupDirectory directory) {
     Map<Long, Long> ids = new TreeMap<>();
     for (SavedTable table : plan.tables().values()) {
       ids.put(table.id(), client.await(MetaCounter.takeTableId(transaction)));
@@ -139,7 +138,7 @@ record RestoreTarget(AsyncClient client, RestorePlan plan) {
         "backup "
             + plan.manifest().number()
             + " of "
-            + directory.toAbsolutePath()
+            + directory.storage().address().absoluteLocation()
             + " (tables: "
             + SavedCatalog.abbreviate(List.copyOf(plan.tables().keySet()))
             + ")";

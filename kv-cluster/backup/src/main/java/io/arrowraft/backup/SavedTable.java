@@ -92,6 +92,10 @@ record SavedTable(
             .orElse(null));
   }
 
+  SavedTable schemaOnly() {
+    return new SavedTable(name, id, List.of(), List.of(), List.of(), 0, definition, Map.of(), null);
+  }
+
   Optional<Bytes> storedStatistics() {
     return Optional.ofNullable(statistics).map(Base64.getDecoder()::decode).map(Bytes::wrap);
   }

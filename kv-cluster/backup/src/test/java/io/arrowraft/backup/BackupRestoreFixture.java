@@ -2,6 +2,8 @@ package io.arrowraft.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.backup.storage.BackupStorage;
+import io.arrowraft.backup.storage.StorageAddress;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.IndexSchema;
@@ -45,6 +47,10 @@ abstract class BackupRestoreFixture {
   static void stop() {
     source.close();
     target.close();
+  }
+
+  BackupStorage storage() {
+    return StorageAddress.of(directory).open();
   }
 
   BackupSummary backup() {

@@ -87,7 +87,7 @@ class BackupTest extends BackupRestoreFixture {
     BackupSummary last = backup(SMALL_FILES.withFormat(format), concurrentLoad);
     open.set(false);
     customers.get(1, TimeUnit.MINUTES);
-    assertThat(Backup.list(directory))
+    assertThat(Backup.list(storage()))
         .extracting(BackupSummary::incremental)
         .containsExactly(false, true, true);
     assertThat(concurrentLoad.notes).isEmpty();
@@ -345,7 +345,7 @@ class BackupTest extends BackupRestoreFixture {
     assertThatThrownBy(() -> backup(SMALL_FILES, RecordingBackupListener.failingAt(300)))
         .hasMessage("interrupted");
     assertThatThrownBy(this::restore).hasMessageContaining("unfinished backup");
-    Files.writeString(files("backup-unfinished").get(0).resolveSibling("000099.kv.gz"), "torn");
+    Files.writeString(files("backup-000001").get(0).resolveSibling("000099.kv.gz"), "torn");
     source.await(
         table
             .autoCommit()
@@ -374,7 +374,7 @@ class BackupTest extends BackupRestoreFixture {
     assertThatThrownBy(() -> backup(SMALL_FILES, RecordingBackupListener.failingAt(100)))
         .hasMessage("interrupted");
     RecordingBackupListener recorder = new RecordingBackupListener();
-    for (String folder : List.of("backup-unfinished", "backup-000001")) {
+    for (String folder : List.of("backup-000001", "backup-000001")) {
       Path lost = files(folder).get(0);
       Files.delete(lost);
       assertThat(backup(SMALL_FILES, recorder).incremental()).isFalse();

@@ -10,6 +10,7 @@ import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
+import io.arrowraft.embedded.HostedServices;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.DataType;
@@ -26,7 +27,12 @@ record BackupTestCluster(EmbeddedCluster cluster, AsyncClient client) implements
 
   static BackupTestCluster start(Path directory, int stores) {
     EmbeddedCluster cluster =
-        EmbeddedCluster.start(EmbeddedOptions.defaults(directory).withStores(stores));
+        EmbeddedCluster.start(
+            EmbeddedOptions.defaults(directory).withStores(stores),
+            new HostedServices(
+                List.of(
+                    (host, client) ->
+                        host.node().serve(BackupTaskService.bind(host.environment(), client)))));
     return new BackupTestCluster(
         cluster, AsyncClient.connect(ClientOptions.of(cluster.pdAddress())));
   }

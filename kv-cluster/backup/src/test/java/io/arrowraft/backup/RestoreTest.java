@@ -162,9 +162,10 @@ class RestoreTest extends BackupRestoreFixture {
   void rejectsABackupWithFewerRowsThanItsManifestRecords() throws IOException {
     source.numbers("counted.numbers", 20);
     backup();
-    BackupFolder folder = new BackupDirectory(directory).folder(1);
-    Manifest manifest = folder.manifest();
-    folder.seal(
+    BackupFolder folder = new BackupDirectory(storage()).folder(1);
+    Manifest manifest = folder.checkedManifest();
+    Files.delete(directory.resolve("backup-000001/manifest.json"));
+    folder.commit(
         manifest.withParts(
             manifest.parts().stream()
                 .map(
@@ -174,8 +175,10 @@ class RestoreTest extends BackupRestoreFixture {
                             : part)
                 .toList()));
 
+    folder.seal();
+
     String[] problem = {"records 21 entries for tables/counted.numbers", "its files contain 20"};
-    assertThatThrownBy(() -> Restore.check(directory, NEWEST, BackupListener.SILENT))
+    assertThatThrownBy(() -> Restore.check(storage(), NEWEST, BackupListener.SILENT))
         .hasMessageContainingAll(problem);
     assertThatThrownBy(this::restore).hasMessageContainingAll(problem);
     assertThatThrownBy(this::restore).hasMessageContainingAll(problem);
@@ -227,14 +230,11 @@ class RestoreTest extends BackupRestoreFixture {
   }
 
   @Test
-  void rejectsAUrlAsTheDirectory() {
-    Path url = Path.of("s3://bucket/x");
+  void rejectsAnUnsupportedUrlAsTheDirectory() {
+    Path url = Path.of("hdfs://host/x");
     assertThatThrownBy(() -> Backup.run(source.client(), url, SMALL_FILES, BackupListener.SILENT))
-        .isInstanceOf(BackupException.class)
-        .hasMessageContaining("only local paths are supported");
-    assertThatThrownBy(() -> Restore.check(url, NEWEST, BackupListener.SILENT))
-        .hasMessageContaining("only local paths are supported");
-    assertThat(Path.of("s3:")).doesNotExist();
+        .hasMessageContaining("is not supported");
+    assertThat(Path.of("hdfs:")).doesNotExist();
   }
 
   /** Returns the pairs of all tables, published or not, and the table ID counter. */

@@ -4,10 +4,10 @@ import io.arrowraft.backup.Backup;
 import io.arrowraft.backup.BackupOptions;
 import io.arrowraft.backup.BackupSummary;
 import io.arrowraft.backup.RowFormat;
+import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.table.TableName;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,16 +29,17 @@ import picocli.CommandLine.TypeConversionException;
     subcommands = {BackupLogCommand.class, BackupPruneCommand.class},
     description = {
       "Back up a running cluster, or selected tables, as of a single timestamp.",
-      "The first backup in a directory is a full backup. Later backups are incremental, provided"
+      "The first backup in a location is a full backup. Later backups are incremental, provided"
           + " that garbage collection has not passed the previous one (see --hold). To resume an"
           + " interrupted backup, run the command again."
     })
 public final class BackupCommand implements Callable<Integer> {
   @Parameters(
-      paramLabel = "DIR",
+      paramLabel = "LOCATION",
       arity = "0..1",
-      description = "Backup directory. Must be new, be empty, or contain earlier backups.")
-  private Path directory;
+      description =
+          "Backup directory or s3://bucket/prefix. Must be new, be empty, or contain earlier backups.")
+  private String location;
 
   @Option(
       names = "--table",
@@ -66,23 +67,28 @@ public final class BackupCommand implements Callable<Integer> {
               + " at most this duration, such as 90m, 25h or 8d.")
   private Duration hold = Duration.ZERO;
 
+  @Mixin private BackupStorageOptions storageOptions;
+  @Mixin private BackupTransferOptions transferOptions;
   @Mixin private BackupConnectionOptions cluster;
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
-    if (directory == null) {
-      throw new ParameterException(spec.commandLine(), "Missing the backup directory (DIR).");
+    if (location == null) {
+      throw new ParameterException(
+          spec.commandLine(), "Missing the backup directory or S3 URL (LOCATION).");
     }
     BackupOptions options =
         BackupOptions.defaults()
             .withTables(tables)
             .withFull(full)
             .withFormat(parquet ? RowFormat.PARQUET : RowFormat.PAIRS)
-            .withHold(hold);
+            .withHold(hold)
+            .withTransfer(transferOptions.transfer(storageOptions.address(location)));
     try (AsyncClient client = cluster.connect();
+        BackupStorage storage = storageOptions.openForWriting(location);
         BackupOutput output = new BackupOutput(spec)) {
-      BackupSummary written = Backup.run(client, directory, options, output);
+      BackupSummary written = Backup.run(client, storage, options, output);
       output.result("Wrote ", written);
       if (written.rawKeys() > 0) {
         output.note(

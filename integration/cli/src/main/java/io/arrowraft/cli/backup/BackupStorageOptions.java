@@ -7,7 +7,10 @@ import io.arrowraft.backup.storage.StorageEncryption;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** The options with which a command opens a backup location: a directory or an S3 URL. */
 final class BackupStorageOptions {
@@ -36,6 +39,9 @@ final class BackupStorageOptions {
               + " services require.")
   private boolean pathStyle;
 
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
   /** Opens a location without modifying it. The caller closes the result. */
   BackupStorage openForReading(String location) throws IOException {
     return StorageEncryption.openForReading(address(location), Optional.ofNullable(keyFile));
@@ -46,8 +52,13 @@ final class BackupStorageOptions {
     return StorageEncryption.openForWriting(address(location), Optional.ofNullable(keyFile));
   }
 
-  private StorageAddress address(String location) {
-    return StorageAddress.of(
-        location, new S3Options(endpoint, region, pathStyle, Optional.empty()));
+  /** Validates a location and the options without accessing it. */
+  StorageAddress address(String location) {
+    try {
+      return StorageAddress.of(
+          location, new S3Options(endpoint, region, pathStyle, Optional.empty()));
+    } catch (IllegalArgumentException invalid) {
+      throw new ParameterException(spec.commandLine(), invalid.getMessage(), invalid);
+    }
   }
 }

@@ -6,11 +6,9 @@ import io.arrowraft.backup.PointInTime;
 import io.arrowraft.backup.Restore;
 import io.arrowraft.backup.RestoreOptions;
 import io.arrowraft.backup.storage.BackupStorage;
-import io.arrowraft.backup.storage.StorageAddress;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.table.TableName;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,10 +33,10 @@ import picocli.CommandLine.Spec;
     })
 public final class RestoreCommand implements Callable<Integer> {
   @Parameters(
-      paramLabel = "DIR",
+      paramLabel = "LOCATION",
       arity = "0..1",
-      description = "Backup directory, as passed to `arrowraft backup`.")
-  private Path directory;
+      description = "Backup directory or s3://bucket/prefix, as passed to `arrowraft backup`.")
+  private String location;
 
   @Option(
       names = "--backup",
@@ -63,7 +61,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--list",
-      description = "List the backups in DIR and exit. Does not connect to a cluster.")
+      description = "List the backups in LOCATION and exit. Does not connect to a cluster.")
   private boolean list;
 
   @Option(
@@ -71,66 +69,77 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "Verify the backup files and exit. Does not connect to a cluster.")
   private boolean check;
 
-  @Option(names = "--abort", description = "Abort the cluster's unfinished restore. Takes no DIR.")
+  @Option(
+      names = "--abort",
+      description = "Abort the cluster's unfinished restore. Takes no LOCATION.")
   private boolean abort;
 
   @Mixin private PointInTimeOptions pointInTime;
+  @Mixin private BackupStorageOptions storageOptions;
+  @Mixin private BackupTransferOptions transferOptions;
   @Mixin private BackupConnectionOptions cluster;
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
     validateArguments();
-    RestoreOptions options =
-        new RestoreOptions(
-            Optional.ofNullable(number),
-            tables,
-            Optional.ofNullable(as),
-            RestoreOptions.defaults().checkpointBytes());
     try (BackupOutput output = new BackupOutput(spec)) {
-      if (list) {
-        Backup.list(directory).forEach(backup -> output.result("", backup));
-        try (BackupStorage storage = StorageAddress.of(directory).open()) {
+      if (abort) {
+        abort(output);
+        return 0;
+      }
+      try (BackupStorage storage = storageOptions.openForReading(location)) {
+        if (list) {
+          Backup.list(storage).forEach(backup -> output.result("", backup));
           LogWindow.read(storage).ifPresent(output::result);
+        } else {
+          restoreOrCheck(storage, output);
         }
-      } else if (pointInTime.isSet()) {
-        restoreOrCheck(pointInTime.target(output), options, output);
-      } else if (check) {
-        output.result("Verified all files of ", Restore.check(directory, options, output));
-      } else {
-        restoreOrAbort(options, output);
       }
     }
     return 0;
   }
 
-  private void restoreOrCheck(PointInTime point, RestoreOptions options, BackupOutput output)
-      throws IOException {
-    try (BackupStorage storage = StorageAddress.of(directory).open()) {
-      if (check) {
-        output.replayed("Verified all files of ", Restore.check(storage, point, options, output));
-        return;
-      }
+  private void restoreOrCheck(BackupStorage storage, BackupOutput output) throws IOException {
+    RestoreOptions options =
+        RestoreOptions.defaults()
+            .withBackup(Optional.ofNullable(number))
+            .withTables(tables)
+            .withAs(Optional.ofNullable(as))
+            .withTransfer(transferOptions.transfer(storageOptions.address(location)));
+    if (pointInTime.isSet()) {
+      restoreOrCheck(storage, pointInTime.target(output), options, output);
+    } else if (check) {
+      output.result("Verified all files of ", Restore.check(storage, options, output));
+    } else {
       try (AsyncClient client = cluster.connect()) {
-        output.replayed("Restored from ", Restore.run(client, storage, point, options, output));
+        output.result("Restored from ", Restore.run(client, storage, options, output));
       }
     }
   }
 
-  private void restoreOrAbort(RestoreOptions options, BackupOutput output) throws IOException {
+  private void restoreOrCheck(
+      BackupStorage storage, PointInTime point, RestoreOptions options, BackupOutput output)
+      throws IOException {
+    if (check) {
+      output.replayed("Verified all files of ", Restore.check(storage, point, options, output));
+      return;
+    }
     try (AsyncClient client = cluster.connect()) {
-      if (abort) {
-        output.result(
-            Restore.abort(client)
-                .map(
-                    which ->
-                        "Aborted the restore of "
-                            + which
-                            + ". Keys outside tables that were already restored are kept.")
-                .orElse("The cluster has no unfinished restore."));
-      } else {
-        output.result("Restored from ", Restore.run(client, directory, options, output));
-      }
+      output.replayed("Restored from ", Restore.run(client, storage, point, options, output));
+    }
+  }
+
+  private void abort(BackupOutput output) {
+    try (AsyncClient client = cluster.connect()) {
+      output.result(
+          Restore.abort(client)
+              .map(
+                  which ->
+                      "Aborted the restore of "
+                          + which
+                          + ". Keys outside tables that were already restored are kept.")
+              .orElse("The cluster has no unfinished restore."));
     }
   }
 
@@ -140,14 +149,15 @@ public final class RestoreCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--at cannot be combined with --abort, --list or --backup.");
     }
-    if (abort && (hasSelection || list || directory != null)) {
+    if (abort && (hasSelection || list || location != null)) {
       throw new ParameterException(
           spec.commandLine(),
           "--abort accepts only connection options, because a cluster has at most one unfinished"
               + " restore.");
     }
-    if (!abort && directory == null) {
-      throw new ParameterException(spec.commandLine(), "Missing the backup directory (DIR).");
+    if (!abort && location == null) {
+      throw new ParameterException(
+          spec.commandLine(), "Missing the backup directory or S3 URL (LOCATION).");
     }
     if (list && hasSelection) {
       throw new ParameterException(

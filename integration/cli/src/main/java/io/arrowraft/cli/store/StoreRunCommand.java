@@ -1,5 +1,6 @@
 package io.arrowraft.cli.store;
 
+import io.arrowraft.backup.BackupTaskService;
 import io.arrowraft.cli.config.ConfigOptions;
 import io.arrowraft.cli.config.SettingFlag;
 import io.arrowraft.cli.process.FatalExit;
@@ -94,7 +95,10 @@ final class StoreRunCommand implements Callable<Integer> {
             ServingProcess::onFault,
             ProcessMeters.prometheus(),
             ServingProcess::setLogLevel,
-            new HostedServices(List.of()));
+            new HostedServices(
+                List.of(
+                    (host, client) ->
+                        host.node().serve(BackupTaskService.bind(host.environment(), client)))));
     store.warmUp();
     AutoCloseable both =
         () -> {

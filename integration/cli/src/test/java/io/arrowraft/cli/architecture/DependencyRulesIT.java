@@ -146,8 +146,7 @@ class DependencyRulesIT {
   void backupDependsOnlyOnClientSideModules() {
     check(
         "backup",
-        List.of("client", "pd-client", "table", "proto", "keys", "runtime"),
-        GRPC,
+        List.of("client", "pd-client", "table", "proto", "rpc", "keys", "runtime"),
         ROCKS,
         ARROW,
         SPARK);

@@ -112,6 +112,32 @@ public final class BackupStatus {
                     }));
   }
 
+  /**
+   * Creates the record of a job, unless one of the same kind and location is running.
+   *
+   * @return the running job, or empty if the record was created
+   */
+  public CompletableFuture<Optional<Job>> claimJob(Function<Long, Job> job) {
+    return transactions.retrying(
+        TransactionMode.OPTIMISTIC,
+        transaction -> {
+          long now = transaction.timestamp().physicalMillis();
+          Job next = job.apply(now);
+          Bytes key = MetaKeys.backupJob(next.kind, next.location);
+          return transaction
+              .get(key)
+              .thenApply(
+                  stored -> {
+                    Optional<Job> rival =
+                        stored.map(BackupStatus::job).filter(old -> old.isRunning(now));
+                    if (rival.isEmpty()) {
+                      transaction.put(key, encode(next));
+                    }
+                    return rival;
+                  });
+        });
+  }
+
   /** Removes the record of a job that has ended. */
   public CompletableFuture<Void> removeJob(String kind, String location) {
     return change(
