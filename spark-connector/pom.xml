@@ -54,6 +54,8 @@
                   <message>This dependency is not allowed, even transitively. See the module rules in integration/docs/project/internals.md.</message>
                   <excludes>
                     <exclude>org.rocksdb:*:*:*:compile</exclude>
+                    <exclude>com.google.crypto.tink:*:*:*:compile</exclude>
+                    <exclude>software.amazon.awssdk:*:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-raft:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-raft-core:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-storage:*:*:compile</exclude>

@@ -1,5 +1,6 @@
 package io.arrowraft.backup.storage;
 
+import java.io.InputStream;
 import com.google.crypto.tink.StreamingAead;
 import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
 import io.arrowraft.keys.Bytes;
@@ -196,9 +197,23 @@ final class EncryptedStorage implements BackupStorage {
     @Override
     public int read(ByteBuffer target) throws IOException {
       try {
-        return channel.read(target);
+        int count = channel.read(target);
+        return count == 0 && target.hasRemaining() ? verifiedEnd() : count;
       } catch (IOException failure) {
         throw source.failed ? failure : new CorruptFileException(describe(name), failure);
+      }
+    }
+
+    /**
+     * If the last segment has no plaintext, Tink 1.20 neither authenticates it nor reports the end.
+     * This happens only with an empty or a truncated file, which a sequential read tells apart.
+     */
+    private int verifiedEnd() throws IOException {
+      try (InputStream stored = plain.open(name)) {
+        aead.newDecryptingStream(stored, associatedData(name)).transferTo(OutputStream.nullOutputStream());
+        return -1;
+      } catch (GeneralSecurityException invalid) {
+        throw new IOException(invalid);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.arrowraft.client.internal.batch;
 
+import java.util.function.Supplier;
 import com.google.protobuf.Message;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Deadline;
@@ -52,6 +53,12 @@ public final class BatchedRpcClient implements RpcClient {
     this.loop = loop;
     this.time = time;
     this.meters = BatchMeters.register(registry);
+  }
+
+  /** The view does not batch, because the requests of a batch share their headers. */
+  @Override
+  public RpcClient withHeaders(Supplier<Map<String, String>> headers) {
+    return direct.withHeaders(headers);
   }
 
   @Override
