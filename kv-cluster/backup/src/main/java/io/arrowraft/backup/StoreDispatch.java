@@ -1,7 +1,5 @@
 package io.arrowraft.backup;
 
-import io.arrowraft.runtime.rpc.RpcClient;
-import io.arrowraft.runtime.rpc.ClusterIdentity;
 import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.region.RegionCalls;
@@ -13,6 +11,8 @@ import io.arrowraft.proto.metapb.StoreState;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.Timer;
+import io.arrowraft.runtime.rpc.ClusterIdentity;
+import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import java.io.IOException;
@@ -79,7 +79,8 @@ final class StoreDispatch {
     this.local = local;
     this.client = local.client();
     this.calls = client.calls();
-this.rpc = ClusterIdentity.of(client.await(client.placement().clusterId())).attachTo(calls.rpc());
+    this.rpc =
+        ClusterIdentity.of(client.await(client.placement().clusterId())).attachTo(calls.rpc());
     this.time = calls.environment().time();
     this.transfer = transfer;
     this.listener = listener;

@@ -1,7 +1,5 @@
 package io.arrowraft.e2e;
 
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.client.data.Row;
@@ -13,6 +11,7 @@ import io.arrowraft.client.internal.table.StoredRow;
 import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.table.DataType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,19 +19,22 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kills and resumes an encrypted backup to S3 and its restore, during bank transfers. */
+/** Kills and resumes encrypted backups to S3, their log and a restore, during bank transfers. */
 @Tag("nightly")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class BackupToS3LongIT {
@@ -99,6 +101,47 @@ class BackupToS3LongIT {
 
         assertRestored(restored, lastBackup());
       }
+    }
+    assertLogsOmitTheSecret();
+  }
+
+  @Test
+  void pointInTimeRestoreEqualsTheSourceAlthoughTheLogWasKilledAtThatTime() throws Exception {
+    String key = "--key-file=" + Files.writeString(data.resolve("key"), "a1".repeat(32));
+    try (SeaweedFs server = SeaweedFs.start(data.resolve("s3"));
+        LocalCluster source = LocalCluster.start(data.resolve("source"), 1);
+        AsyncClient client = AsyncClient.connect(ClientOptions.of(source.pdAddress()))) {
+      s3 = server;
+      bank = client;
+      createBank();
+      String from = "--pd=" + source.pdAddress();
+
+      Process log = start("backup log", key, from, "--interval=1s");
+      transferUntil(log, () -> output().contains("The log has reached"));
+      log.destroyForcibly().onExit().join();
+      for (int i = 0; i < 20; i++) {
+        transfer();
+      }
+      long millis = client.await(client.timestamp()).physicalMillis();
+      Timestamp at = new Timestamp(Timestamps.lastOf(millis));
+      client.await(client.transactions().after(at));
+      String time = "--at=" + Instant.ofEpochMilli(millis);
+      assertThat(run(1, "restore", key, time, "--check")).contains("Select a restorable time");
+      transferUntil(
+          start("backup log", key, from, "--interval=1s"),
+          () -> output().contains("The log has reached"));
+      assertThat(run(0, "backup", key, from, "--full")).contains("backup 2");
+      assertThat(run(0, "backup prune", key, "--keep=7d")).contains("Deleted no backups");
+
+      try (LocalCluster target = LocalCluster.start(data.resolve("target"), 1);
+          AsyncClient restored = AsyncClient.connect(ClientOptions.of(target.pdAddress()))) {
+        assertThat(run(0, "restore", key, time, "--pd=" + target.pdAddress()))
+            .contains("backup 1 and the log up to " + Timestamps.describe(at.value()));
+        assertRestored(restored, at);
+      }
+      assertThat(run(0, "backup prune", key, "--keep=0s")).contains("Deleted the backups [1]");
+      assertThat(run(0, "backup log", key, "--status"))
+          .contains("Restorable with --at: " + Timestamps.describe(lastBackup().value()));
     }
     assertLogsOmitTheSecret();
   }
@@ -207,8 +250,9 @@ class BackupToS3LongIT {
   }
 
   private Process start(String name, String... options) throws IOException {
-    List<String> command =
-        new ArrayList<>(List.of(LocalCluster.launcher().toString(), name, LOCATION));
+    List<String> command = new ArrayList<>(List.of(LocalCluster.launcher().toString()));
+    command.addAll(List.of(name.split(" ")));
+    command.add(LOCATION);
     command.addAll(List.of(options));
     command.addAll(s3.options());
     ProcessBuilder builder =

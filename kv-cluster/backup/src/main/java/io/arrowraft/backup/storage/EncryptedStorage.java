@@ -1,11 +1,11 @@
 package io.arrowraft.backup.storage;
 
-import java.io.InputStream;
 import com.google.crypto.tink.StreamingAead;
 import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
 import io.arrowraft.keys.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -210,7 +210,8 @@ final class EncryptedStorage implements BackupStorage {
      */
     private int verifiedEnd() throws IOException {
       try (InputStream stored = plain.open(name)) {
-        aead.newDecryptingStream(stored, associatedData(name)).transferTo(OutputStream.nullOutputStream());
+        aead.newDecryptingStream(stored, associatedData(name))
+            .transferTo(OutputStream.nullOutputStream());
         return -1;
       } catch (GeneralSecurityException invalid) {
         throw new IOException(invalid);

@@ -1,6 +1,5 @@
 package io.arrowraft.client.internal.batch;
 
-import java.util.function.Supplier;
 import com.google.protobuf.Message;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Deadline;
@@ -18,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * An RPC client that batches requests over one stream per store where TiKV's {@code BatchCommands}
