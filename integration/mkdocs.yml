@@ -98,6 +98,7 @@ nav:
       - Back up and restore: operations/backup.md
       - Point-in-time restore: operations/point-in-time-restore.md
       - Monitor: operations/monitoring.md
+      - Find and cancel queries: operations/queries.md
       - Upgrade: operations/upgrade.md
       - Add, remove and replace nodes: operations/nodes.md
       - Data directory: operations/data-directory.md

@@ -6,8 +6,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.coprocessor.CoprocessorCalls;
+import io.arrowraft.client.internal.coprocessor.CoprocessorRequest;
+import io.arrowraft.client.internal.coprocessor.QueryTag;
+import io.arrowraft.client.internal.coprocessor.RegionRanges;
+import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
 import io.arrowraft.client.internal.job.ReportedJob;
 import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.client.internal.txn.PassableLocks;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanCodec;
+import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.dashboard.main.DashboardExtension;
 import io.arrowraft.dashboard.page.Page;
 import io.arrowraft.embedded.EmbeddedCluster;
@@ -17,10 +29,13 @@ import io.arrowraft.pd.operator.Operator;
 import io.arrowraft.pd.operator.OperatorProgress;
 import io.arrowraft.pd.operator.Step;
 import io.arrowraft.pd.region.RegionInfo;
+import io.arrowraft.proto.coprocessor.Response;
 import io.arrowraft.proto.pdpb.OperatorStatus;
 import io.arrowraft.proto.store.ListChunksResponse;
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;
 import io.arrowraft.rpc.http.HttpResult;
+import io.arrowraft.runtime.rpc.RpcException;
+import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.security.Role;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableKeys;
@@ -123,6 +138,67 @@ class DashboardIT {
           .doesNotContain("unsafe");
     }
     assertThat(get(administrator, 0, Page.tableUrl("shop.absent")).statusCode()).isEqualTo(404);
+  }
+
+  @Test
+  void onlyAdministratorsCancelQueriesAndOnlyFromTheDashboardsOwnPages() throws Exception {
+    for (String member : cluster.pdAddress().split(",", -1)) {
+      String own = "https://" + member;
+      assertThat(cancel(Role.ADMINISTRATOR, own, own).body()).contains("No store lists query");
+      assertThat(cancel(Role.ADMINISTRATOR, own, "https://evil.example").statusCode())
+          .isEqualTo(403);
+      assertThat(cancel(Role.CLIENT, own, own).statusCode()).isEqualTo(403);
+    }
+  }
+
+  private static HttpResponse<String> cancel(Role role, String server, String origin)
+      throws Exception {
+    return browser(role)
+        .send(
+            java.net.http.HttpRequest.newBuilder(
+                    URI.create(server + "/dashboard/queries/00000000000000ff/cancel"))
+                .header("Origin", origin)
+                .POST(java.net.http.HttpRequest.BodyPublishers.noBody())
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
+  }
+
+  @Test
+  void showsTheLiteralsOfPlansOnlyToAdministrators() throws Exception {
+    Plan plan =
+        Plan.of(new TableScan(99, List.of(), false))
+            .then(new PlanStep.Projection(List.of(Expression.Literal.of(SECRET))));
+    CoprocessorRequest request =
+        new CoprocessorRequest(
+            PlanRequest.REQUEST_TYPE,
+            Bytes.wrap(PlanCodec.encode(PlanRequest.of(plan))),
+            client.await(client.timestamp()),
+            PassableLocks.NONE,
+            ReplicaRouting.LEADER,
+            new QueryTag(1, "test"));
+    RegionRanges target =
+        client.await(client.coprocessor().regionsOf(List.of(TableKeys.tableRange(99)))).get(0);
+    RpcReceiver<Response> ignoring =
+        new RpcReceiver<>() {
+          @Override
+          public void onMessage(Response message) {}
+
+          @Override
+          public void onComplete() {}
+
+          @Override
+          public void onError(RpcException failure) {}
+        };
+    client.coprocessor().stream(
+            CoprocessorCalls.STREAM, target, request, Duration.ofMinutes(1), ignoring)
+        .request(10);
+    HttpClient administrator = browser(Role.ADMINISTRATOR);
+    await(() -> json(administrator, "/queries").toString().contains(SECRET));
+
+    HttpClient other = browser(Role.CLIENT);
+    await(() -> json(other, "/queries").toString().contains("Projection ?"));
+    assertThat(json(other, "/queries").toString()).doesNotContain("secret");
+    assertThat(get(other, 0, "/dashboard/queries").body()).doesNotContain("secret", "hx-post");
   }
 
   @Test

@@ -29,6 +29,8 @@ public final class CtlCommand implements Runnable {
           CtlMemberCommand.class,
           CtlHealthCommand.class,
           CtlHotCommand.class,
+          CtlQueryCommand.class,
+          CtlSlowCommand.class,
           CtlConfigCommand.class,
           CtlColumnarCommand.class,
           CtlGcCommand.class,

@@ -19,8 +19,8 @@ import picocli.CommandLine.Spec;
     name = "region",
     mixinStandardHelpOptions = true,
     description =
-        "List regions in key order, with their key range, leader, replicas and size. Keys are shown"
-            + " in hexadecimal.",
+        "List regions in key order, with their table, key range, leader, replicas and size. Keys"
+            + " outside tables, and all keys with --json, are shown in hexadecimal.",
     subcommands = {
       CheckConsistencyCommand.class,
       RegionSubcommands.Check.class,
@@ -39,7 +39,7 @@ final class CtlRegionCommand implements Callable<Integer> {
 
   @Option(
       names = "--hex",
-      description = "Interpret --key as hexadecimal, in the form that this command prints.")
+      description = "Interpret --key as hexadecimal, in the form that --json prints.")
   private boolean hex;
 
   @Option(
@@ -68,26 +68,28 @@ final class CtlRegionCommand implements Callable<Integer> {
       return pd.print(
           "/region/id/" + id,
           "Region " + id + " does not exist.",
-          region -> table(List.of(region)));
+          region -> table(pd, List.of(region)));
     }
     if (key != null) {
       String encoded = hex ? key + "?format=hex" : URLEncoder.encode(key, StandardCharsets.UTF_8);
       return pd.print(
           "/region/key/" + encoded,
           "No region currently contains this key.",
-          region -> table(List.of(region)));
+          region -> table(pd, List.of(region)));
     }
     String path = store == null ? "/regions" : "/regions/store/" + store;
     return pd.print(
         path + "?limit=" + limit,
         "No regions were found.",
-        response -> table(response.get("regions")));
+        response -> table(pd, response.get("regions")));
   }
 
-  static TextTable table(Iterable<JsonNode> regions) {
+  static TextTable table(CtlRequests pd, Iterable<JsonNode> regions) {
+    RegionLabels labels = regions.iterator().hasNext() ? RegionLabels.read(pd) : null;
     TextTable table =
         new TextTable(
             "ID",
+            "TABLE",
             "START",
             "END",
             "EPOCH",
@@ -101,8 +103,9 @@ final class CtlRegionCommand implements Callable<Integer> {
     for (JsonNode region : regions) {
       table.row(
           region.path("id"),
-          region.path("start_key"),
-          region.path("end_key"),
+          labels.contents(region),
+          labels.start(region),
+          labels.end(region),
           region.at("/epoch/conf_ver").asText() + "/" + region.at("/epoch/version").asText(),
           region.at("/leader/store_id"),
           stores(region, false),

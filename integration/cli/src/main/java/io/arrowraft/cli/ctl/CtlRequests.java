@@ -107,6 +107,18 @@ final class CtlRequests {
     return pd.get(path);
   }
 
+  /** Sends a change request without a body, exactly once. */
+  JsonNode post(String path) {
+    return pd.change("POST", path, null);
+  }
+
+  /** Prints a line on standard error. */
+  void warn(String message) {
+    PrintWriter err = spec.commandLine().getErr();
+    err.println(message);
+    err.flush();
+  }
+
   /** URL-encodes a name or key for use in a path or query string. */
   static String urlEncode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);

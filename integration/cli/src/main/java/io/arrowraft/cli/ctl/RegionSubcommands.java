@@ -30,7 +30,7 @@ final class RegionSubcommands {
       return pd.print(
           "/regions/check/" + CtlRequests.urlEncode(what),
           "No regions were found.",
-          response -> CtlRegionCommand.table(response.get("regions")));
+          response -> CtlRegionCommand.table(pd, response.get("regions")));
     }
   }
 
@@ -61,7 +61,7 @@ final class RegionSubcommands {
       return pd.print(
           "/regions/" + CtlRequests.urlEncode(what) + "?limit=" + limit,
           "No regions were found.",
-          response -> CtlRegionCommand.table(response.get("regions")));
+          response -> CtlRegionCommand.table(pd, response.get("regions")));
     }
   }
 
@@ -80,7 +80,7 @@ final class RegionSubcommands {
       return pd.print(
           "/regions/sibling/" + id,
           "No regions were found.",
-          response -> CtlRegionCommand.table(response.get("regions")));
+          response -> CtlRegionCommand.table(pd, response.get("regions")));
     }
   }
 }

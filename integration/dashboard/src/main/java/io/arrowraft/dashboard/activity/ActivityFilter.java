@@ -28,10 +28,11 @@ public record ActivityFilter(
   }
 
   static ActivityFilter of(PageRequest request) {
+    String query = request.parameter("query").strip();
     return new ActivityFilter(
         request.parameter("table").strip(),
         request.parameter("caller").strip(),
-        request.parameter("query").strip(),
+        query.isEmpty() ? "" : QueryRow.formatId(QueryRow.parseId(query)),
         time(request, "from"),
         time(request, "to"));
   }
@@ -78,7 +79,7 @@ public record ActivityFilter(
   boolean matches(RequestOrigin origin, long queryId, long startMillis, long endMillis) {
     String sender = origin.getCaller() + "\n" + origin.getCertificate();
     return sender.toLowerCase(Locale.ROOT).contains(caller.toLowerCase(Locale.ROOT))
-        && (query.isEmpty() || QueryRow.parseId(query) == queryId)
+        && (query.isEmpty() || query.equals(QueryRow.formatId(queryId)))
         && (fromMillis == null || endMillis >= fromMillis)
         && (toMillis == null || startMillis < toMillis);
   }

@@ -1,5 +1,6 @@
 package io.arrowraft.dashboard.activity;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.arrowraft.dashboard.page.Formats;
 import io.arrowraft.proto.activity.ActivityGrpc;
 import io.arrowraft.proto.activity.CancelQueryRequest;
@@ -32,7 +33,7 @@ public record QueryCancellation(
    *
    * @param stores the address of each store, by id
    */
-  public static CompletableFuture<QueryCancellation> send(
+  static CompletableFuture<QueryCancellation> send(
       RpcClient rpc, Map<Long, String> stores, String id) {
     CancelQueryRequest request =
         CancelQueryRequest.newBuilder().setId(QueryRow.parseId(id)).build();
@@ -66,11 +67,13 @@ public record QueryCancellation(
   }
 
   /** Returns whether the query exists and all stores have cancelled it. */
+  @JsonProperty
   public boolean succeeded() {
     return known && unconfirmed.isEmpty();
   }
 
   /** Describes the result for the operator. */
+  @JsonProperty
   public String message() {
     List<String> sentences = new ArrayList<>();
     if (known) {

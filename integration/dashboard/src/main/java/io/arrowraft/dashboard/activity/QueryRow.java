@@ -44,6 +44,7 @@ public record QueryRow(
   /** A string literal, which is left alone, or the id of a column. */
   private static final Pattern COLUMN = Pattern.compile("'[^']*'|#(\\d{1,18})");
 
+  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n]]");
   private static final Pattern SOURCE = Pattern.compile("Scan (index=\\d+ )?table=\\d+");
 
   /**
@@ -64,7 +65,7 @@ public record QueryRow(
   private record Identity(long id, String certificate) {}
 
   /** Merges the queries of several stores. Running queries come first, then the most recent. */
-  public static List<QueryRow> merge(
+  static List<QueryRow> merge(
       Collection<ListQueriesResponse> stores, KeyLabels labels, ActivityFilter filter) {
     Map<Identity, List<QuerySummary>> parts = new LinkedHashMap<>();
     for (ListQueriesResponse store : stores) {
@@ -147,7 +148,11 @@ public record QueryRow(
             .replaceAll(
                 match ->
                     Matcher.quoteReplacement(names.getOrDefault(match.group(), match.group())));
-    return SOURCE.matcher(columns).replaceAll(Matcher.quoteReplacement("Scan " + source)).strip();
+    // Literals are user data, and must not control the terminal that prints the plan.
+    return SOURCE
+        .matcher(CONTROL.matcher(columns).replaceAll("?"))
+        .replaceAll(Matcher.quoteReplacement("Scan " + source))
+        .strip();
   }
 
   private static <T> long sum(List<T> parts, ToLongFunction<T> value) {
@@ -164,7 +169,7 @@ public record QueryRow(
   }
 
   /** Parses an id as it is displayed. */
-  public static long parseId(String id) {
+  static long parseId(String id) {
     if (!id.matches("\\p{XDigit}{16}")) {
       throw new IllegalArgumentException(
           "'%s' is not a query id. Copy the 16 hexadecimal digits from the list of queries."

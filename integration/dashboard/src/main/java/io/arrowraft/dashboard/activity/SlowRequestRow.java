@@ -64,7 +64,7 @@ public record SlowRequestRow(
       Latency latency) {}
 
   /** Merges the slow requests of the stores, given by id. The most recent come first. */
-  public static List<SlowRequestRow> merge(
+  static List<SlowRequestRow> merge(
       Map<Long, ListSlowRequestsResponse> stores, KeyLabels labels, ActivityFilter filter) {
     List<SlowRequestRow> rows = new ArrayList<>();
     stores.forEach(
@@ -110,7 +110,7 @@ public record SlowRequestRow(
   }
 
   /** Groups requests by table and caller. The group that lost the most time comes first. */
-  public static List<Group> group(List<SlowRequestRow> requests) {
+  static List<Group> group(List<SlowRequestRow> requests) {
     Map<List<String>, Group> groups = new LinkedHashMap<>();
     for (SlowRequestRow each : requests) {
       int session = each.caller.lastIndexOf(" (");

@@ -1,6 +1,6 @@
 /**
- * The pages Queries and Slow requests. The classes that merge and name the stores' responses also
- * serve {@code arrowraft ctl}, so that both show the same facts.
+ * The pages Queries and Slow requests. {@code arrowraft ctl query} and {@code ctl slow} print their
+ * JSON forms.
  *
  * <ol>
  *   <li>The stores omit keys and literals unless the request is on behalf of an administrator.

@@ -1,7 +1,6 @@
 package io.arrowraft.dashboard.heat;
 
 import io.arrowraft.dashboard.label.KeyLabels;
-import io.arrowraft.proto.activity.TrafficInterval;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -18,18 +17,7 @@ public record TableTraffic(
     double keysReadPerSecond,
     double keysWrittenPerSecond,
     double rowsScannedPerSecond) {
-  /** Sums the stores' intervals of a period by table. The busiest table comes first. */
-  public static List<TableTraffic> ofIntervals(
-      List<TrafficInterval> intervals, Duration period, KeyLabels labels) {
-    return of(
-        intervals.stream()
-            .flatMap(each -> each.getRangesList().stream())
-            .map(HeatRange::of)
-            .toList(),
-        period,
-        labels);
-  }
-
+  /** Sums the ranges of a period by table. The busiest table comes first. */
   static List<TableTraffic> of(List<HeatRange> ranges, Duration period, KeyLabels labels) {
     Map<Long, HeatRange.Traffic> byTable = new TreeMap<>();
     ranges.forEach(

@@ -46,6 +46,10 @@ public final class SharedTestCluster implements AutoCloseable {
     return cluster.pdAddress();
   }
 
+  public List<String> storeAddresses() {
+    return cluster.storeAddresses();
+  }
+
   public AsyncClient client() {
     return client;
   }

@@ -33,7 +33,6 @@ class CallEffectsTest {
           Keyspace/GetAllKeyspaces MetaStorage/Get MetaStorage/Watch KV/Range Watch/Watch
           Lease/LeaseTimeToLive Lease/LeaseLeases Cluster/MemberList Maintenance/Status
           Auth/AuthStatus Auth/Authenticate Auth/UserList Auth/RoleList Statistics/RangeStatistics
-          Activity/ListQueries Activity/ListSlowRequests
           """;
       case WRITE ->
           """

@@ -8,11 +8,9 @@ import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.WorkerPool;
-import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.rpc.RpcStatus;
-import io.arrowraft.runtime.security.Role;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.region.RegionView;
 import io.arrowraft.server.slowlog.SlowLog;
@@ -64,16 +62,14 @@ public record StoreActivity(QueryRegistry queries, SlowLog slowLog, TrafficSampl
                     workers,
                     () ->
                         ListQueriesResponse.newBuilder()
-                            .addAllQueries(
-                                queries.list(request.getWithValues() && seesValues(call)))
+                            .addAllQueries(queries.list(request.getWithValues()))
                             .build()))
         .unary(
             RpcMethods.of(ActivityGrpc.getCancelQueryMethod()),
             (request, call) -> CompletableFuture.completedFuture(queries.cancel(request.getId())))
         .unary(
             RpcMethods.of(ActivityGrpc.getListSlowRequestsMethod()),
-            (request, call) ->
-                on(workers, () -> slowLog.list(request.getWithValues() && seesValues(call))))
+            (request, call) -> on(workers, () -> slowLog.list(request.getWithValues())))
         .unary(
             RpcMethods.of(ActivityGrpc.getListTrafficMethod()),
             (request, call) ->
@@ -84,10 +80,6 @@ public record StoreActivity(QueryRegistry queries, SlowLog slowLog, TrafficSampl
                             .addAllIntervals(traffic.list(request.getFromMs()))
                             .build()))
         .build();
-  }
-
-  private static boolean seesValues(RpcCall call) {
-    return call.caller().may(Role.ADMINISTRATOR);
   }
 
   private static <R> CompletableFuture<R> on(WorkerPool workers, Supplier<R> list) {

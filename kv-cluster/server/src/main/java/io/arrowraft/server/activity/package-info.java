@@ -7,7 +7,7 @@
  *   <li>Everything is kept in memory and has a limit.
  *   <li>A task of a cancelled query is either stopped by the cancellation or rejected when it
  *       begins: one lock orders the two.
- *   <li>Keys and the literals of plans are returned only to administrators.
+ *   <li>Keys and the literals of plans are returned only on request, and only to members.
  *   <li>A point read or write that is not sampled costs one decrement.
  * </ol>
  *

@@ -1,10 +1,21 @@
 package io.arrowraft.sql.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.proto.activity.ActivityGrpc;
+import io.arrowraft.proto.activity.CancelQueryRequest;
+import io.arrowraft.proto.activity.ListQueriesRequest;
+import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.rpc.grpc.GrpcRpcClient;
+import io.arrowraft.rpc.grpc.GrpcTransportOptions;
+import io.arrowraft.runtime.rpc.ClusterIdentity;
+import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SqlUser;
 import io.arrowraft.sql.testing.SqlFixture;
@@ -15,6 +26,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -148,6 +160,55 @@ class SparkRouteIT {
       assertThat(gauge("running") + gauge("queued")).isZero();
     } finally {
       threads.shutdownNow();
+    }
+  }
+
+  @Test
+  void statementFailsWhenItsQueryIsCancelledOnTheStores() {
+    session.run("SET arrowraft_route = 'spark'");
+    // Each partition is read by a job of its own, when the client requests its rows.
+    QueryResult result =
+        (QueryResult)
+            session
+                .session()
+                .execute("SELECT id FROM events UNION ALL SELECT id FROM events WHERE kind = 1");
+    assertThat(result.rows().next()).isNotNull();
+
+    long id =
+        callStore(
+                RpcMethods.of(ActivityGrpc.getListQueriesMethod()),
+                ListQueriesRequest.getDefaultInstance())
+            .getQueriesList()
+            .stream()
+            .filter(
+                query ->
+                    query
+                        .getOrigin()
+                        .getCaller()
+                        .endsWith("(connection " + session.session().state().id() + ")"))
+            .findAny()
+            .orElseThrow()
+            .getId();
+    callStore(
+        RpcMethods.of(ActivityGrpc.getCancelQueryMethod()),
+        CancelQueryRequest.newBuilder().setId(id).build());
+
+    assertThatThrownBy(() -> TestSession.text(result))
+        .isInstanceOfSatisfying(
+            SqlException.class,
+            failure -> assertThat(failure.error()).isEqualTo(SqlError.INTERRUPTED));
+    assertThat(session.rows("SELECT count(*) FROM events")).containsExactly("10000");
+  }
+
+  private static <Q, R> R callStore(RpcMethod<Q, R> method, Q request) {
+    try (GrpcRpcClient rpc = new GrpcRpcClient("test", GrpcTransportOptions.defaults())) {
+      var client = engine.context().client();
+      return ClusterIdentity.of(client.await(client.placement().clusterId()))
+          .attachTo(rpc)
+          .call(
+              SqlFixture.cluster().storeAddresses().get(0), method, request, Duration.ofMinutes(1))
+          .toCompletableFuture()
+          .join();
     }
   }
 
