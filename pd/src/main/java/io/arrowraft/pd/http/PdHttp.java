@@ -1,5 +1,6 @@
 package io.arrowraft.pd.http;
 
+import io.arrowraft.pd.unsaferecovery.UnsafeRecovery;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.arrowraft.pd.gc.GarbageCollection;
@@ -64,6 +65,8 @@ public final class PdHttp implements HttpHandler {
     new MemberRoutes(members, loop).add(builder);
     addCluster(builder);
     new StoreRoutes(leader, tasks, time).add(builder);
+    new UnsafeRecoveryRoutes(new UnsafeRecovery(leader, members.client(), loop, time), tasks)
+        .add(builder);
     new RegionRoutes(leader, tasks).add(builder);
     new OperatorRoutes(leader, loop, tasks).add(builder);
     new SchedulerRoutes(leader, tasks).add(builder);

@@ -50,6 +50,11 @@ public final class MemberCalls {
     return changes;
   }
 
+  /** Returns the RPC client, which identifies this member and its cluster. */
+  public RpcClient client() {
+    return client;
+  }
+
   /** Checks the health of all members. */
   public CompletableFuture<List<Health>> health() {
     CompletableFuture<List<Health>> result = new CompletableFuture<>();

@@ -218,15 +218,12 @@ final class StoreHandlers {
   }
 
   private Optional<ResponseHeader> tombstone(long id, ResponseHeader ok) {
-    return leader
-        .state()
-        .store(id)
-        .filter(store -> store.getState() == StoreState.Tombstone)
-        .map(
-            store ->
-                Headers.error(
-                    ok.getClusterId(),
-                    ErrorType.STORE_TOMBSTONE,
-                    "Store " + Long.toUnsignedString(id) + " has been removed from the cluster."));
+    return StoreLifecycle.isRemoved(leader, id)
+        ? Optional.of(
+            Headers.error(
+                ok.getClusterId(),
+                ErrorType.STORE_TOMBSTONE,
+                "Store " + Long.toUnsignedString(id) + " has been removed from the cluster."))
+        : Optional.empty();
   }
 }

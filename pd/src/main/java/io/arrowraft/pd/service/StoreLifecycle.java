@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
 public final class StoreLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(StoreLifecycle.class);
 
+  /** Prefix of the settings that record failed stores. They outlive the tombstone records. */
+  private static final String FAILED = "failed-store/";
+
   private StoreLifecycle() {}
 
   /**
@@ -64,6 +67,22 @@ public final class StoreLifecycle {
     }
     return CompletableFuture.allOf(dropped.toArray(CompletableFuture[]::new))
         .thenApply(done -> dropped.size() / 2);
+  }
+
+  /** Permanently removes a store that has failed, although regions still have peers on it. */
+  public static CompletableFuture<PdResult> markFailed(LeaderState leader, long id) {
+    return change(leader, PdCommand.ChangeSettings.put(FAILED + id, "true"))
+        .thenCompose(
+            recorded ->
+                leader.state().store(id).isEmpty()
+                    ? CompletableFuture.completedFuture(recorded)
+                    : change(leader, PdCommand.ChangeStore.state(id, StoreState.Tombstone, true)));
+  }
+
+  /** Returns whether a store has been removed from the cluster and must not rejoin it. */
+  public static boolean isRemoved(LeaderState leader, long id) {
+    return leader.state().settings().value(FAILED + id).isPresent()
+        || leader.state().store(id).filter(s -> s.getState() == StoreState.Tombstone).isPresent();
   }
 
   /** Marks a drained store as a tombstone. */

@@ -89,6 +89,13 @@ final class IngestApply {
     }
   }
 
+  /** Returns whether this store has all files of the command. */
+  boolean isStaged(IngestCommand command) {
+    return command.getFilesList().stream()
+        .allMatch(
+            file -> RegionRecords.stagedFile(engine, file.getName()).equals(Optional.of(file)));
+  }
+
   private static Optional<ApplyDependency> replacement(StagedFile file, String problem) {
     return Optional.of(
         new ApplyDependency.Replacement("ingest file " + file.getName() + " " + problem));

@@ -297,7 +297,7 @@ public final class RegionApplier {
     long before = context.batch().byteSize();
     for (WriteBatch.Operation operation : operations) {
       if (emptied.changes(operation)) {
-        add(operation);
+        add(context.batch(), operation);
       }
       context.setCounts(context.counts().after(operation));
     }
@@ -306,13 +306,13 @@ public final class RegionApplier {
     context.finish(entry, operations);
   }
 
-  private void add(WriteBatch.Operation operation) {
+  static void add(WriteBatch batch, WriteBatch.Operation operation) {
     if (operation instanceof WriteBatch.Put put) {
-      context.batch().put(put.family(), put.key(), put.value());
+      batch.put(put.family(), put.key(), put.value());
     } else if (operation instanceof WriteBatch.Delete delete) {
-      context.batch().delete(delete.family(), delete.key());
+      batch.delete(delete.family(), delete.key());
     } else if (operation instanceof WriteBatch.DeleteRange range) {
-      context.batch().deleteRange(range.family(), range.start(), range.end());
+      batch.deleteRange(range.family(), range.start(), range.end());
     }
   }
 

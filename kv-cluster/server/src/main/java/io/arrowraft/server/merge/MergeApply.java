@@ -110,7 +110,7 @@ public final class MergeApply {
    * Returns the source region after {@code PrepareMerge}. Both parts of the epoch are incremented,
    * so that all previously proposed writes, splits and membership changes are rejected from now on.
    */
-  static Region prepared(Region source) {
+  public static Region prepared(Region source) {
     Region.Builder prepared = source.toBuilder();
     prepared
         .getRegionEpochBuilder()
@@ -119,7 +119,8 @@ public final class MergeApply {
     return prepared.build();
   }
 
-  private static MergeState state(PrepareMergeCommand command, Entry entry) {
+  /** Returns the state of the merge that {@code entry} prepares. */
+  public static MergeState state(PrepareMergeCommand command, Entry entry) {
     return MergeState.newBuilder()
         .setTarget(command.getTarget())
         .setMinIndex(command.getMinIndex())
@@ -132,7 +133,7 @@ public final class MergeApply {
    * Returns the source region after a rollback. The version is incremented so that a duplicate
    * rollback cannot apply to a later merge.
    */
-  private static Region rolledBack(Region source) {
+  public static Region rolledBack(Region source) {
     Region.Builder back = source.toBuilder();
     back.getRegionEpochBuilder().setVersion(source.getRegionEpoch().getVersion() + 1);
     return back.build();
@@ -142,7 +143,7 @@ public final class MergeApply {
    * Returns the target extended by the source's range, with a version greater than that of either
    * region.
    */
-  private static Region merged(Region target, Region source) {
+  public static Region merged(Region target, Region source) {
     Region.Builder merged = target.toBuilder();
     if (KeyRanges.adjoin(target, source)) {
       merged.setEndKey(source.getEndKey());

@@ -1,5 +1,6 @@
 package io.arrowraft.server.peer;
 
+import io.arrowraft.proto.store.DamagedReplica;
 import io.arrowraft.proto.store.RegionPhase;
 import io.arrowraft.proto.store.RegionState;
 import io.arrowraft.server.replica.ReplicaHost;
@@ -121,6 +122,28 @@ final class CorruptReplicas implements ReplicaHost.CorruptionTracker {
     RegionRecords.putCorruptionMarker(batch, regionId, peerId, reason);
     engine.write(batch, true);
     return true;
+  }
+
+  /**
+   * Durably marks a stopped replica as fenced by unsafe recovery. The rest of the store treats it
+   * like a corrupt replica, so it never takes part in its Raft group again.
+   */
+  void markFenced(long regionId, long peerId) {
+    DamagedReplica.Builder marker =
+        RegionRecords.stopMarker(engine, regionId, peerId)
+            .map(DamagedReplica::toBuilder)
+            .orElseGet(
+                () ->
+                    DamagedReplica.newBuilder()
+                        .setPeerId(peerId)
+                        .setReason("it was stopped by unsafe recovery")
+                        .setIntact(true));
+    corrupt.add(regionId);
+    if (!marker.getFenced()) {
+      WriteBatch batch = new WriteBatch();
+      RegionRecords.putStopMarker(batch, regionId, marker.setFenced(true).build());
+      engine.write(batch, true);
+    }
   }
 
   /**

@@ -97,12 +97,17 @@ final class RegionControl implements PeerEvents {
     recovered = true;
   }
 
+  /** Returns whether the stored replicas have been started and not yet stopped. */
+  boolean isRunning() {
+    return recovered && !stopped;
+  }
+
   /**
    * Starts the replicas that are stored in the engine but not running, except any that a split is
    * currently creating.
    */
-  private void recoverMissing() {
-    if (!recovered || stopped) {
+  void recoverMissing() {
+    if (!isRunning()) {
       return;
     }
     for (RegionState state : RegionRecords.allRegionStates(context.engine())) {

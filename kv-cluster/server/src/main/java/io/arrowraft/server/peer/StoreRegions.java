@@ -65,6 +65,7 @@ public final class StoreRegions {
   private final Housekeeping housekeeping;
   private final DiskFaultLeaderEviction diskHealth;
   private final LocalRegions local;
+  private final ReplicaRecovery recovery;
 
   /**
    * Sizes of the thread pools shared by a store's regions.
@@ -164,6 +165,7 @@ public final class StoreRegions {
     this.diskHealth = new DiskFaultLeaderEviction(context, logMonitor);
     this.housekeeping = new Housekeeping(context, features, groups, diskHealth);
     this.local = new LocalRegions(context, features.splits());
+    this.recovery = new ReplicaRecovery(context, controlLoop, control, features.ranges(), logs);
   }
 
   private void onControlFailure(RuntimeException failure) {
@@ -192,6 +194,11 @@ public final class StoreRegions {
    */
   public RegionStore regions() {
     return local;
+  }
+
+  /** Returns the handler for the placement driver's unsafe recovery requests. */
+  public ReplicaRecovery recovery() {
+    return recovery;
   }
 
   /** Returns the receiver for Raft messages from other stores. */

@@ -18,6 +18,8 @@ public final class RangeMap {
   private final Map<Long, Region> held = new TreeMap<>();
   private final Map<Long, Region> reserved = new TreeMap<>();
 
+  private boolean reservationsSuspended;
+
   public void hold(Region region) {
     held.put(region.getId(), region);
   }
@@ -63,11 +65,21 @@ public final class RangeMap {
 
   /** Reserves a range for a snapshot, if it is free. */
   public boolean reserve(Region incoming, LongPredicate covered) {
-    if (reserved.containsKey(incoming.getId()) || conflict(incoming, covered).isPresent()) {
+    if (reservationsSuspended || reserved.containsKey(incoming.getId()) || conflict(incoming, covered).isPresent()) {
       return false;
     }
     reserved.put(incoming.getId(), incoming);
     return true;
+  }
+
+  /** Denies all further reservations until they are resumed, and returns the existing ones. */
+  public List<Region> suspendReservations() {
+    reservationsSuspended = true;
+    return List.copyOf(reserved.values());
+  }
+
+  public void resumeReservations() {
+    reservationsSuspended = false;
   }
 
   public void release(long regionId) {

@@ -14,9 +14,9 @@ import java.util.List;
  * @param children the new regions, in key order
  * @param remainder the original region with its remaining range
  */
-record SplitParts(List<Region> children, Region remainder) {
+public record SplitParts(List<Region> children, Region remainder) {
   /** Returns the parts for a command that has passed validation. */
-  static SplitParts of(Region region, SplitCommand command) {
+  public static SplitParts of(Region region, SplitCommand command) {
     long version = region.getRegionEpoch().getVersion() + command.getPartsCount();
     List<Region> children = new ArrayList<>(command.getPartsCount());
     ByteString start = region.getStartKey();

@@ -83,21 +83,25 @@ public final class RegionRecords {
 
   /** Returns the reason a replica is marked as corrupt, or empty if it is not. */
   public static Optional<String> corruptionMarker(EngineReader engine, long regionId, long peerId) {
-    byte[] value = engine.get(FAMILY, StateKeys.corruptionMarker(regionId));
-    return value == null
-        ? Optional.empty()
-        : Optional.of(VersionedProto.decode(value, DamagedReplica.parser()))
-            .filter(damage -> damage.getPeerId() == peerId)
-            .map(DamagedReplica::getReason);
+    return stopMarker(engine, regionId, peerId).map(DamagedReplica::getReason);
+  }
+
+  /** Returns the marker of a replica that is corrupt or has been fenced by unsafe recovery. */
+  public static Optional<DamagedReplica> stopMarker(
+      EngineReader engine, long regionId, long peerId) {
+    return Optional.ofNullable(engine.get(FAMILY, StateKeys.corruptionMarker(regionId)))
+        .map(value -> VersionedProto.decode(value, DamagedReplica.parser()))
+        .filter(marker -> marker.getPeerId() == peerId);
   }
 
   public static void putCorruptionMarker(
       WriteBatch batch, long regionId, long peerId, String reason) {
-    batch.put(
-        FAMILY,
-        StateKeys.corruptionMarker(regionId),
-        VersionedProto.encode(
-            DamagedReplica.newBuilder().setPeerId(peerId).setReason(reason).build()));
+    putStopMarker(
+        batch, regionId, DamagedReplica.newBuilder().setPeerId(peerId).setReason(reason).build());
+  }
+
+  public static void putStopMarker(WriteBatch batch, long regionId, DamagedReplica marker) {
+    batch.put(FAMILY, StateKeys.corruptionMarker(regionId), VersionedProto.encode(marker));
   }
 
   public static void clearCorruptionMarker(WriteBatch batch, long regionId) {

@@ -83,6 +83,12 @@ final class StoreAdminService {
                     .transferLeader(request.getRegionId(), request.getPeerId())
                     .thenApply(
                         begun -> HandOverRegionResponse.newBuilder().setBegun(begun).build()))
+        .unary(
+            RpcMethods.of(StoreAdminGrpc.getInspectReplicasMethod()),
+            (request, call) -> store.recovery().inspect(request))
+        .unary(
+            RpcMethods.of(StoreAdminGrpc.getRebuildRegionsMethod()),
+            (request, call) -> store.recovery().rebuild(request))
         .unary(MERGE_REGION, (request, call) -> merge(store, request))
         .unary(REGION_HASH, (request, call) -> hash(regions, request.getRegionId()))
         .unary(LIST_REGIONS, (request, call) -> CompletableFuture.completedFuture(list(regions)))

@@ -53,6 +53,7 @@ public final class Scheduling {
   private final RegionTree regions;
   private final Map<Long, Long> reportedMib = new HashMap<>();
   private final ClusterView.Sources sources;
+  private boolean suspended;
 
   /**
    * Creates the scheduling components.
@@ -175,12 +176,22 @@ public final class Scheduling {
     return scatterer.scatter(view(), region, group);
   }
 
+  /** Cancels all operators, and runs no checkers or schedulers until {@link #resume} is called. */
+  public void suspend(String reason) {
+    suspended = true;
+    controller.running().forEach(operator -> controller.cancel(operator.regionId(), reason));
+  }
+
+  public void resume() {
+    suspended = false;
+  }
+
   /** Runs one scheduling round, starting operators as far as the limits allow. */
   public void round() {
     controller.sweep();
     flow.sweep();
     storeWatch.update(stores.all(), settings.config());
-    if (settings.config().get(ClusterSettings.HALT_SCHEDULING)) {
+    if (suspended || settings.config().get(ClusterSettings.HALT_SCHEDULING)) {
       return;
     }
     ClusterView view = view();

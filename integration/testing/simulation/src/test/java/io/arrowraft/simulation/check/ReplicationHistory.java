@@ -122,6 +122,12 @@ public final class ReplicationHistory {
   }
 
   /** Returns whether any violation was found. */
+  /** Returns whether some replica has applied the entry, with an effect other than this hash. */
+  public boolean appliedOtherThan(String group, long index, long term, long hash) {
+    Seen known = applied.get(new LogPosition(group, index));
+    return known != null && known.version().term() == term && known.version().hash() != hash;
+  }
+
   public boolean hasViolations() {
     return !violations.isEmpty();
   }

@@ -264,6 +264,7 @@ final class SimulatedStore implements SimulatedMachine {
   private void checkCorruptionReason(long region, String reason) {
     if (!reason.contains("ingest file")
         && !reason.contains("files to ingest")
+        && !reason.contains("unsafe recovery")
         && !reason.contains("it needs is now part of")) {
       history.violation(
           "region %d: %s marked its replica as corrupt although no bit was flipped: %s"
