@@ -121,13 +121,13 @@ public final class ReplicationHistory {
     here.put(start, end);
   }
 
-  /** Returns whether any violation was found. */
   /** Returns whether some replica has applied the entry, with an effect other than this hash. */
   public boolean appliedOtherThan(String group, long index, long term, long hash) {
     Seen known = applied.get(new LogPosition(group, index));
     return known != null && known.version().term() == term && known.version().hash() != hash;
   }
 
+  /** Returns whether any violation was found. */
   public boolean hasViolations() {
     return !violations.isEmpty();
   }

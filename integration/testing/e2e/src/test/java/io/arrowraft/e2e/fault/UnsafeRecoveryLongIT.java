@@ -1,0 +1,118 @@
+package io.arrowraft.e2e.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.arrowraft.client.Arrowraft;
+import io.arrowraft.client.Database;
+import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.e2e.ConditionPoller;
+import io.arrowraft.e2e.LocalCluster;
+import io.arrowraft.e2e.load.FaultLoad;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.TableDefinition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Executes the procedure in {@code operations/unsafe-recovery.md} with real processes. */
+@Tag("nightly")
+class UnsafeRecoveryLongIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  @TempDir private Path data;
+
+  @Test
+  void bankSurvivesLossOfTwoOfThreeStores() throws Exception {
+    try (FaultSession session =
+        FaultSession.start(data, FaultCluster.Options.of(Optional.empty(), 3))) {
+      FaultCluster cluster = session.cluster();
+      try (Database database = Arrowraft.connect(cluster.pdAddress())) {
+        database.catalog().createNamespace("bank");
+        database
+            .catalog()
+            .createTable(
+                TableDefinition.named("bank.branches")
+                    .required("id", DataType.BIGINT)
+                    .primaryKey("id")
+                    .build());
+      }
+      List<ServerNode> lost = cluster.stores().subList(1, 3);
+      String failed = ids(session.client(), lost);
+      assertThatThrownBy(() -> recover(cluster, failed, "--yes"))
+          .hasMessageContaining("it sent a heartbeat");
+
+      session.runWithFault(
+          new FaultLoad.WorkerCounts("", 2, 3, 0),
+          load -> {
+            // Once the third store is gone, every commit needs the survivor. No acknowledged write
+            // may then be lost, although the survivor has not applied the last ones.
+            lost.get(1).kill();
+            FaultSession.awaitProgress(load, "writes with two stores", TIMEOUT);
+            lost.get(0).kill();
+            wipe(data.resolve("store-2"));
+            wipe(data.resolve("store-3"));
+
+            ConditionPoller.awaitCondition(
+                "the dry run to be accepted", TIMEOUT, () -> dryRunProblem(cluster, failed));
+            assertThatThrownBy(() -> recover(cluster, failed, "--timeout=60"))
+                .hasMessageContainingAll("the catalog", "tables with ids", "Nothing was changed");
+            String output = recover(cluster, failed, "--yes");
+            System.out.println(output);
+            assertThat(output)
+                .contains("Unsafe recovery finished", "Affected tables: bank.branches", "check table")
+                .doesNotContain("ALL DATA IS LOST");
+            FaultSession.awaitProgress(load, "writes with one store", TIMEOUT);
+
+            lost.forEach(ServerNode::start);
+            lost.forEach(ServerNode::awaitReady);
+            session.awaitReplicas();
+          });
+    }
+  }
+
+  private static String ids(AsyncClient client, List<ServerNode> nodes) {
+    List<String> addresses = nodes.stream().map(ServerNode::address).toList();
+    return client.await(client.placement().stores()).stream()
+        .filter(store -> addresses.contains(store.address()))
+        .map(store -> Long.toString(store.id()))
+        .collect(Collectors.joining(","));
+  }
+
+  private static Optional<String> dryRunProblem(FaultCluster cluster, String failed) {
+    try {
+      assertThat(recover(cluster, failed, "--dry-run")).contains("Rebuilt from region");
+      return Optional.empty();
+    } catch (HostCommands.DeniedException rejected) {
+      FaultSession.repeatFor(Duration.ofSeconds(8), () -> {});
+      return Optional.of(rejected.getMessage());
+    }
+  }
+
+  private static String recover(FaultCluster cluster, String failed, String option) {
+    return HostCommands.run(
+        LocalCluster.launcher().toString(),
+        "recover",
+        "stores",
+        "--failed=" + failed,
+        option,
+        "--pd=" + cluster.pdAddress());
+  }
+
+  private static void wipe(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+}
