@@ -67,6 +67,13 @@ final class RecoveryRun {
     this.startNanos = time.nanos();
   }
 
+  /** Keeps the ranges of an earlier attempt in the report, because no later plan contains them. */
+  void continueFrom(RecoveryRun earlier) {
+    if (stores.failed().containsAll(earlier.stores.failed())) {
+      rebuilt.putAll(earlier.rebuilt);
+    }
+  }
+
   boolean isRunning() {
     return state == State.RUNNING;
   }

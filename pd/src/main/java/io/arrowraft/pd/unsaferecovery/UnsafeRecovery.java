@@ -87,7 +87,11 @@ public final class UnsafeRecovery {
               SurvivingStores stores = new SurvivingStores(leader, client, loop, failed);
               // A store may have returned, or another run may have started, during the dry run.
               validate(stores);
-              run = new RecoveryRun(stores, time, timeout);
+              RecoveryRun next = new RecoveryRun(stores, time, timeout);
+              if (run != null) {
+                next.continueFrom(run);
+              }
+              run = next;
               run.start();
             });
   }

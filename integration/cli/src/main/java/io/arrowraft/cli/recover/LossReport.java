@@ -51,7 +51,7 @@ record LossReport(JsonNode ranges) {
    */
   void print(PrintWriter out, List<TableSchema> tables) {
     if (ranges.isEmpty()) {
-      out.println("No region has lost its majority, so no data is lost.");
+      out.println("No region is without a majority, so no range needs to be rebuilt.");
       return;
     }
     for (JsonNode range : ranges) {
@@ -100,7 +100,7 @@ record LossReport(JsonNode ranges) {
     tables.stream()
         .filter(table -> overlaps(range, table))
         .forEach(table -> contents.add(table.tableName().toString()));
-    return contents.isEmpty() ? List.of("no tables") : contents;
+    return contents.isEmpty() ? List.of("key-value data only") : contents;
   }
 
   private static String tableIds(KeyRange keys) {

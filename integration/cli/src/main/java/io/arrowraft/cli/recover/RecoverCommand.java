@@ -13,6 +13,7 @@ import picocli.CommandLine.Spec;
     description = "Recover a cluster that has permanently lost its placement driver or its stores.",
     subcommands = {
       CommandLine.HelpCommand.class,
+      RecoverStoresCommand.class,
     })
 public final class RecoverCommand implements Runnable {
   @Spec private CommandSpec spec;

@@ -37,7 +37,7 @@ final class RecoverStoresCommand implements Callable<Integer> {
       required = true,
       split = ",",
       paramLabel = "ID",
-      description = "Ids of all stores that are lost for good, as `ctl store` lists them.")
+      description = "Ids of all stores that are lost for good, as `store list` prints them.")
   private List<Long> failed;
 
   @Option(
@@ -60,13 +60,18 @@ final class RecoverStoresCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
+    if (!dryRun && last(pd.get(PATH + "/show")).path("state").asText().equals("running")) {
+      // It may have been started for other stores, so this request is still sent afterwards.
+      out.println("An unsafe recovery is already running. Waiting for it to finish.");
+      follow(out);
+    }
     JsonNode plan = pd.change("POST", PATH, request(true));
     LossReport preview = new LossReport(plan.path("ranges"));
-    preview.print(out, preview.hasCatalog() ? List.of() : LossReport.tables(pd.clientOptions(), out));
+    boolean named = !preview.ranges().isEmpty() && !preview.hasCatalog();
+    preview.print(out, named ? LossReport.tables(pd.clientOptions(), out) : List.of());
     if (!plan.path("unsettled_regions").isEmpty()) {
       out.printf(
-          "Regions %s have a majority but are not ready. Unless that changes, they are rebuilt too,"
-              + " without losing writes.%n",
+          "Regions %s have a majority but are not ready. Unless that changes, they are rebuilt too.%n",
           plan.path("unsettled_regions"));
     }
     out.printf("Stores %s will be removed from the cluster and can never rejoin it.%n", failed);
@@ -91,6 +96,10 @@ final class RecoverStoresCommand implements Callable<Integer> {
     return 0;
   }
 
+  private static JsonNode last(JsonNode events) {
+    return events.get(events.size() - 1);
+  }
+
   private String request(boolean preview) {
     ObjectNode body = JsonNodeFactory.instance.objectNode();
     failed.forEach(body.putArray("stores")::add);
@@ -113,7 +122,7 @@ final class RecoverStoresCommand implements Callable<Integer> {
     Set<String> printed = new HashSet<>();
     while (true) {
       JsonNode events = pd.get(PATH + "/show");
-      JsonNode last = events.get(events.size() - 1);
+      JsonNode last = last(events);
       String state = last.path("state").asText();
       if (state.equals("failed")) {
         throw new IllegalStateException(last.path("info").asText());

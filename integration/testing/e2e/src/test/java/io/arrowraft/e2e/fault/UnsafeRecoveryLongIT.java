@@ -10,7 +10,7 @@ import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.e2e.load.FaultLoad;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.TableDefinition;
+import io.arrowraft.client.data.TableDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,13 +65,17 @@ class UnsafeRecoveryLongIT {
             ConditionPoller.awaitCondition(
                 "the dry run to be accepted", TIMEOUT, () -> dryRunProblem(cluster, failed));
             assertThatThrownBy(() -> recover(cluster, failed, "--timeout=60"))
-                .hasMessageContainingAll("the catalog", "tables with ids", "Nothing was changed");
+                .hasMessageContainingAll("the catalog", "all tables", "Nothing was changed");
             String output = recover(cluster, failed, "--yes");
             System.out.println(output);
             assertThat(output)
                 .contains("Unsafe recovery finished", "Affected tables: bank.branches", "check table")
                 .doesNotContain("ALL DATA IS LOST");
             FaultSession.awaitProgress(load, "writes with one store", TIMEOUT);
+            assertThat(recover(cluster, failed, "--yes"))
+                .as("a repeated recovery")
+                .contains("No region is without a majority", "Affected tables: bank.branches")
+                .doesNotContain("Rebuilding");
 
             lost.forEach(ServerNode::start);
             lost.forEach(ServerNode::awaitReady);

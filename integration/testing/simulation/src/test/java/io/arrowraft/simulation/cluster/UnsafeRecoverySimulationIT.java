@@ -59,6 +59,10 @@ class UnsafeRecoverySimulationIT {
     List<SimulatedStore> holders = run.holders();
     run.lose(holders);
     assertThat(run.recover(0)).contains("\"loss\":\"all_data\"");
+    assertThat(run.recover(0))
+        .as("a repeated recovery")
+        .contains("\"loss\":\"all_data\"")
+        .doesNotContain("Rebuilding");
     run.check();
   }
 
