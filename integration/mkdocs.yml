@@ -101,6 +101,7 @@ nav:
       - Find and cancel queries: operations/queries.md
       - Upgrade: operations/upgrade.md
       - Add, remove and replace nodes: operations/nodes.md
+      - Recover from lost stores: operations/unsafe-recovery.md
       - Data directory: operations/data-directory.md
       - Troubleshoot: operations/troubleshooting.md
   - Reference:

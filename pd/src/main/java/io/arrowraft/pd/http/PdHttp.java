@@ -1,6 +1,5 @@
 package io.arrowraft.pd.http;
 
-import io.arrowraft.pd.unsaferecovery.UnsafeRecovery;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.arrowraft.pd.gc.GarbageCollection;
@@ -11,6 +10,7 @@ import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.PdConfig;
 import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.pd.store.StoreStatus;
+import io.arrowraft.pd.unsaferecovery.UnsafeRecovery;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;

@@ -123,7 +123,8 @@ final class RecoveryRun {
             round ->
                 stores
                     .inspect(round, fence)
-                    .thenCompose(reports -> step(round, new RecoveryPlan(reports, this::isOverdue))))
+                    .thenCompose(
+                        reports -> step(round, new RecoveryPlan(reports, this::isOverdue))))
         .whenComplete(
             (none, failure) -> {
               if (failure != null) {

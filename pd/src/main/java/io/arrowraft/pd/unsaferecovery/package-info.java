@@ -4,7 +4,8 @@
  *
  * <p>{@link io.arrowraft.pd.unsaferecovery.UnsafeRecovery} validates a request and starts a {@code
  * RecoveryRun}. Each round of the run collects a report from every surviving store, derives a
- * {@code RecoveryPlan} from these reports alone, and takes one step: wait, fence, rebuild or finish.
+ * {@code RecoveryPlan} from these reports alone, and takes one step: wait, fence, rebuild or
+ * finish.
  *
  * <ol>
  *   <li>The failed stores are tombstones before any replica is changed.

@@ -34,7 +34,8 @@ record LossReport(JsonNode ranges) {
             options.withTimeouts(options.timeouts().withOperation(CATALOG_TIMEOUT)))) {
       return database.catalog().tables().stream().map(database.catalog()::schema).toList();
     } catch (ArrowraftException unavailable) {
-      out.println("Cannot read the catalog, so tables are shown by id: " + unavailable.getMessage());
+      out.println(
+          "Cannot read the catalog, so tables are shown by id: " + unavailable.getMessage());
       return List.of();
     }
   }
@@ -62,7 +63,8 @@ record LossReport(JsonNode ranges) {
           String.join(", ", contents(range, tables)),
           loss(range));
     }
-    long empty = ranges.valueStream().filter(r -> r.path("loss").asText().equals("all_data")).count();
+    long empty =
+        ranges.valueStream().filter(r -> r.path("loss").asText().equals("all_data")).count();
     out.printf("Affected ranges: %d. Ranges that lose all their data: %d.%n", ranges.size(), empty);
     List<String> names =
         tables.stream()

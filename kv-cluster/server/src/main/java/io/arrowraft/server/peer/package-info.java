@@ -29,8 +29,8 @@
  *       discarded at the next startup, together with all replicas that had data there.
  *   <li>If a replica's task fails for any other reason, the replica is restarted from its on-disk
  *       state ({@code FailedReplicas}). To its peers, this looks like a store restart.
- *   <li>Unsafe recovery ({@code ReplicaRecovery}) never changes a Raft log or a membership. It stops
- *       replicas for good, and one synced batch replaces them with new regions (rule 66).
+ *   <li>Unsafe recovery ({@code ReplicaRecovery}) never changes a Raft log or a membership. It
+ *       stops replicas for good, and one synced batch replaces them with new regions (rule 66).
  *   <li>Each replica compacts its log independently, up to an applied index that was recorded
  *       before a sync of the data engine (rule 11).
  * </ol>

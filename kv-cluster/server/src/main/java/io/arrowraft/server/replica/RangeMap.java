@@ -65,7 +65,9 @@ public final class RangeMap {
 
   /** Reserves a range for a snapshot, if it is free. */
   public boolean reserve(Region incoming, LongPredicate covered) {
-    if (reservationsSuspended || reserved.containsKey(incoming.getId()) || conflict(incoming, covered).isPresent()) {
+    if (reservationsSuspended
+        || reserved.containsKey(incoming.getId())
+        || conflict(incoming, covered).isPresent()) {
       return false;
     }
     reserved.put(incoming.getId(), incoming);

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.client.Arrowraft;
 import io.arrowraft.client.Database;
+import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.e2e.load.FaultLoad;
 import io.arrowraft.table.DataType;
-import io.arrowraft.client.data.TableDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +69,8 @@ class UnsafeRecoveryLongIT {
             String output = recover(cluster, failed, "--yes");
             System.out.println(output);
             assertThat(output)
-                .contains("Unsafe recovery finished", "Affected tables: bank.branches", "check table")
+                .contains(
+                    "Unsafe recovery finished", "Affected tables: bank.branches", "check table")
                 .doesNotContain("ALL DATA IS LOST");
             FaultSession.awaitProgress(load, "writes with one store", TIMEOUT);
             assertThat(recover(cluster, failed, "--yes"))

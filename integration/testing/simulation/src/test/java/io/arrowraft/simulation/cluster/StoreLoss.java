@@ -280,7 +280,8 @@ final class StoreLoss {
     await(
         client
             .snapshot()
-            .thenCompose(reader -> reader.scan(Bytes.ofUtf8("txn/"), Bytes.ofUtf8("txn0"), 10_000)));
+            .thenCompose(
+                reader -> reader.scan(Bytes.ofUtf8("txn/"), Bytes.ofUtf8("txn0"), 10_000)));
     for (int i = 0; i < PREFIXES; i++) {
       await(client.raw().put(Bytes.ofUtf8("raw/%02d/".formatted(i)), Bytes.ofUtf8("new")));
     }

@@ -14,13 +14,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests unsafe recovery in the simulator (correctness rule 66). */
 class UnsafeRecoverySimulationIT {
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @ValueSource(longs = {1, 2})
   void servesAllRangesAndKeepsSurvivingWrites(long seed) {
     StoreLoss.runSeed(seed);
   }
 
   static LongStream manySeeds() {
-    long first = Long.getLong("recovery.firstSeed", 5);
+    long first = Long.getLong("recovery.firstSeed", 3);
     return LongStream.range(first, first + Long.getLong("recovery.seeds", 200));
   }
 
