@@ -102,6 +102,7 @@ nav:
       - Upgrade: operations/upgrade.md
       - Add, remove and replace nodes: operations/nodes.md
       - Recover from lost stores: operations/unsafe-recovery.md
+      - Recover from a disaster: operations/recovery.md
       - Data directory: operations/data-directory.md
       - Troubleshoot: operations/troubleshooting.md
   - Reference:

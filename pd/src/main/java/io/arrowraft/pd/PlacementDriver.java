@@ -13,17 +13,20 @@ import io.arrowraft.pd.member.MemberJoiner;
 import io.arrowraft.pd.member.MemberMeters;
 import io.arrowraft.pd.member.MemberService;
 import io.arrowraft.pd.member.MembershipMaintainer;
+import io.arrowraft.pd.rebuild.AllocationGate;
 import io.arrowraft.pd.replication.ReplicatedState;
 import io.arrowraft.pd.replication.ReplicatedStateCallbacks;
 import io.arrowraft.pd.service.LeaderState;
 import io.arrowraft.pd.service.Member;
 import io.arrowraft.pd.service.PdService;
+import io.arrowraft.pd.service.RecoveryRecordHandlers;
 import io.arrowraft.pd.settings.EffectiveSettings;
 import io.arrowraft.pd.settings.PdConfig;
 import io.arrowraft.pd.state.IdPool;
 import io.arrowraft.pd.state.PdState;
 import io.arrowraft.pd.tso.TimestampMeters;
 import io.arrowraft.pd.tso.TimestampService;
+import io.arrowraft.proto.pd.RecoveryRecordsGrpc;
 import io.arrowraft.raft.grpc.RaftRpcService;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.Telemetry;
@@ -71,6 +74,7 @@ public final class PlacementDriver {
   private final RpcClient client;
   private final LeaderState leader;
   private final ReplicatedState log;
+  private final AllocationGate allocations;
   private final Leadership leadership;
   private final Environment environment;
   private final MemberDirectory directory;
@@ -110,18 +114,21 @@ public final class PlacementDriver {
             new ReplicatedState.Ports(environment, loop, pool, this.client),
             storage,
             new StateCallbacks());
+    this.allocations =
+        new AllocationGate(
+            state, log, environment.time(), environment.random().generator("pd-tokens"));
     this.leader =
         LeaderState.of(
             state,
             log,
             new TimestampService(
                 config.timestamps(),
-                log,
+                allocations,
                 loop,
                 environment.time(),
                 config.waitersMax(),
                 new TimestampMeters(environment.meters())),
-            new IdPool(log, config.waitersMax()),
+            new IdPool(allocations, config.waitersMax()),
             new EffectiveSettings(state, config.settings()),
             environment.time(),
             environment.random().generator("pd-schedule"));
@@ -137,7 +144,8 @@ public final class PlacementDriver {
                 directory,
                 log,
                 changes,
-                new ClusterVersionUpdater(directory, leader, this.client, loop)),
+                new ClusterVersionUpdater(directory, leader, this.client, loop),
+                allocations),
             loop,
             environment.time(),
             this.client,
@@ -164,6 +172,8 @@ public final class PlacementDriver {
     services.add(
         MemberService.of(
             directory, changes, founding, loop, () -> http == null ? null : http.direct()));
+    services.add(
+        RecoveryRecordHandlers.of(leader, allocations, loop, environment.time(), log::retire));
     services.add(RaftRpcService.of(log::memberId, log.receiver()));
     services.addAll(etcd.services());
     List<RpcService> limited = RequestLimits.guard(services, RequestLimits.InBand.NEVER);
@@ -202,6 +212,7 @@ public final class PlacementDriver {
   private static Set<String> open() {
     Set<String> open = new TreeSet<>(MemberService.OPEN);
     open.addAll(PdService.FOR_CLIENTS);
+    open.add(RecoveryRecordsGrpc.SERVICE_NAME);
     return open;
   }
 

@@ -277,6 +277,7 @@ class PlacementDriverTest {
       Set.of(
           "arrowraft.pd.Members/Found",
           "arrowraft.pd.Members/Join",
+          "arrowraft.pd.RecoveryRecords/SyncRecoveryRecord",
           "arrowraft.pd.Statistics/RangeStatistics",
           "arrowraft.pd.Jobs/ReportJob",
           "arrowraft.pd.SchemaLeases/AcquireSchemaLease",

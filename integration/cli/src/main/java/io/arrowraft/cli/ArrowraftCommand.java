@@ -2,6 +2,7 @@ package io.arrowraft.cli;
 
 import io.arrowraft.cli.backup.BackupCommand;
 import io.arrowraft.cli.backup.RestoreCommand;
+import io.arrowraft.cli.check.CheckCommand;
 import io.arrowraft.cli.config.ConfigCommand;
 import io.arrowraft.cli.ctl.CtlCommand;
 import io.arrowraft.cli.process.FatalExit;
@@ -46,6 +47,7 @@ public final class ArrowraftCommand {
           BackupCommand.class,
           RestoreCommand.class,
           RecoverCommand.class,
+          CheckCommand.class,
           TrainingCommand.class,
           CommandLine.HelpCommand.class);
 

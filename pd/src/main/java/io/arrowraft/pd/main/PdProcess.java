@@ -110,7 +110,7 @@ public final class PdProcess implements AutoCloseable {
                           + (driver.notServingReason().isEmpty()
                               ? "Check that a majority of its members are running."
                               : driver.notServingReason())));
-      directory.claim(new DataDirectory.Owner("pd", clusterId, driver.memberId()));
+      directory.claim(new DataDirectory.Owner(PdDirectories.ROLE, clusterId, driver.memberId()));
       return this;
     } catch (RuntimeException failure) {
       opened.close();
@@ -174,13 +174,13 @@ public final class PdProcess implements AutoCloseable {
     DiskOptions disk =
         DiskOptions.defaults()
             .withManualWalFlush(config.settings().get(PdSettings.MANUAL_WAL_FLUSH));
-    directory = opened.add(DataDirectory.open(root, disk, "pd"));
+    directory = opened.add(DataDirectory.open(root, disk, PdDirectories.ROLE));
     long cacheBytes = config.settings().get(PdSettings.BLOCK_CACHE);
     RocksMemory memory = opened.add(new RocksMemory(cacheBytes, cacheBytes));
     RocksEngine state =
         opened.add(
             directory.openEngine(
-                "state",
+                PdDirectories.STATE,
                 List.of(ColumnFamily.DEFAULT),
                 RocksOptions.dataDefaults().withManualWalFlush(disk.manualWalFlush()),
                 memory));

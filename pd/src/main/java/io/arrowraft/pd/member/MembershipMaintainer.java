@@ -1,5 +1,6 @@
 package io.arrowraft.pd.member;
 
+import io.arrowraft.pd.rebuild.AllocationGate;
 import io.arrowraft.pd.replication.GroupView;
 import io.arrowraft.pd.replication.MemberLog;
 import io.arrowraft.pd.service.Member;
@@ -47,6 +48,7 @@ public final class MembershipMaintainer {
   private final RpcClient client;
   private final MemberMeters meters;
   private final ClusterVersionUpdater versions;
+  private final AllocationGate allocations;
   private Timer timer = () -> {};
   private boolean rpcInFlight;
   private long lastLeader;
@@ -60,7 +62,8 @@ public final class MembershipMaintainer {
       MemberDirectory directory,
       MemberLog log,
       MemberChanges changes,
-      ClusterVersionUpdater versions) {}
+      ClusterVersionUpdater versions,
+      AllocationGate allocations) {}
 
   public MembershipMaintainer(
       Components components,
@@ -72,6 +75,7 @@ public final class MembershipMaintainer {
     this.log = components.log();
     this.changes = components.changes();
     this.versions = components.versions();
+    this.allocations = components.allocations();
     this.loop = loop;
     this.time = time;
     this.client = client;
@@ -94,6 +98,7 @@ public final class MembershipMaintainer {
             INTERVAL,
             () -> {
               schedule();
+              allocations.tick();
               log.view().ifPresent(this::check);
             });
   }
@@ -127,6 +132,10 @@ public final class MembershipMaintainer {
 
   private void lead(GroupView view) {
     versions.check();
+    if (view.status().peers().stream().anyMatch(p -> p.peer() != view.self() && !p.active())) {
+      // The missing member may have been used to recover the cluster without this one.
+      confirm();
+    }
     Member self = directory.self();
     changes.updateAddress(self.id(), self.clientAddress());
     for (long learner : view.status().membership().learners()) {

@@ -10,9 +10,9 @@
  *       it has caught up. A retry with the same token returns the same id. A different token with
  *       the same name is rejected, because a member that lost its data must not vote under its old
  *       id.
- *   <li>A member without a leader checks with the others whether it still belongs to the group.
- *       Only a serving leader may respond that it does not, in which case the member retires
- *       permanently.
+ *   <li>A member without a leader, or a leader with an unresponsive follower, checks with the
+ *       others whether it still belongs to the group. Only a serving leader may respond that it
+ *       does not, in which case the member retires permanently.
  *   <li>Leadership is transferred to a member of higher priority once that member has caught up.
  *   <li>A leader that cannot regain its lease transfers leadership to another member.
  *   <li>A member whose address has changed reports the new address to the leader.

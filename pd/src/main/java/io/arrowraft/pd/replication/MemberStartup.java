@@ -72,8 +72,8 @@ final class MemberStartup {
       MemberIdentity identity = stored.identity().orElseGet(MemberIdentity::getDefaultInstance);
       if (identity.getRemoved()) {
         throw new IllegalStateException(
-            "This placement driver member has been removed from the cluster. To add it as a new"
-                + " member, empty its data directory and start it with --join.");
+            "This placement driver member has been removed from the cluster, or replaced by a"
+                + " recovery. To add it as a new member, empty its data directory and start it with --join.");
       }
       if (stored.needsToJoin(config)) {
         join(stored, identity);

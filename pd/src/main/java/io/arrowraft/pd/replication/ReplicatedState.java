@@ -53,7 +53,7 @@ public final class ReplicatedState implements StateLog, MemberLog {
    * The id of the placement driver's Raft group. It cannot collide with a region id, because region
    * ids come from the id allocator.
    */
-  private static final long GROUP_ID = Long.MAX_VALUE;
+  static final long GROUP_ID = Long.MAX_VALUE;
 
   /**
    * Maximum time to wait for a leadership transfer. Raft completes or aborts a transfer within one

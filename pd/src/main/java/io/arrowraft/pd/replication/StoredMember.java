@@ -30,7 +30,7 @@ record StoredMember(
    */
   private static final long UNNAMED_ID = 1;
 
-  private static final StateRecordStore.Position START =
+  static final StateRecordStore.Position START =
       new StateRecordStore.Position(
           GroupLogState.BOOTSTRAP.lastIndex(), GroupLogState.BOOTSTRAP.truncatedTerm());
 

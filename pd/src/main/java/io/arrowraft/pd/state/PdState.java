@@ -176,6 +176,10 @@ public final class PdState {
     return StateRecords.deleteMember(id);
   }
 
+  Meta meta() {
+    return meta;
+  }
+
   /** Returns the cluster id, or 0 if it has not been assigned yet. */
   public long clusterId() {
     return meta.getClusterId();

@@ -62,15 +62,21 @@ final class StateRecords {
   }
 
   static StateWrite put(ServiceSafePointRecord hold) {
+    return put(message(hold));
+  }
+
+  static StateWrite put(ServiceSafePoint hold) {
     return new StateWrite(
-        serviceSafePointKey(hold.service()),
-        VersionedMessageCodec.encode(
-            ServiceSafePoint.newBuilder()
-                .setService(hold.service())
-                .setSafePoint(hold.safePoint())
-                .setExpiresAt(hold.expiresAt())
-                .setOwner(hold.owner())
-                .build()));
+        serviceSafePointKey(hold.getService()), VersionedMessageCodec.encode(hold));
+  }
+
+  static ServiceSafePoint message(ServiceSafePointRecord hold) {
+    return ServiceSafePoint.newBuilder()
+        .setService(hold.service())
+        .setSafePoint(hold.safePoint())
+        .setExpiresAt(hold.expiresAt())
+        .setOwner(hold.owner())
+        .build();
   }
 
   static StateWrite deleteServiceSafePoint(ByteString service) {

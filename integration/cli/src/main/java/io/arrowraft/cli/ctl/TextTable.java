@@ -6,17 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A plain-text table with headings. Each column is as wide as its widest cell. */
-final class TextTable {
+public final class TextTable {
   private static final String EMPTY = "-";
 
   private final List<List<String>> rows = new ArrayList<>();
 
-  TextTable(String... headings) {
+  public TextTable(String... headings) {
     rows.add(List.of(headings));
   }
 
   /** Adds a row with as many cells as there are headings. */
-  TextTable row(Object... cells) {
+  public TextTable row(Object... cells) {
     if (cells.length != rows.get(0).size()) {
       throw new IllegalArgumentException(
           "The row has "
@@ -34,7 +34,7 @@ final class TextTable {
     return this;
   }
 
-  void print(PrintWriter out) {
+  public void print(PrintWriter out) {
     int columns = rows.get(0).size();
     int[] widths = new int[columns];
     for (List<String> row : rows) {

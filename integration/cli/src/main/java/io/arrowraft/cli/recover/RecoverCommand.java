@@ -12,6 +12,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = "Recover a cluster that has permanently lost its placement driver or its stores.",
     subcommands = {
+      RecoverPdCommand.class,
+      RecoverRegionsCommand.class,
+      RecoverTombstoneCommand.class,
       CommandLine.HelpCommand.class,
       RecoverStoresCommand.class,
     })

@@ -3,6 +3,7 @@ package io.arrowraft.embedded.fuzz;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.arrowraft.proto.kvrpcpb.UnsafeDestroyRangeRequest;
+import io.arrowraft.proto.pd.FenceStoreRequest;
 import io.arrowraft.proto.raft.MessageBatch;
 import io.arrowraft.proto.raft.SnapshotPiece;
 
@@ -19,6 +20,10 @@ final class FuzzExclusions {
       // delete the test's own data.
       ByteString own = ByteString.copyFromUtf8(Variables.OWN_KEYS);
       return ByteString.unsignedLexicographicalComparator().compare(destroy.getStartKey(), own) < 0;
+    }
+    if (request instanceof FenceStoreRequest fence) {
+      // A store that has briefly lost contact would accept it, and retire the placement driver.
+      return fence.getGeneration() > 0;
     }
     if (request instanceof MessageBatch batch) {
       return batch.getEnvelopesList().stream().anyMatch(each -> hasLaterTerm(each.getMessage()));

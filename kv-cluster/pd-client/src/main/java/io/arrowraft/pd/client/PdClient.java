@@ -7,6 +7,8 @@ import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.pd.GcProgress;
 import io.arrowraft.proto.pd.JobReport;
 import io.arrowraft.proto.pd.ResolvedRange;
+import io.arrowraft.proto.pd.SyncRecoveryRecordRequest;
+import io.arrowraft.proto.pd.SyncRecoveryRecordResponse;
 import io.arrowraft.proto.pdpb.StoreHeartbeatResponse;
 import io.arrowraft.proto.pdpb.StoreStats;
 import java.time.Duration;
@@ -100,6 +102,14 @@ public interface PdClient extends AutoCloseable {
 
   /** Sends a store heartbeat with the store's statistics. */
   CompletableFuture<StoreHeartbeatResponse> storeHeartbeat(StoreStats stats);
+
+  /**
+   * Acknowledges a store's durable recovery record, and returns the current one.
+   *
+   * @param request the request without its header
+   */
+  CompletableFuture<SyncRecoveryRecordResponse> syncRecoveryRecord(
+      SyncRecoveryRecordRequest request);
 
   /** Opens the stream that carries region heartbeats and scheduling commands. */
   RegionHeartbeats openRegionHeartbeats(RegionHeartbeats.Listener listener);

@@ -7,12 +7,15 @@ import io.arrowraft.proto.pd.GcReport;
 import io.arrowraft.proto.pd.JobsGrpc;
 import io.arrowraft.proto.pd.RangeStatisticsRequest;
 import io.arrowraft.proto.pd.RangeStatisticsResponse;
+import io.arrowraft.proto.pd.RecoveryRecordsGrpc;
 import io.arrowraft.proto.pd.ReportJobRequest;
 import io.arrowraft.proto.pd.ReportJobResponse;
 import io.arrowraft.proto.pd.RevokeSchemaLeasesResponse;
 import io.arrowraft.proto.pd.SchemaLeaseRequest;
 import io.arrowraft.proto.pd.SchemaLeasesGrpc;
 import io.arrowraft.proto.pd.StatisticsGrpc;
+import io.arrowraft.proto.pd.SyncRecoveryRecordRequest;
+import io.arrowraft.proto.pd.SyncRecoveryRecordResponse;
 import io.arrowraft.proto.pdpb.AllocIDRequest;
 import io.arrowraft.proto.pdpb.AllocIDResponse;
 import io.arrowraft.proto.pdpb.AskBatchSplitRequest;
@@ -134,6 +137,13 @@ final class PdMethods {
   static final PdCalls.Kind<ReportJobRequest, ReportJobResponse> REPORT_JOB =
       new PdCalls.Kind<>(
           RpcMethods.of(JobsGrpc.getReportJobMethod()), ReportJobResponse::getHeader);
+
+  static final PdCalls.Kind<SyncRecoveryRecordRequest, SyncRecoveryRecordResponse>
+      SYNC_RECOVERY_RECORD =
+          new PdCalls.Kind<>(
+              RpcMethods.of(RecoveryRecordsGrpc.getSyncRecoveryRecordMethod()),
+              SyncRecoveryRecordResponse::getHeader);
+
   static final PdCalls.Kind<GcReport, GcProgress> REPORT_GARBAGE_COLLECTION =
       new PdCalls.Kind<>(
           RpcMethods.of(GarbageCollectionGrpc.getReportGarbageCollectionMethod()),

@@ -13,6 +13,8 @@ import io.arrowraft.proto.pd.RangeStatisticsRequest;
 import io.arrowraft.proto.pd.ReportJobRequest;
 import io.arrowraft.proto.pd.ResolvedRange;
 import io.arrowraft.proto.pd.SchemaLeaseRequest;
+import io.arrowraft.proto.pd.SyncRecoveryRecordRequest;
+import io.arrowraft.proto.pd.SyncRecoveryRecordResponse;
 import io.arrowraft.proto.pdpb.AllocIDRequest;
 import io.arrowraft.proto.pdpb.AskBatchSplitRequest;
 import io.arrowraft.proto.pdpb.BootstrapRequest;
@@ -321,6 +323,13 @@ public final class RpcPdClient implements PdClient {
     return calls.call(
         PdMethods.STORE_HEARTBEAT,
         header -> StoreHeartbeatRequest.newBuilder().setHeader(header).setStats(stats).build());
+  }
+
+  @Override
+  public CompletableFuture<SyncRecoveryRecordResponse> syncRecoveryRecord(
+      SyncRecoveryRecordRequest request) {
+    return calls.call(
+        PdMethods.SYNC_RECOVERY_RECORD, header -> request.toBuilder().setHeader(header).build());
   }
 
   @Override

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 public record ProtocolVersion(int major, int minor, int patch)
     implements Comparable<ProtocolVersion> {
   /** The version of this release. */
-  public static final ProtocolVersion CURRENT = new ProtocolVersion(6, 5, 2);
+  public static final ProtocolVersion CURRENT = new ProtocolVersion(6, 5, 3);
 
   /** The version of the first release, assumed for nodes that report no version. */
   public static final ProtocolVersion FIRST = new ProtocolVersion(6, 5, 0);
@@ -25,6 +25,9 @@ public record ProtocolVersion(int major, int minor, int patch)
 
   /** The first version in which the placement driver tracks the schema leases of clients. */
   public static final ProtocolVersion TRACKS_SCHEMA_LEASES = new ProtocolVersion(6, 5, 2);
+
+  /** The first version in which stores keep the records that a lost placement driver needs. */
+  public static final ProtocolVersion KEEPS_RECOVERY_RECORDS = new ProtocolVersion(6, 5, 3);
 
   private static final Pattern FORM = Pattern.compile("v?(\\d{1,6})\\.(\\d{1,6})\\.(\\d{1,6}).*");
 

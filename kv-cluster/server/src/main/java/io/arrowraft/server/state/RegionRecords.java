@@ -3,6 +3,7 @@ package io.arrowraft.server.state;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.arrowraft.proto.metapb.Region;
+import io.arrowraft.proto.pd.RecoveryRecord;
 import io.arrowraft.proto.store.ApplyState;
 import io.arrowraft.proto.store.DamagedReplica;
 import io.arrowraft.proto.store.RegionState;
@@ -38,6 +39,18 @@ public final class RegionRecords {
 
   public static void putIdent(WriteBatch batch, StoreIdent ident) {
     batch.put(FAMILY, StateKeys.ident(), VersionedProto.encode(ident));
+  }
+
+  /** Returns the record from which a lost placement driver is rebuilt. Initially it is empty. */
+  public static RecoveryRecord recoveryRecord(EngineReader engine) {
+    byte[] value = engine.get(FAMILY, StateKeys.recoveryRecord());
+    return value == null
+        ? RecoveryRecord.getDefaultInstance()
+        : VersionedProto.decode(value, RecoveryRecord.parser());
+  }
+
+  public static void putRecoveryRecord(WriteBatch batch, RecoveryRecord record) {
+    batch.put(FAMILY, StateKeys.recoveryRecord(), VersionedProto.encode(record));
   }
 
   /**

@@ -19,6 +19,7 @@ final class StateKeys {
   private static final byte SAFE_POINT = 0x05;
   private static final byte STAGED = 0x06;
   private static final byte CHECKPOINT = 0x07;
+  private static final byte RECOVERY_RECORD = 0x10;
   private static final byte REGION_STATE = 0x01;
   private static final byte APPLY_STATE = 0x02;
   private static final byte SNAPSHOT_CHUNK = 0x03;
@@ -28,6 +29,10 @@ final class StateKeys {
 
   static byte[] ident() {
     return new byte[] {IDENT};
+  }
+
+  static byte[] recoveryRecord() {
+    return new byte[] {RECOVERY_RECORD};
   }
 
   static byte[] bootstrap() {

@@ -75,9 +75,12 @@ final class StartupPdRetry {
   }
 
   private boolean shouldRetry(Throwable failure, Deadline deadline) {
+    return isUnreachable(failure) && !deadline.isExpired(time);
+  }
+
+  static boolean isUnreachable(Throwable failure) {
     return Async.cause(failure) instanceof PdException rejection
         && (rejection.code() == PdException.Code.UNREACHABLE
-            || rejection.code() == PdException.Code.TIMEOUT)
-        && !deadline.isExpired(time);
+            || rejection.code() == PdException.Code.TIMEOUT);
   }
 }

@@ -42,17 +42,30 @@ final class StoreIdentity {
 
   /** Loads the store's identity, or creates it if the directory is new. Completes on the worker. */
   CompletableFuture<StoreIdent> find() {
-    return Async.on(worker, pd.clusterId())
-        .thenCompose(this::findIn)
-        .thenApply(
-            ident -> {
-              cluster.setClusterId(ident.getClusterId());
-              if (ProtocolVersion.parse(ident.getClusterVersion())
-                  .isAtLeast(ProtocolVersion.SENDS_CLUSTER_ID)) {
-                cluster.requireClusterId();
-              }
-              return ident;
-            });
+    return Async.on(worker, pd.clusterId()).thenCompose(this::findIn).thenApply(this::adopt);
+  }
+
+  /**
+   * Like {@link #find}, but returns the stored identity unverified if the placement driver is
+   * unreachable. The store can then listen for the tool that rebuilds the placement driver.
+   */
+  CompletableFuture<StoreIdent> findOrAssume() {
+    return find()
+        .exceptionallyCompose(
+            failure ->
+                RegionRecords.ident(engine)
+                    .filter(stored -> StartupPdRetry.isUnreachable(failure))
+                    .map(stored -> CompletableFuture.completedFuture(adopt(stored)))
+                    .orElseGet(() -> CompletableFuture.failedFuture(failure)));
+  }
+
+  private StoreIdent adopt(StoreIdent ident) {
+    cluster.setClusterId(ident.getClusterId());
+    if (ProtocolVersion.parse(ident.getClusterVersion())
+        .isAtLeast(ProtocolVersion.SENDS_CLUSTER_ID)) {
+      cluster.requireClusterId();
+    }
+    return ident;
   }
 
   /**

@@ -57,8 +57,12 @@ import org.slf4j.LoggerFactory;
  * engines.
  */
 public final class StoreNode implements AutoCloseable {
-  /** Arrowraft-specific services that clients call. Their requests carry the cluster id. */
-  private static final Set<String> CALLED_BY_CLIENTS = Set.of(HistoryGrpc.SERVICE_NAME);
+  /**
+   * Arrowraft-specific calls that need no cluster id header. Clients send the id in the request,
+   * and the recovery tool does not know it yet.
+   */
+  private static final Set<String> CALLED_BY_CLIENTS =
+      Set.of(HistoryGrpc.SERVICE_NAME, RecoveryRecordKeeper.SURVEY.fullName());
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreNode.class);
   private static final Duration STOP_GRACE = Duration.ofMillis(500);
@@ -93,6 +97,7 @@ public final class StoreNode implements AutoCloseable {
   private volatile RpcPeerTransport transport;
   private volatile RpcServer server;
   private volatile StoreHeartbeats heartbeats;
+  private volatile RecoveryRecordKeeper recovery;
   private volatile PressureProbe pressure;
   private volatile GcWorker gc;
 
@@ -170,7 +175,7 @@ public final class StoreNode implements AutoCloseable {
   public CompletableFuture<Long> start() {
     CompletableFuture<Long> started = new CompletableFuture<>();
     pdRetry
-        .call(identity::find)
+        .call(identity::findOrAssume)
         .thenCompose(this::assemble)
         .thenCompose(store -> join(store).thenApply(none -> store.getId()))
         .whenComplete((id, failure) -> Async.complete(started, id, failure));
@@ -243,6 +248,9 @@ public final class StoreNode implements AutoCloseable {
     bound.addAll(imports.services());
     bound.add(new StoreReportService(environment, services, regions.regions()).bind());
     bound.addAll(hosted);
+    recovery =
+        new RecoveryRecordKeeper(storage.data(), pd, transportLoop, worker, environment.time());
+    bound.add(recovery.service(this::describe));
     bound.add(waits.service());
     bound.add(StoreAdminService.of(regions));
     bound.add(RaftRpcService.of(storeId, regions.receiver()));
@@ -288,9 +296,17 @@ public final class StoreNode implements AutoCloseable {
   private CompletableFuture<Void> join(Store store) {
     ClusterBootstrap bootstrap = new ClusterBootstrap(storage.data(), pd, worker);
     return pdRetry
-        .call(() -> Async.on(worker, new DuplicateStoreCheck(pd, client).requireNoDuplicate(store)))
+        .call(identity::find)
+        .thenCompose(
+            verified ->
+                pdRetry.call(
+                    () ->
+                        Async.on(
+                            worker, new DuplicateStoreCheck(pd, client).requireNoDuplicate(store))))
         .thenCompose(none -> pdRetry.call(() -> bootstrap.run(store)))
         .thenCompose(none -> pdRetry.call(() -> Async.on(worker, pd.putStore(store))))
+        // The placement driver may be withholding timestamps until a store responds.
+        .thenRun(recovery::sync)
         .thenCompose(none -> Async.on(worker, regions.start()))
         .thenAccept(
             none -> {
@@ -394,6 +410,9 @@ public final class StoreNode implements AutoCloseable {
         () -> {
           if (heartbeats != null) {
             heartbeats.stop();
+          }
+          if (recovery != null) {
+            recovery.stop();
           }
           if (pressure != null) {
             pressure.stop();

@@ -16,6 +16,8 @@ import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.pd.GcProgress;
 import io.arrowraft.proto.pd.JobReport;
 import io.arrowraft.proto.pd.ResolvedRange;
+import io.arrowraft.proto.pd.SyncRecoveryRecordRequest;
+import io.arrowraft.proto.pd.SyncRecoveryRecordResponse;
 import io.arrowraft.proto.pdpb.Merge;
 import io.arrowraft.proto.pdpb.RegionHeartbeatRequest;
 import io.arrowraft.proto.pdpb.RegionHeartbeatResponse;
@@ -428,6 +430,12 @@ public final class TestPd {
     @Override
     public CompletableFuture<List<Long>> splitRegions(List<Bytes> keys) {
       return unused();
+    }
+
+    @Override
+    public CompletableFuture<SyncRecoveryRecordResponse> syncRecoveryRecord(
+        SyncRecoveryRecordRequest request) {
+      return CompletableFuture.completedFuture(SyncRecoveryRecordResponse.getDefaultInstance());
     }
 
     @Override

@@ -89,8 +89,10 @@ class ClusterIdCheckTest {
         String method = binding.method().fullName();
         assertThat(rejects(binding, Map.of(ClusterIdentity.HEADER, "5"))).as(method).isTrue();
         // Change scans are exempt from the header check: they come from clients, which put the
-        // cluster id in the request context.
-        if (method.startsWith("arrowraft.") && !method.startsWith(HistoryGrpc.SERVICE_NAME)) {
+        // cluster id in the request context. So is the survey, from which a recovery learns the id.
+        if (method.startsWith("arrowraft.")
+            && !method.startsWith(HistoryGrpc.SERVICE_NAME)
+            && !method.equals(RecoveryRecordKeeper.SURVEY.fullName())) {
           assertThat(rejects(binding, Map.of())).as(method).isTrue();
           closed++;
         }

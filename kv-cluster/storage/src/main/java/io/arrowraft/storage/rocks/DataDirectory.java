@@ -130,6 +130,29 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
+   * Locks the directory of a stopped node for an offline tool. Only the lock file is written.
+   *
+   * @throws EngineException of kind IN_USE, or FOREIGN_DIRECTORY if no node with this role owns it
+   */
+  public static DataDirectory openExisting(Path root, String role) {
+    Owner found = readMarker(root);
+    if (found == null || !found.role().equals(role)) {
+      throw new EngineException(
+          EngineException.Kind.FOREIGN_DIRECTORY,
+          "%s is not the data directory of a node with role %s. Check the path."
+              .formatted(root, role));
+    }
+    DataDirectory directory = locked(root);
+    directory.owner = found;
+    return directory;
+  }
+
+  /** Opens an existing engine without changing its files, and without checking for lost writes. */
+  public RocksEngine openReadOnly(String name, List<ColumnFamily> families, RocksMemory memory) {
+    return RocksEngine.openReadOnly(resolve(name), families, memory);
+  }
+
+  /**
    * Upgrades a new or older directory to the current format. The format version is written before
    * the Raft log is moved to its new directory, because otherwise an older release could start with
    * an empty Raft log. After a crash, the remaining steps are repeated.

@@ -67,7 +67,8 @@ public final class RocksEngine implements Engine {
       List<ColumnFamily> families,
       RocksOptions options,
       RocksMemory memory,
-      HighWaterMark highWater)
+      HighWaterMark highWater,
+      boolean readOnly)
       throws RocksDBException {
     this.highWater = highWater;
     this.directory = directory;
@@ -81,7 +82,10 @@ public final class RocksEngine implements Engine {
     }
     List<ColumnFamilyHandle> opened = new ArrayList<>();
     try {
-      this.db = RocksOpener.open(directory, configuration, highWater, opened);
+      this.db =
+          readOnly
+              ? RocksOpener.openReadOnly(directory, configuration, opened)
+              : RocksOpener.open(directory, configuration, highWater, opened);
     } catch (RocksDBException | RuntimeException e) {
       configuration.close();
       latest.close();
@@ -123,7 +127,7 @@ public final class RocksEngine implements Engine {
     try {
       LocalFiles.createPrivateDirectories(directory);
       RocksSortedFiles.clean(directory.resolve(STAGED));
-      return new RocksEngine(directory, List.copyOf(families), options, memory, highWater);
+      return new RocksEngine(directory, List.copyOf(families), options, memory, highWater, false);
     } catch (EngineException e) {
       memory.leave();
       throw e;
@@ -134,6 +138,18 @@ public final class RocksEngine implements Engine {
       memory.leave();
       throw new EngineException(
           EngineException.Kind.IO, "Failed to create directory " + directory, e);
+    }
+  }
+
+  /** Opens an existing instance without changing its files. Writes fail. */
+  static RocksEngine openReadOnly(Path directory, List<ColumnFamily> families, RocksMemory memory) {
+    memory.enter();
+    try {
+      return new RocksEngine(
+          directory, List.copyOf(families), RocksOptions.dataDefaults(), memory, null, true);
+    } catch (RocksDBException e) {
+      memory.leave();
+      throw openFailure(directory, e);
     }
   }
 

@@ -107,12 +107,17 @@ final class RocksOpener {
     }
   }
 
+  static RocksDB openReadOnly(
+      Path directory, RocksConfiguration configuration, List<ColumnFamilyHandle> handles)
+      throws RocksDBException {
+    return RocksDB.openReadOnly(
+        configuration.database(), directory.toString(), configuration.descriptors(), handles);
+  }
+
   private static long recoverableSequence(Path directory, RocksConfiguration configuration)
       throws RocksDBException {
     List<ColumnFamilyHandle> handles = new ArrayList<>();
-    try (RocksDB db =
-        RocksDB.openReadOnly(
-            configuration.database(), directory.toString(), configuration.descriptors(), handles)) {
+    try (RocksDB db = openReadOnly(directory, configuration, handles)) {
       handles.forEach(ColumnFamilyHandle::close);
       return db.getLatestSequenceNumber();
     }

@@ -88,7 +88,7 @@ final class FaultCluster implements AutoCloseable {
     this.options = options;
     this.ports = LocalCluster.freePorts(options.pdMembers() + 2 * options.storesMax());
     for (int member = 1; member <= options.pdMembers(); member++) {
-      pds.add(newPd(member));
+      pds.add(newPd(member, false));
     }
   }
 
@@ -130,7 +130,13 @@ final class FaultCluster implements AutoCloseable {
     }
   }
 
-  private ServerNode newPd(int member) {
+  /** Starts a stopped member, whose directory must be empty, as a new member of the group. */
+  void rejoinPd(int member) {
+    pds.set(member - 1, newPd(member, true));
+    pds.get(member - 1).start().awaitReady();
+  }
+
+  private ServerNode newPd(int member, boolean joins) {
     String name = "pd-" + member;
     List<String> arguments =
         new ArrayList<>(
@@ -140,7 +146,9 @@ final class FaultCluster implements AutoCloseable {
                 "--host=" + host(0),
                 "--port=" + pdPort(member),
                 "--data=" + data.resolve(name)));
-    if (options.pdMembers() > 1) {
+    if (joins) {
+      arguments.add("--join=" + pdAddress(1));
+    } else if (options.pdMembers() > 1) {
       arguments.add(
           "--initial-cluster="
               + IntStream.rangeClosed(1, options.pdMembers())

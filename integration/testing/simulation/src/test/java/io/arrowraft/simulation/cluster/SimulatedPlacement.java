@@ -1,12 +1,16 @@
 package io.arrowraft.simulation.cluster;
 
 import io.arrowraft.pd.PlacementDriver;
+import io.arrowraft.pd.rebuild.RebuildPlan;
 import io.arrowraft.pd.replication.GroupConfig;
 import io.arrowraft.pd.replication.InitialMember;
+import io.arrowraft.pd.replication.OfflineMember;
 import io.arrowraft.pd.replication.ReplicatedState;
 import io.arrowraft.pd.replication.StateRecordStore;
 import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.PdConfig;
+import io.arrowraft.pd.state.PdState;
+import io.arrowraft.pd.state.StateWrite;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.simulation.check.ReplicationHistory;
@@ -34,6 +38,7 @@ final class SimulatedPlacement implements SimulatedMachine, MemberWorkload.Machi
   private final Disks disks;
   private final ReplicationHistory history;
   private Release release;
+  private String groupPrefix = "pd-";
   private ObservedLog log;
   private PlacementDriver driver;
 
@@ -141,6 +146,23 @@ final class SimulatedPlacement implements SimulatedMachine, MemberWorkload.Machi
     return !joins;
   }
 
+  /** Returns the state on the disks of this stopped member. */
+  PdState storedState() {
+    Environment environment = world.newNode(name() + "-tool").environment();
+    RaftLogEngine logs =
+        new RaftLogEngine(disks.logNow(), environment.loops().newLoop("log"), environment.faults());
+    return OfflineMember.read(new ReplicatedState.Storage(logs, disks.dataNow()));
+  }
+
+  /** Starts this stopped machine with new disks, as the only member of a rebuilt group. */
+  void startRebuilt(RebuildPlan plan, List<StateWrite> state) {
+    disks.wipe();
+    OfflineMember.create(
+        disks.dataNow(), plan.survey().clusterId(), plan.memberId(), name(), state);
+    groupPrefix = "pd-generation-" + plan.generation() + "-";
+    start();
+  }
+
   private void startEmpty() {
     if (node.isUp()) {
       crash(false);
@@ -191,7 +213,7 @@ final class SimulatedPlacement implements SimulatedMachine, MemberWorkload.Machi
     RaftLogEngine logs = disks.openLog(environment.loops().newLoop("log"), environment.faults());
     log =
         new ObservedLog(
-            logs, logs, node.name(), "pd-", history, group -> applied(), node.afterWaits());
+            logs, logs, node.name(), groupPrefix, history, group -> applied(), node.afterWaits());
     driver =
         new PlacementDriver(
             config(),

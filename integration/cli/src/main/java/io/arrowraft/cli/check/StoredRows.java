@@ -1,0 +1,76 @@
+package io.arrowraft.cli.check;
+
+import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.table.CorruptRowException;
+import io.arrowraft.table.IndexEntries;
+import io.arrowraft.table.IndexEntry;
+import io.arrowraft.table.IndexSchema;
+import io.arrowraft.table.RowReader;
+import io.arrowraft.table.TableSchema;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** A batch of stored rows, and the index entries that they require. */
+final class StoredRows {
+  private final TableSchema schema;
+  private final Map<Bytes, Object[]> rows = new HashMap<>();
+  private final Set<Bytes> unreadable = new HashSet<>();
+
+  /**
+   * Decodes rows.
+   *
+   * @param schema the schema as written
+   */
+  StoredRows(TableSchema schema, Map<Bytes, Bytes> stored) {
+    this.schema = schema;
+    RowReader reader = new RowReader(schema);
+    stored.forEach(
+        (key, value) -> {
+          try {
+            rows.put(key, reader.read(key.unsafeArray(), value.unsafeArray()));
+          } catch (CorruptRowException corrupt) {
+            unreadable.add(key);
+          }
+        });
+  }
+
+  /** Returns the key of the row that an entry points to, or an empty key if it is undecodable. */
+  static Bytes rowKeyOf(TableSchema schema, IndexSchema index, Bytes key, Bytes value) {
+    try {
+      return Bytes.wrap(
+          IndexEntries.rowKeyOf(schema, index, key.unsafeArray(), value.unsafeArray()));
+    } catch (CorruptRowException corrupt) {
+      return Bytes.EMPTY;
+    }
+  }
+
+  /** Reads the rows with the given keys. Empty keys are skipped. */
+  static StoredRows read(
+      AsyncClient client, TransactionalReader reader, TableSchema schema, Collection<Bytes> keys) {
+    List<Bytes> valid = keys.stream().filter(key -> !key.isEmpty()).toList();
+    return new StoredRows(
+        schema, valid.isEmpty() ? Map.of() : client.await(reader.batchGet(valid)));
+  }
+
+  boolean isUnreadable(Bytes rowKey) {
+    return unreadable.contains(rowKey);
+  }
+
+  /** Returns the entry that a row requires, or empty if the row is absent or unreadable. */
+  Optional<IndexEntry> entry(IndexSchema index, Bytes rowKey) {
+    return Optional.ofNullable(rows.get(rowKey))
+        .map(row -> IndexEntries.of(schema, index, row, rowKey.unsafeArray()));
+  }
+
+  /** Returns the entry that a row requires, if it has the given key. */
+  Optional<IndexEntry> entryAt(IndexSchema index, Bytes rowKey, Bytes entryKey) {
+    return entry(index, rowKey).filter(entry -> entry.key().equals(entryKey));
+  }
+}

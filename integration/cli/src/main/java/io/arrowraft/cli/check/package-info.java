@@ -1,0 +1,15 @@
+/**
+ * The {@code arrowraft check} command, which verifies a table's indexes against its rows and
+ * repairs them.
+ *
+ * <ol>
+ *   <li>A check reads one snapshot, one page at a time: first every row with the entries that it
+ *       requires, then every entry with the row that it points to.
+ *   <li>A finding is only a hint for the repair, which reads the entry and the rows again and locks
+ *       the rows in its own transaction. It conflicts with any concurrent change to them.
+ *   <li>Rows are never changed.
+ * </ol>
+ *
+ * <p>Threading: everything runs on the calling thread, and blocks.
+ */
+package io.arrowraft.cli.check;
