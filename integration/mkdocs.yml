@@ -92,9 +92,12 @@ nav:
       - TiKV compatibility: clients/compatibility.md
   - Operations:
       - Deploy: operations/deploy.md
+      - Run in containers: operations/containers.md
+      - Deploy on Kubernetes: operations/kubernetes.md
       - Size a cluster: operations/sizing.md
       - Configure: operations/configuration.md
       - Secure: operations/security.md
+      - Encrypt data at rest: operations/encryption.md
       - Back up and restore: operations/backup.md
       - Point-in-time restore: operations/point-in-time-restore.md
       - Monitor: operations/monitoring.md

@@ -61,8 +61,9 @@ for package in java.lang java.lang.invoke java.lang.reflect java.io java.net jav
   opens="$opens --add-opens=java.base/$package=ALL-UNNAMED"
 done
 
-# Options for every JVM that the launcher starts.
+# Options for every JVM that the launcher starts. Without PerfDisableSharedMem, each would write to /tmp/hsperfdata_USER.
 jvm="-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow $opens"
+jvm="$jvm -XX:+PerfDisableSharedMem"
 
 # Sets `archive`, the path of the class archive in the directory $1, and the JVM options that use and create it. The
 # archive contains preloaded classes and, from JDK 25 on, method profiles. It is valid for one JVM build and one class
@@ -97,6 +98,7 @@ archive_is_intact() {
 train() {
   # shellcheck disable=SC2086 # word splitting of the options is intended
   if "$java" $jvm $compiler "$make_archive=$archive.$$" -XX:+UseSerialGC -Dlog4j2.level=ERROR \
+    "-Djava.io.tmpdir=${archive%/*}" "-XX:ErrorFile=$archive.crash" \
     -cp "$class_path" io.arrowraft.cli.ArrowraftCommand train --rounds=$rounds >"$archive.log" 2>&1; then
     cksum <"$archive.$$" >"$(checksum_file)"
     mv -f "$archive.$$" "$archive"
@@ -118,16 +120,19 @@ is_long() {
 
 # Sets `memory` to the heap and direct memory limits of a server. They depend on its settings and on the machine or
 # container, so a short run of the application computes them. If that fails, the real run reports the error.
+# Also sets `files` to the options, one per line, that keep the JVM's files in the server's data directory.
 size_server() {
-  memory=''
+  options=''
   case " $* " in
     *' --help '* | *' -h '* | *' --version '* | *' -V '* | *' --config-check '*) ;;
     ' pd '* | ' store run '* | ' sql-server '*)
       # shellcheck disable=SC2086 # word splitting of the options is intended
-      memory=$("$java" $jvm -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${archived:+"$archived"} -cp "$class_path" \
-        io.arrowraft.cli.ArrowraftCommand "$@" --print-jvm-options 2>/dev/null </dev/null | grep '^-Xmx') || memory=''
+      options=$("$java" $jvm -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${archived:+"$archived"} -cp "$class_path" \
+        io.arrowraft.cli.ArrowraftCommand "$@" --print-jvm-options 2>/dev/null </dev/null) || options=''
       ;;
   esac
+  memory=$(printf '%s\n' "$options" | sed -n '/^-Xmx/p')
+  files=$(printf '%s\n' "$options" | sed -n '/^-Xmx/d; /^-[DX]/p')
 }
 
 # Starts the application with the arguments after $1. Uses `archive` if it is newer than the file $1.
@@ -144,6 +149,11 @@ launch() {
   terminal=false
   [ -t 2 ] && terminal=true
   # shellcheck disable=SC2086 # word splitting of the options is intended
-  exec "$java" $jvm $quick $memory ${archived:+"$archived"} ${ARROWRAFT_JAVA_OPTIONS:-} -Darrowraft.terminal=$terminal \
+  set -- $jvm $quick $memory ${archived:+"$archived"} ${ARROWRAFT_JAVA_OPTIONS:-} -Darrowraft.terminal=$terminal \
     -Darrowraft.archive="$archived" -cp "$class_path" io.arrowraft.cli.ArrowraftCommand "$@"
+  set -f
+  IFS='
+'
+  # shellcheck disable=SC2086 # split at line ends only
+  exec "$java" $files "$@"
 }

@@ -43,12 +43,14 @@ cp -R "$home/integration/docs" "$root/docs"
 cp "$here/launch.sh" "$root/lib/"
 cp "$here/tarball/arrowraft" "$root/"
 sed "s/@version@/$version/g" "$here/tarball/README.md" >"$root/README.md"
+cp -R "$here/deploy" "$root/deploy"
+sed "s/@version@/$version/g" "$here/deploy/helm/arrowraft/Chart.yaml" >"$root/deploy/helm/arrowraft/Chart.yaml"
 mkdir "$root/conf"
 for kind in store pd sql up; do
   "$home/arrowraft" config template $kind >"$root/conf/$kind.toml"
 done
 chmod -R u+w,a+rX "$root"
-chmod 755 "$root/arrowraft"
+chmod 755 "$root/arrowraft" "$root"/deploy/container/arrowraft-* "$root/deploy/container/prepare-image"
 
 # Use the fastest compression level, because jars are already compressed.
 tar -C "$work" -cf - "$name" | gzip -1 >"$work/tarball"

@@ -40,7 +40,7 @@ groups:
           severity: warning
         annotations:
           summary: "A task failed with an unexpected exception on {{ $labels.instance }}"
-          description: "The log has the stack trace; report it as a bug. If it names a log entry, run arrowraft ctl check-consistency for that region."
+          description: "The log has the stack trace; report it as a bug. If it names a log entry, run arrowraft ctl region check-consistency for that region."
       - alert: ArrowraftReplicaUnavailable
         expr: sum by (instance) (max_over_time(arrowraft_store_unavailable_replicas[2m])) > 0
         for: 5m
@@ -185,3 +185,73 @@ groups:
         annotations:
           summary: "{{ $value | humanize1024 }}B of import files on {{ $labels.instance }} are waiting to be ingested"
           description: "Imports are rejected once the limit is reached. Files left by a killed importer expire after six hours."
+      - alert: ArrowraftDiskSpaceLow
+        expr: arrowraft_disk_available_bytes / arrowraft_disk_capacity_bytes < 0.2
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} free"
+          description: "A store with less than 20% free space receives no new replicas. Add a store or enlarge the disk."
+      - alert: ArrowraftDiskAlmostFull
+        expr: arrowraft_disk_available_bytes / arrowraft_disk_capacity_bytes < 0.08
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} free"
+          description: "A store rejects new data shortly before its disk is full, and a placement driver member stops. Free some space or enlarge the disk."
+      - alert: ArrowraftReplicaCorrupt
+        expr: increase(arrowraft_store_damaged_replicas_total[1h]) > 0 or sum without (state) (arrowraft_store_unavailable_replicas{state="damaged"}) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A replica on {{ $labels.instance }} was found corrupt"
+          description: "The placement driver rebuilds it from the other replicas. Check the store's log, disk and memory, and replace the store if this recurs."
+      - alert: ArrowraftReplicasDiffer
+        expr: increase(arrowraft_store_undecided_consistency_checks_total[1h]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The replicas of a region that {{ $labels.instance }} leads differ, and no majority agrees"
+          description: "This is not repaired automatically. The store's log names the region; run arrowraft ctl region check-consistency for it."
+      - alert: ArrowraftCertificateExpiresSoon
+        expr: arrowraft_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          description: "Replace the files; the server reloads them. If you already have, the server's log says why it rejected them."
+      - alert: ArrowraftCertificateExpiring
+        expr: arrowraft_tls_certificate_expiry_timestamp_seconds - time() < 2 * 86400
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          description: "After that, new connections fail and the server cannot restart. Replace the files now."
+      - alert: ArrowraftClockDrift
+        expr: abs(arrowraft_clock_timestamp_seconds - timestamp(arrowraft_clock_timestamp_seconds)) > 2
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from that of Prometheus by {{ $value | humanizeDuration }}"
+          description: "Time travel, restores to a point in time, lock lifetimes and TTLs depend on the clocks. Check the time synchronization of both machines."
+      - alert: ArrowraftBackupOld
+        expr: time() - max by (job) (arrowraft_backup_last_timestamp_seconds) > 26 * 3600
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster has no backup from the last 26 hours"
+          description: "Check the job that runs arrowraft backup. If backups are not daily, change this rule's threshold."
+      - alert: ArrowraftLogBackupBehind
+        expr: time() - max by (job) (arrowraft_backup_log_checkpoint_timestamp_seconds > 0) > 300
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The log backup is {{ $value | humanizeDuration }} behind"
+          description: "Later changes cannot be restored. Check that arrowraft backup log is running and can write to its storage."

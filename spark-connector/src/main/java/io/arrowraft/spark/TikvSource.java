@@ -121,7 +121,8 @@ public final class TikvSource
                     settings.getOrDefault(key + "." + ConnectorOption.CA.key(), ""),
                     settings.getOrDefault(key + "." + ConnectorOption.CERT.key(), ""),
                     settings.getOrDefault(key + "." + ConnectorOption.KEY.key(), ""),
-                    stallSeconds(settings.get(key + "." + ConnectorOption.STALL_SECONDS.key()))));
+                    stallSeconds(settings.get(key + "." + ConnectorOption.STALL_SECONDS.key())),
+                    settings.getOrDefault(key + "." + ConnectorOption.ADDRESS_MAPPING.key(), "")));
           }
         });
     return known;

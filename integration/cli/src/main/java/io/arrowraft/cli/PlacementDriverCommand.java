@@ -62,7 +62,8 @@ final class PlacementDriverCommand implements Callable<Integer> {
     Configuration settings = serving.settings(PdSettings.CATALOG, options, FLAGS);
     PdConfig config = PdConfig.from(settings);
     config.requireReachable();
-    if (serving.printedJvmOptions(PdSettings.jvmSizes(settings))) {
+    if (serving.printedJvmOptions(
+        PdSettings.jvmSizes(settings), settings.get(PdSettings.DATA_DIR))) {
       return 0;
     }
     if (options.isCheck()) {
@@ -71,7 +72,7 @@ final class PlacementDriverCommand implements Callable<Integer> {
       return 0;
     }
     Path data = serving.dataDirectory(settings, PdSettings.DATA_DIR);
-    serving.applyLogFormat(data);
+    serving.useDirectory(data);
     if (settings.source(PdSettings.LOG_LEVEL) != SettingSource.DEFAULT) {
       ServingProcess.setLogLevel(settings.get(PdSettings.LOG_LEVEL));
     }

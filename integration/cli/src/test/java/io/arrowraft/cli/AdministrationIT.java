@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.table.BackupStatus;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
@@ -61,11 +62,29 @@ class AdministrationIT {
   @BeforeAll
   void start(@TempDir Path directory) {
     cluster = new OneStoreCluster(directory);
+    // Recorded before the first scrape, after which the store reads them only at intervals.
+    try (AsyncClient client = AsyncClient.connect(ClientOptions.of(cluster.pdAddress()))) {
+      BackupStatus status = client.backupStatus();
+      client.await(
+          status.recordBackup(
+              new BackupStatus.Completed("b", 1, new Timestamp(5_000L << 18), 1, true)));
+      client.await(
+          status.recordJob(now -> new BackupStatus.Job("log", "b", now, now, "", 7_000, 0)));
+    }
   }
 
   @AfterAll
   void stop() {
     cluster.close();
+  }
+
+  @Test
+  void reachesAnUnresolvableAddressThroughTheMapping() {
+    String mapping = "--address-mapping=pd.invalid:1=" + cluster.pdAddress();
+
+    assertThat(Commands.run(0, "ctl", "store", "--pd=pd.invalid:1", mapping)).contains("  Up  ");
+    assertThat(Commands.run(1, "ctl", "store", "--address-mapping=pd"))
+        .contains("Invalid address mapping 'pd='");
   }
 
   @Test
@@ -120,7 +139,7 @@ class AdministrationIT {
 
   @Test
   void showsGcStateAndChangesGcLifeTime() throws Exception {
-    awaitGarbageCollection(() -> ctl("gc").out().contains("service gc_worker"));
+    awaitCondition(() -> ctl("gc").out().contains("service gc_worker"));
     assertThat(ctl("gc").out()).contains("safe point").contains("10m0s");
     assertThat(ctl("config", "set", "gc-life-time", "24h").code()).isZero();
     assertThat(JSON.readTree(ctl("gc", "--json").out()).get("life_time").asText())
@@ -210,7 +229,7 @@ class AdministrationIT {
     assertThat(ctl("config", "set", "gc-life-time", "1s").code()).isZero();
     assertThat(ctl("config", "set", "gc-run-interval", "1s").code()).isZero();
     try {
-      awaitGarbageCollection(
+      awaitCondition(
           () -> JSON.readTree(ctl("gc", "--json").out()).get("gc_collectable").asLong() > begun);
     } finally {
       ctl("config", "set", "gc-life-time", "10m");
@@ -352,6 +371,17 @@ class AdministrationIT {
   }
 
   @Test
+  void exportsTheTimesOfTheLastBackupAndOfTheLogCheckpoint() throws Exception {
+    String metrics = statusAddress() + "/metrics";
+    awaitCondition(() -> !get(metrics).contains("backup_last_timestamp_seconds NaN"));
+
+    assertThat(get(metrics).lines())
+        .contains(
+            "arrowraft_backup_last_timestamp_seconds 5.0",
+            "arrowraft_backup_log_checkpoint_timestamp_seconds 7.0");
+  }
+
+  @Test
   void exportsEngineAndApplyMetrics() throws Exception {
     String scrape = get(statusAddress() + "/metrics");
 
@@ -418,7 +448,7 @@ class AdministrationIT {
     }
   }
 
-  private void awaitGarbageCollection(Callable<Boolean> condition) throws Exception {
+  private void awaitCondition(Callable<Boolean> condition) throws Exception {
     long until = System.nanoTime() + Duration.ofSeconds(90).toNanos();
     while (!condition.call()) {
       assertThat(System.nanoTime() - until).as(ctl("gc").out()).isNegative();

@@ -1,6 +1,8 @@
 package io.arrowraft.cli;
 
 import io.arrowraft.cli.process.ProcessMeters;
+import io.arrowraft.cli.store.BackupGauges;
+import io.arrowraft.embedded.HostedServices;
 import io.arrowraft.pd.main.PdProcess;
 import io.arrowraft.pd.settings.PdConfig;
 import io.arrowraft.server.main.StoreProcess;
@@ -39,7 +41,9 @@ public final class OneStoreCluster implements AutoCloseable {
                 .with(ServerSettings.PD_ENDPOINTS, List.of(pd.address()))
                 .with(MemorySettings.BLOCK_CACHE, 16L << 20),
             (component, cause) -> fault.compareAndSet(null, cause),
-            ProcessMeters.prometheus());
+            ProcessMeters.prometheus(),
+            level -> {},
+            new HostedServices(List.of(BackupGauges::install)));
   }
 
   public String pdAddress() {

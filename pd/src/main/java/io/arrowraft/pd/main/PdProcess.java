@@ -7,6 +7,7 @@ import io.arrowraft.pd.settings.PdSettings;
 import io.arrowraft.rpc.grpc.GrpcRpcClient;
 import io.arrowraft.rpc.grpc.GrpcRpcServers;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
+import io.arrowraft.rpc.grpc.NodeGauges;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.Async;
@@ -36,7 +37,6 @@ import org.slf4j.LoggerFactory;
 /** A running placement driver member, backed by RocksDB and gRPC. */
 public final class PdProcess implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PdProcess.class);
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
   private static final int HTTP_REQUESTS_MAX = 64;
 
@@ -97,15 +97,16 @@ public final class PdProcess implements AutoCloseable {
    * timeout.
    */
   public PdProcess awaitServing() {
+    Duration timeout = config.settings().get(PdSettings.STARTUP_TIMEOUT);
     try {
       clusterId =
           Blocking.await(
               started,
-              START_TIMEOUT,
+              timeout,
               () ->
                   new IllegalStateException(
                       "The placement driver is not serving after "
-                          + START_TIMEOUT
+                          + timeout
                           + ". "
                           + (driver.notServingReason().isEmpty()
                               ? "Check that a majority of its members are running."
@@ -175,6 +176,9 @@ public final class PdProcess implements AutoCloseable {
         DiskOptions.defaults()
             .withManualWalFlush(config.settings().get(PdSettings.MANUAL_WAL_FLUSH));
     directory = opened.add(DataDirectory.open(root, disk, PdDirectories.ROLE));
+    opened
+        .add(new NodeGauges(telemetry.meters(), SystemTime.INSTANCE, config.security()))
+        .addDisk(root);
     long cacheBytes = config.settings().get(PdSettings.BLOCK_CACHE);
     RocksMemory memory = opened.add(new RocksMemory(cacheBytes, cacheBytes));
     RocksEngine state =

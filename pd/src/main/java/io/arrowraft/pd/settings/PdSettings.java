@@ -83,6 +83,13 @@ public final class PdSettings {
               "Election timeout. A member starts an election if it receives no message from the"
                   + " leader for a random period between this value and twice this value.");
 
+  public static final Setting<Duration> STARTUP_TIMEOUT =
+      Setting.duration("startup-timeout", "30s")
+          .range("1s", "8760h")
+          .description(
+              "How long a starting member waits for a leader before it exits. Raise it under a"
+                  + " supervisor that delays restarts, so that the members run at the same time.");
+
   public static final Setting<Duration> TSO_SAVE_INTERVAL =
       Setting.duration("tso-save-interval", WINDOW.ahead())
           .range("1s", "1m")

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.options;
 
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.runtime.rpc.AddressMapping;
 import io.arrowraft.runtime.security.SecurityOptions;
 import io.arrowraft.spark.error.TikvException;
 import java.io.Serializable;
@@ -21,16 +22,26 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param cert PEM file with the client certificate; empty if there is none
  * @param key PEM file with the client's private key
  * @param stallSeconds how long an operation waits for an overloaded cluster without making progress
+ * @param addressMapping see {@link AddressMapping#parse}
  */
 public record ClusterLocation(
-    String pdAddresses, String ca, String cert, String key, long stallSeconds)
+    String pdAddresses,
+    String ca,
+    String cert,
+    String key,
+    long stallSeconds,
+    String addressMapping)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
   private static final long STALL_SECONDS_DEFAULT = stallSeconds(CaseInsensitiveStringMap.empty());
 
   public ClusterLocation(String pdAddresses, String ca, String cert, String key) {
-    this(pdAddresses, ca, cert, key, STALL_SECONDS_DEFAULT);
+    this(pdAddresses, ca, cert, key, STALL_SECONDS_DEFAULT, "");
+  }
+
+  public ClusterLocation withAddressMapping(String mapping) {
+    return new ClusterLocation(pdAddresses, ca, cert, key, stallSeconds, mapping);
   }
 
   /** Returns the configured stall timeout, or its default. */
@@ -44,7 +55,8 @@ public record ClusterLocation(
         ConnectorOption.CA.text(options),
         ConnectorOption.CERT.text(options),
         ConnectorOption.KEY.text(options),
-        stallSeconds(options));
+        stallSeconds(options),
+        ConnectorOption.ADDRESS_MAPPING.text(options));
   }
 
   /** Returns whether a catalog connected to {@code other} can serve requests for this location. */
@@ -53,13 +65,14 @@ public record ClusterLocation(
         ca.isEmpty() || (ca.equals(other.ca) && cert.equals(other.cert) && key.equals(other.key));
     return pdAddresses.equals(other.pdAddresses)
         && sameIdentity
+        && (addressMapping.isEmpty() || addressMapping.equals(other.addressMapping))
         && (stallSeconds == STALL_SECONDS_DEFAULT || stallSeconds == other.stallSeconds);
   }
 
   /** Returns a name that is unique to this location, for use in a catalog name. */
   public String name() {
     String address = pdAddresses.replaceAll("[^A-Za-z0-9]", "_");
-    return ca.isEmpty() && stallSeconds == STALL_SECONDS_DEFAULT
+    return ca.isEmpty() && addressMapping.isEmpty() && stallSeconds == STALL_SECONDS_DEFAULT
         ? address
         : address + "_" + Integer.toHexString(hashCode());
   }
@@ -71,6 +84,7 @@ public record ClusterLocation(
     options.put(ConnectorOption.CA.key(), ca);
     options.put(ConnectorOption.CERT.key(), cert);
     options.put(ConnectorOption.KEY.key(), key);
+    options.put(ConnectorOption.ADDRESS_MAPPING.key(), addressMapping);
     options.put(
         ConnectorOption.STALL_SECONDS.key(),
         stallSeconds == STALL_SECONDS_DEFAULT ? "" : Long.toString(stallSeconds));
@@ -85,6 +99,11 @@ public record ClusterLocation(
       plain = ClientOptions.of(pdAddresses).withWaitsForBusyStores(true);
     } catch (IllegalArgumentException notAnAddress) {
       throw invalid(ConnectorOption.PD_ADDRESSES, notAnAddress);
+    }
+    try {
+      plain = plain.withAddressMapping(AddressMapping.parse(addressMapping).entries());
+    } catch (IllegalArgumentException malformed) {
+      throw invalid(ConnectorOption.ADDRESS_MAPPING, malformed);
     }
     plain = plain.withTimeouts(plain.timeouts().withStall(Duration.ofSeconds(stallSeconds)));
     try {

@@ -289,6 +289,13 @@ public enum ConnectorOption {
       TEXT,
       null,
       "PEM file with the unencrypted PKCS #8 private key of the client certificate."),
+  ADDRESS_MAPPING(
+      "address.mapping",
+      Group.CONNECTION,
+      TEXT,
+      null,
+      "For a cluster behind NAT: comma-separated `ADVERTISED=REACHABLE` pairs of `host:port`"
+          + " addresses or of hosts. The driver and the executors use the same mapping."),
   CHANGES_START(
       "changes.start",
       Group.CHANGE_FEED,

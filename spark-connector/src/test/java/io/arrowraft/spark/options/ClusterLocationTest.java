@@ -15,6 +15,21 @@ class ClusterLocationTest {
       Map.of("pd.addresses", "a:1,b:2", "ca", "ca.pem", "cert", "spark.pem", "key", "spark.key");
 
   @Test
+  void addressMappingReachesTheClientAndDistinguishesCatalogs() {
+    Map<String, String> options = Map.of("pd.addresses", "a:1", "address.mapping", "a:1=gate:2");
+    ClusterLocation mapped = ClusterLocation.of(new CaseInsensitiveStringMap(options));
+    ClusterLocation direct = mapped.withAddressMapping("");
+
+    assertThat(mapped.client().addressMapping()).containsOnly(Map.entry("a:1", "gate:2"));
+    assertThat(mapped.options()).isEqualTo(options);
+    assertThat(mapped.isServedBy(direct)).isFalse();
+    assertThat(direct.isServedBy(mapped)).isTrue();
+    assertThat(mapped.name()).isNotEqualTo(direct.name());
+    assertThatThrownBy(() -> mapped.withAddressMapping("a:1").client())
+        .hasMessageContaining("address.mapping");
+  }
+
+  @Test
   void roundTripsThroughOptions() {
     ClusterLocation location = ClusterLocation.of(new CaseInsensitiveStringMap(SECURE));
 

@@ -55,6 +55,7 @@ class OptionDefaultsTest {
           new Option("ca", "", "ca.pem"),
           new Option("cert", "", "cert.pem"),
           new Option("key", "", "key.pem"),
+          new Option("address.mapping", "", "a=b"),
           new Option("stream.sequence-column", null, "position"),
           new Option("stream.accept-batch", null, "1-00"),
           new Option("mergeSchema", "false", "true"),

@@ -62,7 +62,9 @@ public final class PlacementEndpoints {
 
   /** Returns the options of a client that connects to the same cluster. */
   public ClientOptions clientOptions() {
-    return ClientOptions.of(String.join(",", addresses)).withSecurity(tls.security());
+    return ClientOptions.of(String.join(",", addresses))
+        .withSecurity(tls.security())
+        .withAddressMapping(tls.addressMapping().entries());
   }
 
   /** Returns whether {@code --pd} was given explicitly. */

@@ -83,6 +83,7 @@ public final class PlacementHttp {
 
   private static HttpURLConnection open(ClientTlsOptions tls, String address, String path)
       throws IOException {
+    tls.addressMapping(); // Throws if it is malformed, which must not be attributed to --pd.
     try {
       return tls.http(address, path.startsWith(Page.ROOT) ? path : PATH + path);
     } catch (IllegalArgumentException invalid) {

@@ -32,6 +32,7 @@ final class ServerProcess {
   private final String name;
   private final List<String> jvmOptions;
   private final List<String> arguments;
+  private final Path dataDirectory;
   private final Path logDirectory;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private volatile Process process;
@@ -40,6 +41,7 @@ final class ServerProcess {
     this.name = name;
     this.jvmOptions = List.copyOf(jvmOptions);
     this.arguments = List.copyOf(arguments);
+    this.dataDirectory = dataDirectory;
     this.logDirectory = dataDirectory.resolve(DataDirectory.TEXT_LOGS);
   }
 
@@ -113,10 +115,11 @@ final class ServerProcess {
     }
   }
 
-  private List<String> command() {
+  private List<String> command() throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(jvmOptions);
+    command.addAll(ScratchDirectory.prepare(dataDirectory));
     String added = System.getenv().getOrDefault(USER_OPTIONS, "").strip();
     if (!added.isEmpty()) {
       command.addAll(List.of(added.split("\\s+")));

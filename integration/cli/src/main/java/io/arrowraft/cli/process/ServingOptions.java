@@ -9,6 +9,7 @@ import io.arrowraft.config.Setting;
 import io.arrowraft.config.SettingCatalog;
 import io.arrowraft.config.SettingSource;
 import io.arrowraft.runtime.security.SecurityOptions;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,8 +49,7 @@ public final class ServingOptions {
   @Option(
       names = "--print-jvm-options",
       hidden = true,
-      description =
-          "Print the memory options with which the launcher should start the JVM, and exit.")
+      description = "Print the options with which the launcher should start the JVM, and exit.")
   private boolean printJvmOptions;
 
   private final CompletableFuture<Void> clusterStops = new CompletableFuture<>();
@@ -85,10 +85,18 @@ public final class ServingOptions {
         .with(SettingSource.COMMAND_LINE, options.commandLineValues(flags));
   }
 
-  /** Prints the JVM's memory options if the launcher requested them, and returns whether it did. */
-  public boolean printedJvmOptions(JvmSizes sizes) {
+  /**
+   * Prints the JVM's options if the launcher requested them, and returns whether it did. The first
+   * line has the memory options. Each further line is one option, which may contain spaces.
+   *
+   * @param data the data directory; empty if there is none
+   */
+  public boolean printedJvmOptions(JvmSizes sizes, String data) throws IOException {
     if (printJvmOptions) {
       spec.commandLine().getOut().println(String.join(" ", sizes.options()));
+      if (!data.isEmpty()) {
+        ScratchDirectory.prepare(Path.of(data)).forEach(spec.commandLine().getOut()::println);
+      }
       spec.commandLine().getOut().flush();
     }
     return printJvmOptions;
@@ -119,8 +127,12 @@ public final class ServingOptions {
     return Path.of(settings.get(setting));
   }
 
-  /** Redirects the log into the data directory, if a log format was given. */
-  public void applyLogFormat(Path data) {
+  /**
+   * Deletes the temporary files of an earlier run, and redirects the log into the data directory if
+   * a log format was given.
+   */
+  public void useDirectory(Path data) throws IOException {
+    ScratchDirectory.clear(data);
     if (logFormat != null) {
       logFormat.apply(data);
     }

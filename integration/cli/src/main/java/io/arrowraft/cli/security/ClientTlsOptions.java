@@ -2,16 +2,19 @@ package io.arrowraft.cli.security;
 
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.rpc.grpc.tls.TlsContexts;
+import io.arrowraft.runtime.rpc.AddressMapping;
+import io.arrowraft.runtime.rpc.RpcAddress;
 import io.arrowraft.runtime.security.SecurityOptions;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 import picocli.CommandLine.Option;
 
 /**
- * The TLS options of a command that connects to a cluster. They are needed only if the cluster uses
- * TLS.
+ * The transport options of a command that connects to a cluster. They are needed only if the
+ * cluster uses TLS or is behind NAT.
  */
 public final class ClientTlsOptions {
   static final String CA = "ARROWRAFT_CA_PATH";
@@ -43,6 +46,15 @@ public final class ClientTlsOptions {
           "PEM file with the client's private key, in PKCS #8 format (default: $" + KEY + ").")
   private String keyPath;
 
+  @Option(
+      names = "--address-mapping",
+      defaultValue = "${env:ARROWRAFT_ADDRESS_MAPPING:-}",
+      paramLabel = "ADVERTISED=REACHABLE,...",
+      description =
+          "Where to connect for each address that a node advertises, if the cluster is behind NAT"
+              + " (default: $ARROWRAFT_ADDRESS_MAPPING).")
+  private String addressMapping = "";
+
   /** Creates options as if the files of {@code security} had been given on the command line. */
   static ClientTlsOptions of(SecurityOptions security) {
     ClientTlsOptions options = new ClientTlsOptions();
@@ -56,9 +68,15 @@ public final class ClientTlsOptions {
     return SecurityOptions.of(caPath, certPath, keyPath);
   }
 
+  public AddressMapping addressMapping() {
+    return AddressMapping.parse(addressMapping);
+  }
+
   /** Returns the transport options for RPCs to stores. */
   public GrpcTransportOptions transport() {
-    return GrpcTransportOptions.defaults().withSecurity(security());
+    return GrpcTransportOptions.defaults()
+        .withSecurity(security())
+        .withAddressMapping(addressMapping());
   }
 
   /**
@@ -73,10 +91,16 @@ public final class ClientTlsOptions {
     if (uri.getHost() == null) {
       throw new IllegalArgumentException("The URI " + uri + " has no host.");
     }
-    HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
-    if (connection instanceof HttpsURLConnection secured) {
-      secured.setSSLSocketFactory(TlsContexts.ofJdk(options).getSocketFactory());
+    RpcAddress advertised = RpcAddress.parse(address);
+    RpcAddress reachable = addressMapping().reachable(advertised);
+    if (!options.hasTls()) {
+      return (HttpURLConnection) URI.create("http://" + reachable + path).toURL().openConnection();
     }
+    // The URL keeps the advertised host, against which the certificate is verified.
+    HttpsURLConnection connection = (HttpsURLConnection) uri.toURL().openConnection();
+    SSLSocketFactory sockets = TlsContexts.ofJdk(options).getSocketFactory();
+    connection.setSSLSocketFactory(
+        reachable.equals(advertised) ? sockets : new RedirectingSocketFactory(sockets, reachable));
     return connection;
   }
 

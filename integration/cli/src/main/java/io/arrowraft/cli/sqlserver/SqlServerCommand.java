@@ -10,6 +10,7 @@ import io.arrowraft.config.JvmSizes;
 import io.arrowraft.sql.config.SqlSettings;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -32,6 +33,8 @@ public final class SqlServerCommand implements Callable<Integer> {
       Stream.concat(
               Stream.of(
                   SettingFlag.of("--pd", "HOST:PORT,...", SqlSettings.PD_ENDPOINTS),
+                  SettingFlag.of(
+                      "--address-mapping", "ADVERTISED=REACHABLE,...", SqlSettings.ADDRESS_MAPPING),
                   SettingFlag.of("--host", "HOST", SqlSettings.HOST),
                   SettingFlag.of("--port", "PORT", SqlSettings.MYSQL_PORT),
                   SettingFlag.of("--flight-port", "PORT", SqlSettings.FLIGHT_PORT),
@@ -42,9 +45,10 @@ public final class SqlServerCommand implements Callable<Integer> {
 
   @Option(
       names = "--data",
-      defaultValue = ".",
       paramLabel = "DIR",
-      description = "Directory for the logs of --log-format (default: the working directory).")
+      description =
+          "Directory for temporary files and for the logs of --log-format (default: the system's"
+              + " temporary directory and the working directory).")
   private Path data;
 
   @Mixin private ConfigOptions options;
@@ -61,7 +65,7 @@ public final class SqlServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Configuration settings = serving.settings(SqlSettings.CATALOG, options, FLAGS).validate();
-    if (serving.printedJvmOptions(SqlSettings.jvmSizes(settings))) {
+    if (serving.printedJvmOptions(SqlSettings.jvmSizes(settings), Objects.toString(data, ""))) {
       return 0;
     }
     if (options.isCheck()) {
@@ -70,7 +74,7 @@ public final class SqlServerCommand implements Callable<Integer> {
       options.printCheck("the SQL server", settings, SqlSettings.CATALOG.settings());
       return 0;
     }
-    serving.applyLogFormat(data);
+    serving.useDirectory(Objects.requireNonNullElse(data, Path.of(".")));
     ServingProcess.setLogLevel(settings.get(SqlSettings.LOG_LEVEL));
     SqlServerProcess process =
         SqlServerProcess.start(

@@ -6,6 +6,7 @@ import io.arrowraft.config.Configuration;
 import io.arrowraft.config.TlsSettings;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.rpc.grpc.HttpServers;
+import io.arrowraft.rpc.grpc.NodeGauges;
 import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.rpc.http.HttpRoutes;
 import io.arrowraft.rpc.http.Telemetry;
@@ -13,6 +14,7 @@ import io.arrowraft.runtime.SharedDefaults;
 import io.arrowraft.runtime.rpc.RpcServer;
 import io.arrowraft.runtime.security.SecurityOptions;
 import io.arrowraft.runtime.threads.OpenResources;
+import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.flight.FlightSqlServer;
@@ -50,6 +52,10 @@ public final class SqlServerProcess implements AutoCloseable {
     engine.warmUp();
     mysql = opened.add(MysqlServer.start(engine));
     flight = opened.add(FlightSqlServer.start(engine));
+    opened
+        .add(new NodeGauges(telemetry.meters(), SystemTime.INSTANCE, security(settings)))
+        .addCertificate(
+            "sql", settings.get(SqlSettings.TLS_CERT_PATH), settings.get(SqlSettings.TLS_KEY_PATH));
     HttpRoutes routes =
         HttpRoutes.builder()
             .get(

@@ -74,7 +74,7 @@ final class StoreRunCommand implements Callable<Integer> {
         directory.isEmpty() ? settings : new OnlineConfigFile(Path.of(directory)).addTo(settings);
     StoreConfig.Listen listen = StoreConfig.from(effective).listen();
     listen.requireReachable();
-    if (serving.printedJvmOptions(StoreSettings.jvmSizes(effective))) {
+    if (serving.printedJvmOptions(StoreSettings.jvmSizes(effective), directory)) {
       return 0;
     }
     if (options.isCheck()) {
@@ -87,7 +87,7 @@ final class StoreRunCommand implements Callable<Integer> {
       return 0;
     }
     Path data = serving.dataDirectory(settings, StorageSettings.DATA_DIR);
-    serving.applyLogFormat(data);
+    serving.useDirectory(data);
     StoreProcess store =
         StoreProcess.start(
             data,
@@ -97,6 +97,7 @@ final class StoreRunCommand implements Callable<Integer> {
             ServingProcess::setLogLevel,
             new HostedServices(
                 List.of(
+                    BackupGauges::install,
                     (host, client) ->
                         host.node().serve(BackupTaskService.bind(host.environment(), client)))));
     store.warmUp();

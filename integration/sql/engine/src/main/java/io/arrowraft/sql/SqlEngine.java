@@ -55,10 +55,11 @@ public final class SqlEngine implements AutoCloseable {
   public static SqlEngine start(Configuration settings, MeterRegistry meters) {
     ClusterLocation location =
         new ClusterLocation(
-            String.join(",", settings.get(SqlSettings.PD_ENDPOINTS)),
-            settings.get(SqlSettings.CA_PATH),
-            settings.get(TlsSettings.CERT_PATH),
-            settings.get(TlsSettings.KEY_PATH));
+                String.join(",", settings.get(SqlSettings.PD_ENDPOINTS)),
+                settings.get(SqlSettings.CA_PATH),
+                settings.get(TlsSettings.CERT_PATH),
+                settings.get(TlsSettings.KEY_PATH))
+            .withAddressMapping(String.join(",", settings.get(SqlSettings.ADDRESS_MAPPING)));
     // DDL uses the connector's client, and is fast only if that client also holds the schema
     // leases.
     AsyncClient client = SharedClients.instance().retain(location).client();

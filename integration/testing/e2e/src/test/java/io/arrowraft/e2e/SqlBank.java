@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
  * Transfers money through several SQL servers with Connector/J. Each transfer also inserts a row
  * into a journal, from which {@link #verify} recomputes the balances.
  */
-final class SqlBank implements AutoCloseable {
+public final class SqlBank implements AutoCloseable {
   private static final int ACCOUNTS = 200;
   private static final long OPENING_BALANCE = 1_000;
   private static final int WORKERS_PER_SERVER = 3;
@@ -45,7 +45,7 @@ final class SqlBank implements AutoCloseable {
   private volatile boolean stopping;
 
   /** Creates the tables and starts the transfers. */
-  SqlBank(int... ports) throws SQLException {
+  public SqlBank(int... ports) throws SQLException {
     this.ports = ports.clone();
     this.commits = new AtomicLongArray(ports.length);
     try (Connection connection = connect(0);
@@ -80,7 +80,7 @@ final class SqlBank implements AutoCloseable {
     return connection;
   }
 
-  long commits(int server) throws InterruptedException, ExecutionException {
+  public long commits(int server) throws InterruptedException, ExecutionException {
     for (Future<?> worker : workers) {
       if (worker.isDone()) {
         worker.get();
@@ -165,7 +165,7 @@ final class SqlBank implements AutoCloseable {
   }
 
   /** Stops the transfers, and checks the journal and the balances through every server. */
-  void verify() throws Exception {
+  public void verify() throws Exception {
     stopping = true;
     for (Future<?> worker : workers) {
       worker.get();

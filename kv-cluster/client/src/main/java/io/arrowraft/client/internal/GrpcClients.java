@@ -9,6 +9,7 @@ import io.arrowraft.rpc.grpc.GrpcRpcClient;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.FaultHandler;
+import io.arrowraft.runtime.rpc.AddressMapping;
 import io.arrowraft.runtime.threads.SystemRandom;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.runtime.threads.ThreadLoopFactory;
@@ -50,7 +51,10 @@ public final class GrpcClients {
     // Create the transport first, because it throws if the certificates are missing or invalid.
     GrpcRpcClient rpc =
         new GrpcRpcClient(
-            "arrowraft", GrpcTransportOptions.defaults().withSecurity(options.security()));
+            "arrowraft",
+            GrpcTransportOptions.defaults()
+                .withSecurity(options.security())
+                .withAddressMapping(new AddressMapping(options.addressMapping())));
     ThreadLoopFactory loops = new ThreadLoopFactory("arrowraft", faults);
     Environment environment =
         new Environment(SystemTime.INSTANCE, new SystemRandom(), loops, faults, meters);

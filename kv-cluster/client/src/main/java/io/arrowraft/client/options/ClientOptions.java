@@ -1,9 +1,11 @@
 package io.arrowraft.client.options;
 
 import io.arrowraft.runtime.Priority;
+import io.arrowraft.runtime.rpc.AddressMapping;
 import io.arrowraft.runtime.security.SecurityOptions;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -23,6 +25,8 @@ import java.util.Objects;
  * @param applicationName the caller under which the stores list this client's queries and slow
  *     requests; at most 200 characters, and empty by default
  * @param security security settings for all connections
+ * @param addressMapping for a cluster behind NAT, maps each advertised {@code host:port} to the
+ *     {@code host:port} to connect to, or a host to a host for all ports
  */
 @RecordBuilder
 public record ClientOptions(
@@ -37,7 +41,8 @@ public record ClientOptions(
     Priority priority,
     boolean waitsForBusyStores,
     String applicationName,
-    SecurityOptions security)
+    SecurityOptions security,
+    Map<String, String> addressMapping)
     implements ClientOptionsBuilder.With {
   private static final int APPLICATION_NAME_MAX = 200;
 
@@ -63,6 +68,7 @@ public record ClientOptions(
     Objects.requireNonNull(reads, "reads");
     Objects.requireNonNull(priority, "priority");
     Objects.requireNonNull(security, "security");
+    addressMapping = new AddressMapping(addressMapping).entries();
   }
 
   /**
@@ -83,7 +89,8 @@ public record ClientOptions(
         Priority.NORMAL,
         false,
         "",
-        SecurityOptions.none());
+        SecurityOptions.none(),
+        Map.of());
   }
 
   private static void checkAddress(String address) {

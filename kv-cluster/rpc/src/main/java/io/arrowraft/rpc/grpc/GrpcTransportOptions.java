@@ -1,5 +1,6 @@
 package io.arrowraft.rpc.grpc;
 
+import io.arrowraft.runtime.rpc.AddressMapping;
 import io.arrowraft.runtime.security.SecurityOptions;
 import java.time.Duration;
 import java.util.Objects;
@@ -23,6 +24,7 @@ import java.util.Objects;
  * @param keepAlive interval between keepalive pings on an idle connection
  * @param shutdownTimeout how long closing waits for channels and threads
  * @param security TLS settings for all connections
+ * @param addressMapping where a client connects to reach an advertised address
  */
 public record GrpcTransportOptions(
     int ioThreads,
@@ -32,7 +34,8 @@ public record GrpcTransportOptions(
     int callsPerConnectionMax,
     Duration keepAlive,
     Duration shutdownTimeout,
-    SecurityOptions security) {
+    SecurityOptions security,
+    AddressMapping addressMapping) {
   public GrpcTransportOptions {
     Objects.requireNonNull(security, "security");
     if (ioThreads < 1) {
@@ -68,7 +71,8 @@ public record GrpcTransportOptions(
         1_024,
         Duration.ofSeconds(10),
         Duration.ofSeconds(5),
-        SecurityOptions.none());
+        SecurityOptions.none(),
+        AddressMapping.NONE);
   }
 
   public GrpcTransportOptions withIoThreads(int threads) {
@@ -80,7 +84,8 @@ public record GrpcTransportOptions(
         callsPerConnectionMax,
         keepAlive,
         shutdownTimeout,
-        security);
+        security,
+        addressMapping);
   }
 
   public GrpcTransportOptions withSecurity(SecurityOptions other) {
@@ -92,6 +97,20 @@ public record GrpcTransportOptions(
         callsPerConnectionMax,
         keepAlive,
         shutdownTimeout,
-        other);
+        other,
+        addressMapping);
+  }
+
+  public GrpcTransportOptions withAddressMapping(AddressMapping mapping) {
+    return new GrpcTransportOptions(
+        ioThreads,
+        inboundMessageBytesMax,
+        flowControlWindowBytes,
+        requestWindowBytes,
+        callsPerConnectionMax,
+        keepAlive,
+        shutdownTimeout,
+        security,
+        mapping);
   }
 }

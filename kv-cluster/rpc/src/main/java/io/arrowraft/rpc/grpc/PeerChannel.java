@@ -52,7 +52,13 @@ final class PeerChannel {
    */
   static PeerChannel open(
       String address, IoThreads ioThreads, GrpcTransportOptions options, Optional<ClientTls> tls) {
-    NettyChannelBuilder builder = builder(parse(address));
+    RpcAddress advertised = parse(address);
+    RpcAddress reachable = options.addressMapping().reachable(advertised);
+    NettyChannelBuilder builder = builder(reachable);
+    if (!reachable.equals(advertised)) {
+      // TLS verifies the certificate against the authority.
+      builder.overrideAuthority(advertised.toString());
+    }
     return new PeerChannel(
         tls.map(builder::sslContext)
             .orElseGet(builder::usePlaintext)

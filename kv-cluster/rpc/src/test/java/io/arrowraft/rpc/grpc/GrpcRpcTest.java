@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.rpc.AddressMapping;
 import io.arrowraft.runtime.rpc.RpcCodec;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcMethod;
@@ -180,7 +181,15 @@ class GrpcRpcTest {
   void rejectsCallsAboveConcurrencyLimitUntilOneCompletes() throws Exception {
     GrpcTransportOptions two =
         new GrpcTransportOptions(
-            1, 1 << 20, 1 << 20, 1 << 16, 2, TIMEOUT, TIMEOUT, SecurityOptions.none());
+            1,
+            1 << 20,
+            1 << 20,
+            1 << 16,
+            2,
+            TIMEOUT,
+            TIMEOUT,
+            SecurityOptions.none(),
+            AddressMapping.NONE);
     try (GrpcRpcClient narrow = new GrpcRpcClient("narrow", two)) {
       CompletableFuture<String> first = narrow.call(server.address(), ECHO, "hang", TIMEOUT);
       narrow.call(server.address(), ECHO, "hang", TIMEOUT);

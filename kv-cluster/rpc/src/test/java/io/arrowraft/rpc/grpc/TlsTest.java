@@ -15,6 +15,7 @@ import io.arrowraft.rpc.grpc.tls.ServerTls;
 import io.arrowraft.rpc.grpc.tls.TlsContexts;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.HttpResult;
+import io.arrowraft.runtime.rpc.AddressMapping;
 import io.arrowraft.runtime.rpc.ClusterIdentity;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcMethod;
@@ -25,6 +26,7 @@ import io.arrowraft.runtime.security.CertificateNames;
 import io.arrowraft.runtime.security.Role;
 import io.arrowraft.runtime.security.SecurityOptions;
 import io.arrowraft.runtime.threads.SystemTime;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,10 +40,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -72,6 +76,62 @@ class TlsTest {
   void close() {
     if (server != null) {
       server.close(Duration.ZERO);
+    }
+  }
+
+  @Test
+  void verifiesTheAdvertisedNameOfAMappedAddress() {
+    serve(certificates.options(Role.MEMBER));
+    GetMembersRequest request = GetMembersRequest.getDefaultInstance();
+    GrpcTransportOptions mapped =
+        GrpcTransportOptions.defaults()
+            .withSecurity(certificates.options(Role.CLIENT))
+            .withAddressMapping(
+                new AddressMapping(
+                    Map.of("localhost:1", server.address(), "other.invalid:1", server.address())));
+
+    try (GrpcRpcClient client = new GrpcRpcClient("test", mapped)) {
+      client.call("localhost:1", FOR_CLIENTS, request, TIMEOUT).join();
+      // The certificate is valid for the reachable address, which must not count.
+      assertThatThrownBy(() -> client.call("other.invalid:1", FOR_CLIENTS, request, TIMEOUT).join())
+          .hasStackTraceContaining("matching other.invalid");
+    }
+  }
+
+  @Test
+  void expiryGaugeFollowsARenewedCertificate(@TempDir Path mine) throws Exception {
+    copy(shared, mine);
+    LocalCertificates changing = LocalCertificates.in(mine);
+    SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    ToDoubleFunction<String> daysLeft =
+        name ->
+            (meters
+                        .get("arrowraft_tls_certificate_expiry_timestamp_seconds")
+                        .tag("certificate", name)
+                        .gauge()
+                        .value()
+                    - meters.get("arrowraft_clock_timestamp_seconds").gauge().value())
+                / 86_400;
+
+    try (NodeGauges gauges =
+        new NodeGauges(meters, SystemTime.INSTANCE, changing.options(Role.MEMBER))) {
+      gauges.addCertificate("unused", "", "");
+      assertThat(daysLeft.applyAsDouble("node")).isBetween(3649.0, 3651.0);
+      assertThat(daysLeft.applyAsDouble("unused")).isInfinite();
+
+      // Replacing the CA as well makes the self-signed certificate acceptable.
+      replaceMemberCertificate(changing, "-1H");
+      Files.writeString(
+          changing.authority(),
+          Files.readString(changing.authority())
+              + Files.readString(changing.certificate(Role.MEMBER)));
+      await(
+          () -> {
+            if (daysLeft.applyAsDouble("node") > 1) {
+              throw new RpcException(RpcStatus.UNAVAILABLE, "The files have not been reloaded.");
+            }
+          });
+      assertThat(daysLeft.applyAsDouble("ca")).as("the issuer, not the old CA").isBetween(0.0, 1.0);
     }
   }
 

@@ -10,6 +10,7 @@ import io.arrowraft.rpc.grpc.GrpcRpcServers;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.rpc.grpc.HttpServers;
 import io.arrowraft.rpc.grpc.IoThreads;
+import io.arrowraft.rpc.grpc.NodeGauges;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.FaultHandler;
@@ -25,6 +26,7 @@ import io.arrowraft.server.settings.MemorySettings;
 import io.arrowraft.server.settings.ServerSettings;
 import io.arrowraft.server.settings.StorageSettings;
 import io.arrowraft.server.settings.ThreadSettings;
+import io.arrowraft.server.status.CatchUpCheck;
 import io.arrowraft.server.status.OnlineConfig;
 import io.arrowraft.server.status.StoreStatusHttp;
 import io.arrowraft.server.store.StoreConfig;
@@ -61,7 +63,8 @@ public final class StoreProcess implements AutoCloseable {
   /** State shown by the status endpoint; null unless the store is serving. */
   private volatile Serving serving;
 
-  private record Serving(long clusterId, StoreNode node, OnlineConfig online) {}
+  private record Serving(
+      long clusterId, StoreNode node, OnlineConfig online, CatchUpCheck catchUp) {}
 
   private final Consumer<String> logLevels;
   private final StoreExtension extension;
@@ -170,12 +173,16 @@ public final class StoreProcess implements AutoCloseable {
     if (settings.source(ServerSettings.LOG_LEVEL) != SettingSource.DEFAULT) {
       logLevels.accept(settings.get(ServerSettings.LOG_LEVEL));
     }
+    // On a full disk, this releases the reserved space, which extracting RocksDB's library needs.
+    DataDirectory directory = opened.add(DataDirectory.open(root, config.disk(), "store"));
+    opened
+        .add(new NodeGauges(telemetry.meters(), SystemTime.INSTANCE, config.listen().security()))
+        .addDisk(root);
     RocksMemory memory =
         opened.add(
             new RocksMemory(
                 settings.get(MemorySettings.BLOCK_CACHE),
                 settings.get(MemorySettings.WRITE_BUFFER_LIMIT)));
-    DataDirectory directory = opened.add(DataDirectory.open(root, config.disk(), "store"));
     RocksEngine data =
         opened.add(
             directory.openEngine(
@@ -242,7 +249,10 @@ public final class StoreProcess implements AutoCloseable {
     directory.claim(new DataDirectory.Owner("store", clusterId, storeId));
     serving =
         new Serving(
-            clusterId, node, new OnlineConfig(settings, node, onlineFile::write, logLevels));
+            clusterId,
+            node,
+            new OnlineConfig(settings, node, onlineFile::write, logLevels),
+            new CatchUpCheck(node.regions(), SystemTime.INSTANCE));
   }
 
   private static RocksOptions dataOptions(Configuration settings) {
@@ -307,7 +317,8 @@ public final class StoreProcess implements AutoCloseable {
                     now.node().address(),
                     now.node().regions().regions(),
                     now.node().replicas().unavailable(),
-                    Optional.of(now.online())));
+                    Optional.of(now.online()),
+                    now.catchUp()::remaining));
   }
 
   private void stopNode() {

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** Serves the HTTP endpoints on a store's status address. */
@@ -42,6 +43,7 @@ public final class StoreStatusHttp implements HttpHandler {
    *
    * @param clusterId the cluster id, unsigned
    * @param online the store's online configuration; empty if settings cannot be changed
+   * @param catchingUp returns the number of replicas that have not caught up since the start
    */
   public record Serving(
       long clusterId,
@@ -49,14 +51,15 @@ public final class StoreStatusHttp implements HttpHandler {
       String address,
       List<RegionView> regions,
       List<UnavailableReplica> unavailable,
-      Optional<OnlineConfig> online) {
+      Optional<OnlineConfig> online,
+      IntSupplier catchingUp) {
     public Serving {
       regions = List.copyOf(regions);
       unavailable = List.copyOf(unavailable);
     }
 
     public Serving(long clusterId, long storeId, String address, List<RegionView> regions) {
-      this(clusterId, storeId, address, regions, List.of(), Optional.empty());
+      this(clusterId, storeId, address, regions, List.of(), Optional.empty(), () -> 0);
     }
   }
 
@@ -100,6 +103,7 @@ public final class StoreStatusHttp implements HttpHandler {
             .get("/config/settings", (request, parts) -> onPool(this::details))
             .post("/config", (request, parts) -> onPool(() -> change(request.body())))
             .get("/status", (request, parts) -> onPool(() -> serving(this::status)))
+            .get("/ready", (request, parts) -> onPool(this::ready))
             .get("/regions", (request, parts) -> onPool(() -> serving(StoreStatusHttp::regions)))
             .build();
   }
@@ -134,6 +138,13 @@ public final class StoreStatusHttp implements HttpHandler {
             () ->
                 HttpResult.error(
                     503, "The store is not serving: it is still starting, or has stopped."));
+  }
+
+  private HttpResult ready() {
+    int behind = store.get().map(serving -> serving.catchingUp().getAsInt()).orElse(0);
+    return behind > 0
+        ? HttpResult.error(503, "Replicas that have not caught up since the start: " + behind)
+        : serving(serving -> object().put("ready", true));
   }
 
   private HttpResult metrics() {

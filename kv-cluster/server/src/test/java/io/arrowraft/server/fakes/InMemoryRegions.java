@@ -48,6 +48,7 @@ public final class InMemoryRegions implements RegionStore {
   private long term = 1;
   private long applied = 1;
   private boolean leading = true;
+  private boolean isolated;
   private boolean running = true;
   private Runnable afterLookUp = () -> {};
   private boolean holdWrites;
@@ -99,6 +100,11 @@ public final class InMemoryRegions implements RegionStore {
 
   public synchronized void loseLeadership() {
     leading = false;
+  }
+
+  /** Sets whether replica reads fail too, as they do when no leader is reachable. */
+  public synchronized void setIsolated(boolean on) {
+    isolated = on;
   }
 
   public synchronized void regainLeadership() {
@@ -177,7 +183,7 @@ public final class InMemoryRegions implements RegionStore {
     if (region == null) {
       throw RegionErrors.regionNotFound(request.regionId());
     }
-    if (!leading && !request.replicaRead()) {
+    if (isolated || (!leading && !request.replicaRead())) {
       throw RegionErrors.notLeader(request.regionId(), Optional.empty());
     }
     if (request.epoch().getVersion() != region.getRegionEpoch().getVersion()) {

@@ -12,6 +12,8 @@ import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.runtime.TaskFailures;
 import io.arrowraft.runtime.security.RoleTable;
+import io.arrowraft.runtime.threads.SystemTime;
+import io.arrowraft.server.fakes.InMemoryRegions;
 import io.arrowraft.server.region.RegionView;
 import io.arrowraft.server.region.UnavailableReplica;
 import io.arrowraft.server.settings.StoreSettings;
@@ -35,6 +37,27 @@ class StoreStatusHttpTest {
           meters,
           () -> "regions " + meters.get("arrowraft_store_regions").gauge().value(),
           task -> pool.execute(task));
+
+  @Test
+  void readyOnceEveryReplicaHasServedARead() throws Exception {
+    assertThat(get("/ready").status()).isEqualTo(503);
+    InMemoryRegions regions = new InMemoryRegions();
+    regions.addRegion(2, "m", "");
+    CatchUpCheck check = new CatchUpCheck(regions, SystemTime.INSTANCE);
+    store =
+        Optional.of(
+            new StoreStatusHttp.Serving(
+                1, 7, "a:1", List.of(), List.of(), Optional.empty(), check::remaining));
+
+    regions.setIsolated(true);
+    assertThat(get("/ready").status()).isEqualTo(503);
+    assertThat(get("/ready").body()).contains("not caught up since the start: 2");
+    regions.setIsolated(false);
+    assertThat(get("/ready").status()).isEqualTo(200);
+    regions.setIsolated(true);
+    assertThat(get("/ready").status()).as("after a later failure").isEqualTo(200);
+    assertThat(regions.openSnapshots()).isZero();
+  }
 
   @Test
   void everyRouteHasARole() {
@@ -73,7 +96,7 @@ class StoreStatusHttpTest {
     store =
         Optional.of(
             new StoreStatusHttp.Serving(
-                1, 7, "a:1", List.of(), List.of(replica), Optional.empty()));
+                1, 7, "a:1", List.of(), List.of(replica), Optional.empty(), () -> 0));
 
     JsonNode status = json(get("/status"));
 

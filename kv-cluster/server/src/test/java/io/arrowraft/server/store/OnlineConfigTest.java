@@ -56,7 +56,7 @@ class OnlineConfigTest {
             () ->
                 Optional.of(
                     new StoreStatusHttp.Serving(
-                        77, 1, "a:1", List.of(), List.of(), Optional.of(online))),
+                        77, 1, "a:1", List.of(), List.of(), Optional.of(online), () -> 0)),
             new SimpleMeterRegistry(),
             () -> "",
             Runnable::run);

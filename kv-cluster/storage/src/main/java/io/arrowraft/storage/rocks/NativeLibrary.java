@@ -39,6 +39,15 @@ final class NativeLibrary {
               + failure
               + ". Free up space there or choose another directory with -Djava.io.tmpdir.",
           failure);
+    } catch (UnsatisfiedLinkError failure) {
+      throw new IllegalStateException(
+          "Failed to load the RocksDB native library from "
+              + System.getProperty("java.io.tmpdir")
+              + ": "
+              + failure.getMessage()
+              + ". If that file system is mounted with noexec, choose another directory with"
+              + " ARROWRAFT_JAVA_OPTIONS=-Djava.io.tmpdir=DIR.",
+          failure);
     }
   }
 

@@ -7,6 +7,7 @@ import io.arrowraft.config.Setting;
 import io.arrowraft.config.SettingCatalog;
 import io.arrowraft.config.TlsSettings;
 import io.arrowraft.runtime.SharedDefaults;
+import io.arrowraft.runtime.rpc.AddressMapping;
 import java.time.Duration;
 import java.util.List;
 
@@ -17,6 +18,14 @@ public final class SqlSettings {
   public static final Setting<List<String>> PD_ENDPOINTS =
       Setting.list("pd.endpoints", SharedDefaults.HOST + ":" + SharedDefaults.PD_PORT)
           .description("Addresses of the placement driver's members, as HOST:PORT.");
+
+  public static final Setting<List<String>> ADDRESS_MAPPING =
+      Setting.list("pd.address-mapping")
+          .matching(
+              "distinct pairs HOST:PORT=HOST:PORT or HOST=HOST", SqlSettings::isAddressMapping)
+          .description(
+              "For a cluster behind NAT: the address to connect to for each address that a node"
+                  + " advertises, as ADVERTISED=REACHABLE.");
 
   public static final Setting<String> HOST =
       Setting.string("host", SharedDefaults.HOST).description("Address to listen on.");
@@ -291,6 +300,14 @@ public final class SqlSettings {
       SettingCatalog.of("an SQL server", SqlSettings.class, TlsSettings.class);
 
   private SqlSettings() {}
+
+  private static boolean isAddressMapping(List<String> pairs) {
+    try {
+      return AddressMapping.parse(String.join(",", pairs)).entries().size() == pairs.size();
+    } catch (IllegalArgumentException malformed) {
+      return false;
+    }
+  }
 
   /** Returns the heap and direct memory limits with which the server's JVM should be started. */
   public static JvmSizes jvmSizes(Configuration settings) {

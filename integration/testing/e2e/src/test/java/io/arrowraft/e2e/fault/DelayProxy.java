@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * A TCP proxy that delays the bytes sent to a server, preserving their order, and forwards
  * responses immediately. It listens on the server's port at a different loopback address.
  */
-final class DelayProxy implements AutoCloseable {
+public final class DelayProxy implements AutoCloseable {
   private static final int PIECE_BYTES = 64 << 10;
 
   /** Queue capacity per connection. When it is full, the sender blocks. */
@@ -54,7 +54,19 @@ final class DelayProxy implements AutoCloseable {
    * @param host the address to listen on; the server is at 127.0.0.1
    */
   static DelayProxy start(String host, int port, long seed) throws IOException {
-    ServerSocket listener = new ServerSocket(port, 128, InetAddress.getByName(host));
+    return start(new ServerSocket(port, 128, InetAddress.getByName(host)), port, seed);
+  }
+
+  /** Starts a proxy without delay on a free loopback port, for the server at {@code port}. */
+  public static DelayProxy forward(int port) throws IOException {
+    return start(new ServerSocket(0, 128, InetAddress.getByName("127.0.0.1")), port, 0);
+  }
+
+  public int port() {
+    return listener.getLocalPort();
+  }
+
+  private static DelayProxy start(ServerSocket listener, int port, long seed) {
     DelayProxy proxy = new DelayProxy(listener, new InetSocketAddress("127.0.0.1", port), seed);
     proxy.inBackground("accept", proxy::accept);
     return proxy;

@@ -29,6 +29,7 @@ final class FaultCluster implements AutoCloseable {
   private final Optional<NamespaceNetwork> network;
   private final int[] ports;
   private final Options options;
+  private final Path launcher;
   private final List<ServerNode> pds = new ArrayList<>();
   private final List<ServerNode> stores = new ArrayList<>();
 
@@ -82,7 +83,8 @@ final class FaultCluster implements AutoCloseable {
     }
   }
 
-  private FaultCluster(Path data, Options options) throws IOException {
+  private FaultCluster(Path launcher, Path data, Options options) throws IOException {
+    this.launcher = launcher;
     this.data = data;
     this.network = options.network();
     this.options = options;
@@ -94,7 +96,13 @@ final class FaultCluster implements AutoCloseable {
 
   /** Starts the placement drivers and {@code stores} stores, and waits until they are ready. */
   static FaultCluster start(Path data, int stores, Options options) throws IOException {
-    FaultCluster cluster = new FaultCluster(data, options);
+    return start(LocalCluster.launcher(), data, stores, options);
+  }
+
+  /** Starts a cluster with the launcher of another release. */
+  static FaultCluster start(Path launcher, Path data, int stores, Options options)
+      throws IOException {
+    FaultCluster cluster = new FaultCluster(launcher, data, options);
     try {
       cluster.pds.forEach(ServerNode::start);
       cluster.pds.forEach(ServerNode::awaitReady);
@@ -206,7 +214,7 @@ final class FaultCluster implements AutoCloseable {
   private List<String> command(int node, String... arguments) {
     List<String> command = new ArrayList<>();
     network.ifPresent(present -> command.addAll(present.at(node)));
-    command.add(LocalCluster.launcher().toString());
+    command.add(launcher.toString());
     command.addAll(List.of(arguments));
     command.addAll(options.arguments());
     command.add("--stop-with-parent");

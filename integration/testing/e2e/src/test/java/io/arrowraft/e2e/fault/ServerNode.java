@@ -20,7 +20,7 @@ final class ServerNode {
   private final String name;
   private final String address;
   private final String statusAddress;
-  private final List<String> command;
+  private List<String> command;
   private final String jvmOptions;
   private final Path log;
   private final List<String> output = new ArrayList<>();
@@ -63,6 +63,12 @@ final class ServerNode {
 
   Path log() {
     return log;
+  }
+
+  /** Replaces the launcher for later starts, as an upgrade does. */
+  synchronized void replaceLauncher(Path old, Path next) {
+    command =
+        command.stream().map(word -> word.equals(old.toString()) ? next.toString() : word).toList();
   }
 
   /** Starts the process without waiting; see {@link #awaitReady}. */

@@ -170,7 +170,8 @@ final class SimulatedStore implements SimulatedMachine {
                         node.address(),
                         node.regions().regions(),
                         node.replicas().unavailable(),
-                        Optional.of(online)))
+                        Optional.of(online),
+                        () -> 0))
                 : Optional.empty(),
         environment.meters(),
         () -> "",

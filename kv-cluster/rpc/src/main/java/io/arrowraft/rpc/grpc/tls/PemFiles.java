@@ -84,9 +84,15 @@ record PemFiles(SecurityOptions options, String ca, String cert, String key) {
   }
 
   private boolean isTrusted() {
-    List<X509Certificate> authorities = certificates("ca-path", options.caPath(), ca);
-    return certificates("cert-path", options.certPath(), cert).stream()
-        .anyMatch(each -> authorities.stream().anyMatch(issuer -> isSignedBy(each, issuer)));
+    return !issuers().isEmpty();
+  }
+
+  /** Returns the CA certificates that have signed a certificate of this process's chain. */
+  List<X509Certificate> issuers() {
+    List<X509Certificate> chain = certificates("cert-path", options.certPath(), cert);
+    return certificates("ca-path", options.caPath(), ca).stream()
+        .filter(issuer -> chain.stream().anyMatch(each -> isSignedBy(each, issuer)))
+        .toList();
   }
 
   private static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {

@@ -1,0 +1,129 @@
+package io.arrowraft.e2e.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.e2e.ConditionPoller;
+import io.arrowraft.e2e.LocalCluster;
+import io.arrowraft.e2e.Program;
+import io.arrowraft.e2e.SqlBank;
+import io.arrowraft.e2e.load.FaultLoad;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Upgrades a cluster from an earlier release, one node at a time. The current Java client and an
+ * SQL server of the earlier release run bank workloads throughout.
+ *
+ * <p>The property {@code upgrade.from} is the directory of the earlier installation. {@code
+ * .ci/nightly} builds one and sets the property.
+ */
+@Tag("nightly")
+class ReleaseUpgradeIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final int COMMITS_PER_STEP = 20;
+
+  @TempDir private Path data;
+
+  @Test
+  @Timeout(value = 45, unit = TimeUnit.MINUTES)
+  void rollingUpgradeUnderLoadLosesNothing() throws Exception {
+    Path old = earlierLauncher();
+    int[] ports = LocalCluster.freePorts(3);
+    FaultCluster.Options options = FaultCluster.Options.of(Optional.empty(), 3).withPdMembers(3);
+    try (FaultSession session = FaultSession.of(FaultCluster.start(old, data, 3, options));
+        Program oldSql = sqlServer(old, session, ports);
+        SqlBank bank = new SqlBank(readyPort(oldSql, ports))) {
+      session.runWithFault(
+          new FaultLoad.WorkerCounts("upgrade", 1, 2, 2),
+          load -> {
+            for (ServerNode node : inUpgradeOrder(session)) {
+              assertThat(node.terminate()).as("exit code of %s", node.name()).isZero();
+              node.replaceLauncher(old, LocalCluster.launcher());
+              node.start().awaitReady();
+              awaitProbe(node, session.cluster().pds().contains(node) ? "/health" : "/ready");
+              FaultSession.awaitProgress(load, "writes after upgrading " + node.name(), TIMEOUT);
+              awaitCommits(bank);
+            }
+          });
+      bank.verify();
+
+      String pd = "--pd=" + session.cluster().pdAddress();
+      Program.run(data, old, "ctl", "health", pd);
+      String region = Program.start(data, LocalCluster.launcher(), "ctl", "region", pd).firstId();
+      Program.run(data, LocalCluster.launcher(), "ctl", "region", "check-consistency", region, pd);
+    }
+  }
+
+  /** Returns the followers of the placement driver, its leader, and then the stores. */
+  private static List<ServerNode> inUpgradeOrder(FaultSession session) {
+    List<ServerNode> nodes = new ArrayList<>(session.cluster().pds());
+    ServerNode leader = session.leadingPd();
+    nodes.remove(leader);
+    nodes.add(leader);
+    nodes.addAll(session.cluster().stores());
+    return nodes;
+  }
+
+  private Program sqlServer(Path launcher, FaultSession session, int[] ports) {
+    return new Program(
+        data,
+        Map.of("ARROWRAFT_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"),
+        List.of(
+            launcher.toString(),
+            "sql-server",
+            "--pd=" + session.cluster().pdAddress(),
+            "--port=" + ports[0],
+            "--flight-port=" + ports[1],
+            "--status-port=" + ports[2]));
+  }
+
+  private static int readyPort(Program server, int[] ports) {
+    server.awaitReady();
+    return ports[0];
+  }
+
+  private void awaitProbe(ServerNode node, String path) {
+    ConditionPoller.awaitCondition(
+        node.name() + path,
+        TIMEOUT,
+        () -> {
+          Program curl =
+              Program.start(
+                  data,
+                  Program.installed("curl"),
+                  "-s",
+                  "--fail-with-body",
+                  node.statusAddress() + path);
+          return curl.exitCode() == 0 ? Optional.empty() : Optional.of(curl.output());
+        });
+  }
+
+  private static void awaitCommits(SqlBank bank) throws Exception {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    long wanted = bank.commits(0) + COMMITS_PER_STEP;
+    while (bank.commits(0) < wanted) {
+      assertThat(deadline - System.nanoTime()).as("time left for SQL transfers").isPositive();
+      Thread.sleep(50);
+    }
+  }
+
+  private static Path earlierLauncher() {
+    String given = System.getProperty("upgrade.from", "");
+    if (given.isEmpty()) {
+      String notice = "NOTICE: the upgrade is not tested, because -Dupgrade.from is not set";
+      System.out.println(notice);
+      Assumptions.abort(notice);
+    }
+    return Path.of(given, "arrowraft").toAbsolutePath();
+  }
+}
