@@ -100,6 +100,7 @@ nav:
       - Encrypt data at rest: operations/encryption.md
       - Back up and restore: operations/backup.md
       - Point-in-time restore: operations/point-in-time-restore.md
+      - Use the dashboard: operations/dashboard.md
       - Monitor: operations/monitoring.md
       - Find and cancel queries: operations/queries.md
       - Upgrade: operations/upgrade.md

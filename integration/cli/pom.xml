@@ -36,8 +36,8 @@
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tpch</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId></dependency>
-    <!-- After Spark, so that Spark's versions of Parquet's dependencies take precedence. -->
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-dashboard</artifactId></dependency>
+    <!-- After Spark, so that Spark's versions of Parquet's dependencies take precedence. -->
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-backup</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-mysql</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-flight</artifactId></dependency>

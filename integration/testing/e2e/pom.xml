@@ -76,6 +76,7 @@
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-runtime</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-table</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-proto</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.tikv</groupId><artifactId>tikv-client-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId><scope>test</scope></dependency>

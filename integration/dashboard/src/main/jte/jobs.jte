@@ -10,12 +10,12 @@
 @else
   <p class="notice good"><strong>No service safe point holds garbage collection back.</strong></p>
 @endif
-@template.stale(view.catalog(), "The list of schema changes")
+@template.stale(view.catalog(), "The list of schema changes and backups")
 <div class="tiles">
   @template.tile(name = "Age of the GC safe point", value = Formats.millis(view.safePointMillis() == null ? null : now - view.safePointMillis()), detail = view.safePointMillis() == null ? "GC has not run yet" : Formats.time(view.safePointMillis()))
   @template.tile("GC life time", Formats.millis(view.lifeTimeMillis()), "the setting gc-life-time")
   @template.tile("Service safe points", String.valueOf(view.services().total()), "including that of GC itself")
-  @template.tile("Running jobs", String.valueOf(view.jobs().stream().filter(job -> job.state().equals("running")).count()), "imports, schema changes, backups")
+  @template.tile("Running jobs", String.valueOf(view.jobs().stream().filter(job -> job.state().equals("running")).count()), "not counting streams")
 </div>
 <section class="card">
   <h2>Jobs</h2>
@@ -27,7 +27,7 @@
       @for(JobsView.JobRow job : view.jobs())
         <tr>
           <td class="nowrap">${job.kind()}</td>
-          <td>${job.subject()}<small>${job.owner()}</small></td>
+          <td class="wrap">${job.subject()}<small>${job.owner()}</small></td>
           <td><span class="badge ${job.state().equals("finished") ? "good" : job.state().matches("failed|no contact|rolling back") ? "bad" : "info"}">${job.state()}</span></td>
           <td class="nowrap">@if(job.total() > 0)<progress value="${job.done()}" max="${job.total()}"></progress>@endif ${job.progress()}</td>
           <td class="number">${Formats.millis(job.elapsedMillis())}</td>

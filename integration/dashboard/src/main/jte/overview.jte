@@ -12,13 +12,17 @@
   @endif
 </div>
 !{var load = view.load();}
+!{String backup = view.logBackupLagMillis() != null ? "log " + Formats.millis(view.logBackupLagMillis()) + " behind"
+    : view.lastBackupPartial() ? "selected tables only"
+    : view.lastBackupAgeMillis() != null ? "whole cluster"
+    : view.catalog() == null ? "none recorded" : "unknown";}
 <div class="tiles">
   @template.tile("Stores up", view.storesUp() + " of " + view.stores(), Formats.plural(view.regions(), "region"))
   @template.tile(name = "Reads per second", value = Formats.count(load == null ? null : load.readsPerSecond()), detail = "p99 " + Formats.millis(load == null ? null : load.readP99Millis()))
   @template.tile(name = "Writes per second", value = Formats.count(load == null ? null : load.writesPerSecond()), detail = "p99 " + Formats.millis(load == null ? null : load.writeP99Millis()))
   @template.tile(name = "Freshness", value = Formats.millis(load == null ? null : load.freshnessMillis()), detail = "of analytical queries")
   @template.tile("Free disk space", Formats.bytes(view.availableBytes()), Formats.percent(view.availableBytes(), view.capacityBytes()) + " of " + Formats.bytes(view.capacityBytes()))
-  @template.tile(name = "Last backup", value = Formats.millis(view.lastBackupAgeMillis()), detail = view.lastBackupAgeMillis() != null ? "ago" : view.catalog() == null ? "none recorded" : "unknown")
+  @template.tile(name = "Age of last backup", value = Formats.millis(view.lastBackupAgeMillis()), detail = backup)
 </div>
 <div class="toolbar">
   <h2>Load</h2>

@@ -13,7 +13,7 @@
         <td>
           <strong>Store ${store.id()}</strong>
           @for(String label : store.labels()) <span class="badge">${label}</span>@endfor
-          <small>${store.address()} · ${store.version()}</small>
+          <small>${store.address()}</small>
         </td>
         <td>
           <span class="badge ${store.state().equals("Up") ? "good" : store.state().equals("Offline") ? "info" : "bad"}">${store.state()}</span>

@@ -9,6 +9,7 @@
 @endfor
 <div class="toolbar">
   <h2>${table.name()}</h2>
+  <a class="button" href="${Page.url("/heat-map", "table", table.name())}">Heat map</a>
   <a class="button" href="${Page.url("/queries", "table", table.name())}">Queries</a>
   <a class="button" href="${Page.url("/slow-requests", "table", table.name())}">Slow requests</a>
 </div>

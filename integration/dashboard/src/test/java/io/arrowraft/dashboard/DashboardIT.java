@@ -13,6 +13,7 @@ import io.arrowraft.client.internal.coprocessor.RegionRanges;
 import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
 import io.arrowraft.client.internal.job.ReportedJob;
 import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.client.internal.table.BackupStatus;
 import io.arrowraft.client.internal.txn.PassableLocks;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;
@@ -25,6 +26,8 @@ import io.arrowraft.dashboard.page.Page;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.pd.operator.Operator;
 import io.arrowraft.pd.operator.OperatorProgress;
 import io.arrowraft.pd.operator.Step;
@@ -54,6 +57,9 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -206,16 +212,52 @@ class DashboardIT {
     HttpClient monitor = browser(Role.MONITOR);
     ReportedJob job = client.reportJob("import", "shop.orders", "keys");
     job.progress(10, 40);
-    await(() -> json(monitor, "/jobs").at("/jobs/0/progress").asText().equals("10 of 40 keys"));
+    await(() -> jobs(monitor).contains("import, shop.orders, running, 10 of 40 keys"));
 
     client.await(job.end(false));
 
-    assertThat(json(monitor, "/jobs").at("/jobs/0/state").asText()).isEqualTo("failed");
+    assertThat(jobs(monitor)).contains("import, shop.orders, failed, 10 of 40 keys");
     await(
         () -> {
           client.await(client.raw().put(Bytes.ofUtf8("a"), Bytes.ofUtf8("1")));
           return json(monitor, "/stores").at("/stores/0/load/write_p99_millis").asDouble() > 0;
         });
+  }
+
+  @Test
+  void showsBackupsAndReportsAStoppedOrLaggingLogBackup() throws Exception {
+    HttpClient monitor = browser(Role.MONITOR);
+    BackupStatus status = client.backupStatus();
+    Timestamp old =
+        new Timestamp(Timestamps.of(System.currentTimeMillis() - Duration.ofDays(3).toMillis(), 0));
+    long hour = Duration.ofHours(1).toMillis();
+    client.await(status.recordBackup(new BackupStatus.Completed("/old", 1, old, 2048, false)));
+    // The running jobs are dated ahead, so that they do not expire during the test.
+    for (Function<Long, BackupStatus.Job> job :
+        List.<Function<Long, BackupStatus.Job>>of(
+            now -> new BackupStatus.Job("backup", "/new", now, now + hour, "reading keys", 1, 4),
+            now ->
+                new BackupStatus.Job("log", "/lagging", now, now + hour, "", now - hour - 5000, 0),
+            now -> new BackupStatus.Job("log", "/stopped", 0, now - hour, "starting", 0, 0),
+            now ->
+                new BackupStatus.Job("log", "/abandoned", 0, now - 25 * hour, "starting", 0, 0))) {
+      client.await(status.recordJob(job));
+    }
+
+    await(() -> jobs(monitor).contains("log backup, /stopped, no contact, starting"));
+
+    assertThat(jobs(monitor))
+        .contains("backup, /new, running, reading keys, 25%")
+        .anyMatch(job -> job.startsWith("log backup, /lagging, running, 1 h"))
+        .anyMatch(job -> job.startsWith("backup, /old, finished, 2 KiB"))
+        .noneMatch(job -> job.contains("/abandoned"));
+    JsonNode overview = json(monitor, "");
+    assertThat(overview.path("last_backup_partial").asBoolean()).isTrue();
+    assertThat(String.join("\n", overview.path("problems").findValuesAsText("text")))
+        .contains(
+            "The last backup is 3 d 0 h old.",
+            "/lagging is 1 h",
+            "/stopped has not reported since");
   }
 
   @Test
@@ -269,6 +311,18 @@ class DashboardIT {
       assertThat(System.nanoTime() - deadline).as("time after the deadline").isNegative();
       Thread.sleep(200);
     }
+  }
+
+  private static List<String> jobs(HttpClient browser) throws Exception {
+    return json(browser, "/jobs")
+        .path("jobs")
+        .valueStream()
+        .map(
+            job ->
+                Stream.of("kind", "subject", "state", "progress")
+                    .map(field -> job.path(field).asText())
+                    .collect(Collectors.joining(", ")))
+        .toList();
   }
 
   private static JsonNode json(HttpClient browser, String path) throws Exception {

@@ -1,6 +1,7 @@
 package io.arrowraft.dashboard.jobs;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.client.internal.table.BackupStatus;
 import io.arrowraft.client.internal.table.change.JobProgress;
 import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.dashboard.page.Formats;
@@ -10,6 +11,7 @@ import io.arrowraft.dashboard.page.Paged;
 import io.arrowraft.dashboard.source.CachedSource;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.dashboard.source.Observed;
+import io.arrowraft.dashboard.source.RecordedBackups;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.keys.Timestamps;
@@ -39,15 +41,17 @@ public final class JobsPage {
 
   private static final String STREAM = "change stream";
   private static final String LOG_BACKUP = "log backup";
+  private static final String NO_CONTACT = "no contact";
 
-  /** By the prefix of a service safe point's name. No prefix starts with another. */
+  /** By the prefix of a service safe point's name. The longest matching prefix applies. */
   private static final Map<String, String> PURPOSES =
       Map.of(
           "gc_worker", "GC life time",
           "backup-", "backup",
-          "log-backup", LOG_BACKUP,
+          "backup-log-", LOG_BACKUP,
           "import-", "import",
           "snapshot-", "application snapshot",
+          "spark-", "Spark query",
           "spark-stream-", STREAM,
           "sql-server-", "SQL server");
 
@@ -67,21 +71,24 @@ public final class JobsPage {
     CompletableFuture<ClusterStatus> cluster = sources.cluster();
     CompletableFuture<Observed<KeyLabels>> catalog = sources.catalog();
     CompletableFuture<Observed<List<JobProgress>>> changes = schemaChanges.get();
-    return CompletableFuture.allOf(cluster, catalog, changes)
+    CompletableFuture<Observed<RecordedBackups>> backups = sources.backups();
+    return CompletableFuture.allOf(cluster, catalog, changes, backups)
         .thenApply(
             all ->
                 view(
                     request,
                     cluster.join(),
                     catalog.join().orElse(KeyLabels.NONE),
-                    changes.join()));
+                    changes.join(),
+                    backups.join()));
   }
 
   private JobsView view(
       PageRequest request,
       ClusterStatus cluster,
       KeyLabels labels,
-      Observed<List<JobProgress>> changes) {
+      Observed<List<JobProgress>> changes,
+      Observed<RecordedBackups> recorded) {
     long now = sources.time().wallMillis();
     ClusterStatus.Gc gc = cluster.gc();
     List<JobsView.ServiceRow> services =
@@ -91,8 +98,10 @@ public final class JobsPage {
             .toList();
     List<JobsView.JobRow> jobs = new ArrayList<>();
     changes.orElse(List.of()).forEach(change -> jobs.add(schemaChange(change)));
+    RecordedBackups backups = recorded.orElse(RecordedBackups.NONE);
+    backups.jobs().forEach(job -> jobs.add(backup(job, backups)));
     services.stream()
-        .filter(service -> service.purpose().equals(STREAM) || service.purpose().equals(LOG_BACKUP))
+        .filter(service -> service.purpose().equals(STREAM))
         .forEach(service -> jobs.add(stream(service, now)));
     cluster.jobs().stream()
         .sorted(
@@ -100,6 +109,7 @@ public final class JobsPage {
                     (JobRegistry.Entry job) -> job.report().getState() != JobReport.State.RUNNING)
                 .thenComparing(job -> -job.report().getId()))
         .forEach(job -> jobs.add(reported(job, cluster, now)));
+    backups.last().ifPresent(last -> jobs.add(lastBackup(last)));
     long safePoint = gc.progress().safePoint();
     return new JobsView(
         now,
@@ -112,7 +122,7 @@ public final class JobsPage {
             .map(lag -> labels.ofRegion(lag.start(), lag.end(), request.isAdministrator()))
             .toList(),
         jobs.stream().limit(JOBS_MAX).toList(),
-        changes.staleness());
+        changes.staleness() != null ? changes.staleness() : recorded.staleness());
   }
 
   private static JobsView.ServiceRow service(ServiceSafePointRecord service) {
@@ -121,9 +131,9 @@ public final class JobsPage {
         name,
         PURPOSES.entrySet().stream()
             .filter(purpose -> name.startsWith(purpose.getKey()))
+            .max(Comparator.comparingInt(purpose -> purpose.getKey().length()))
             .map(Map.Entry::getValue)
-            .findAny()
-            .orElse(name.startsWith("spark-") ? "Spark query" : "other"),
+            .orElse("other"),
         service.owner(),
         Timestamps.physicalMillis(service.safePoint()),
         service.expiresAt() > Long.MAX_VALUE / 1000 ? null : service.expiresAt() * 1000);
@@ -143,6 +153,34 @@ public final class JobsPage {
         null);
   }
 
+  private static JobsView.JobRow backup(BackupStatus.Job job, RecordedBackups backups) {
+    boolean log = RecordedBackups.isLog(job);
+    String progress =
+        log
+            ? backups.lagMillis(job).map(lag -> Formats.millis(lag) + " behind").orElse(job.phase())
+            : job.phase()
+                + (job.expected() > 0
+                    ? ", " + Formats.percent(Math.min(job.done(), job.expected()), job.expected())
+                    : "");
+    return new JobsView.JobRow(
+        log ? LOG_BACKUP : job.kind(),
+        job.location(),
+        "",
+        backups.isRunning(job) ? "running" : NO_CONTACT,
+        log ? 0 : job.done(),
+        job.expected(),
+        progress,
+        Math.max(0, job.updatedMillis() - job.startedMillis()));
+  }
+
+  private static JobsView.JobRow lastBackup(BackupStatus.Completed last) {
+    String progress =
+        Formats.bytes(last.fileBytes())
+            + ", as of "
+            + Formats.time(last.timestamp().physicalMillis());
+    return new JobsView.JobRow("backup", last.location(), "", "finished", 0, 0, progress, null);
+  }
+
   /** A stream advances its service safe point as it commits, so that is its position. */
   private static JobsView.JobRow stream(JobsView.ServiceRow service, long now) {
     String behind = Formats.millis(Math.max(0, now - service.safePointMillis())) + " behind";
@@ -160,7 +198,7 @@ public final class JobsPage {
         report.getSubject(),
         job.owner(),
         running && now - job.reportedMillis() > SILENCE_MAX.toMillis()
-            ? "no contact"
+            ? NO_CONTACT
             : report.getState().name().toLowerCase(Locale.ROOT),
         done,
         report.getTotal(),

@@ -13,7 +13,7 @@ import java.util.List;
  * @param services oldest first
  * @param unresolved ranges whose locks keep the safe point from reaching its target
  * @param jobs running jobs first
- * @param catalog null if the catalog, which contains the schema changes, is readable
+ * @param catalog null if the catalog, which contains the schema changes and backups, is readable
  */
 public record JobsView(
     long nowMillis,

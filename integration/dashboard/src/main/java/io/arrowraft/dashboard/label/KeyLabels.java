@@ -97,9 +97,12 @@ public final class KeyLabels {
     String name = table.tableName().toString();
     Optional<IndexSchema> startIndex =
         table.indexes().stream()
+            // A range that starts before the table's first index starts with that index.
             .filter(
-                index -> TableKeys.indexRange(table.tableId(), index.id()).contains(range.start()))
-            .findFirst();
+                index ->
+                    range.start().compareTo(TableKeys.indexRange(table.tableId(), index.id()).end())
+                        < 0)
+            .min(Comparator.comparingLong(IndexSchema::id));
     String index =
         startIndex.filter(each -> endsIn(range, table, each)).map(IndexSchema::name).orElse(null);
     String text = index == null ? name : name + ", index " + index;
@@ -148,7 +151,7 @@ public final class KeyLabels {
         return shorten(TableKeyFormatter.primaryKey(table, bytes));
       }
       if (index.isPresent()
-          && bytes.length > TableKeys.indexPrefix(table.tableId(), index.get().id()).length) {
+          && key.compareTo(TableKeys.indexRange(table.tableId(), index.get().id()).start()) > 0) {
         String values = TableKeyFormatter.indexValues(table, index.get(), bytes);
         return shorten(nameIndex ? index.get().name() + " " + values : values);
       }

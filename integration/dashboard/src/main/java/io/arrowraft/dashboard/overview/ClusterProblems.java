@@ -1,9 +1,11 @@
 package io.arrowraft.dashboard.overview;
 
+import io.arrowraft.client.internal.table.BackupStatus;
 import io.arrowraft.dashboard.load.LoadInterval;
 import io.arrowraft.dashboard.load.StoreHistory;
 import io.arrowraft.dashboard.overview.OverviewView.Problem;
 import io.arrowraft.dashboard.page.Formats;
+import io.arrowraft.dashboard.source.RecordedBackups;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.pd.gc.GarbageCollection;
 import io.arrowraft.pd.http.ClusterStatus;
@@ -31,6 +33,7 @@ final class ClusterProblems {
   private static final long CLOCK_OFFSET_MILLIS = 500;
   private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(14);
   private static final Duration BACKUP_AGE = Duration.ofDays(2);
+  private static final Duration LOG_BACKUP_LAG = Duration.ofMinutes(5);
 
   private final ClusterStatus cluster;
   private final long nowMillis;
@@ -206,6 +209,24 @@ final class ClusterProblems {
           false,
           "The last backup is " + Formats.millis(ageMillis) + " old.",
           "Check the job that runs `arrowraft backup`.");
+    }
+  }
+
+  void checkLogBackups(RecordedBackups backups) {
+    for (BackupStatus.Job log : backups.jobs().stream().filter(RecordedBackups::isLog).toList()) {
+      long lag = backups.lagMillis(log).orElse(0L);
+      if (!backups.isRunning(log)) {
+        add(
+            false,
+            "The log backup to %s has not reported since %s."
+                .formatted(log.location(), Formats.time(log.updatedMillis())),
+            "Restart `arrowraft backup log`. If garbage collection passes its checkpoint first, the log has a gap.");
+      } else if (lag > LOG_BACKUP_LAG.toMillis()) {
+        add(
+            false,
+            "The log backup to %s is %s behind.".formatted(log.location(), Formats.millis(lag)),
+            "Check the output of `arrowraft backup log`, and that its storage is reachable.");
+      }
     }
   }
 

@@ -1,6 +1,5 @@
 package io.arrowraft.dashboard.overview;
 
-import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.dashboard.load.LoadInterval.Load;
 import io.arrowraft.dashboard.load.StoreHistory;
 import io.arrowraft.dashboard.page.Page;
@@ -9,6 +8,7 @@ import io.arrowraft.dashboard.page.TimeChart;
 import io.arrowraft.dashboard.source.CachedSource;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.dashboard.source.Observed;
+import io.arrowraft.dashboard.source.RecordedBackups;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.member.MemberCalls;
 import io.micrometer.core.instrument.Gauge;
@@ -27,15 +27,10 @@ public final class OverviewPage {
   private final StoreHistory history;
   private final CachedSource<List<MemberCalls.Health>> members;
 
-  /** The wall-clock time of the last backup's snapshot. */
-  private final CachedSource<Optional<Long>> lastBackup;
-
   public OverviewPage(DashboardSources sources, StoreHistory history) {
     this.sources = sources;
     this.history = history;
     this.members = sources.cached(Duration.ofSeconds(2), sources::members);
-    this.lastBackup =
-        sources.fromCatalog(client -> KeyLabels.read(client).thenApply(read -> Optional.empty()));
   }
 
   public Page page() {
@@ -46,7 +41,7 @@ public final class OverviewPage {
     int minutes = request.number("minutes", DEFAULT_MINUTES);
     CompletableFuture<ClusterStatus> cluster = sources.cluster();
     CompletableFuture<Observed<List<MemberCalls.Health>>> health = members.get();
-    CompletableFuture<Observed<Optional<Long>>> backup = lastBackup.get();
+    CompletableFuture<Observed<RecordedBackups>> backup = sources.backups();
     return CompletableFuture.allOf(cluster, health, backup)
         .thenApply(
             all -> view(cluster.join(), health.join().orElse(List.of()), backup.join(), minutes));
@@ -55,14 +50,17 @@ public final class OverviewPage {
   private OverviewView view(
       ClusterStatus cluster,
       List<MemberCalls.Health> health,
-      Observed<Optional<Long>> backup,
+      Observed<RecordedBackups> backup,
       int minutes) {
     long now = sources.time().wallMillis();
-    Optional<Long> backupAge = backup.orElse(Optional.empty()).map(at -> Math.max(0, now - at));
+    RecordedBackups backups = backup.orElse(RecordedBackups.NONE);
+    Optional<Long> backupAge =
+        backups.last().map(last -> Math.max(0, now - last.timestamp().physicalMillis()));
     ClusterProblems problems = new ClusterProblems(cluster, now);
     problems.checkMembers(health);
     problems.checkReports(history.latest(), ownCertificateExpiry());
     backupAge.ifPresent(problems::checkBackup);
+    problems.checkLogBackups(backups);
     List<StoreHistory.Sample> samples =
         history.samples().stream()
             .filter(sample -> sample.seconds() >= now / 1000 - 60L * minutes)
@@ -76,6 +74,12 @@ public final class OverviewPage {
         cluster.stores().stream().mapToLong(store -> store.stats().getAvailable()).sum(),
         samples.isEmpty() ? null : samples.get(samples.size() - 1).load(),
         backupAge.orElse(null),
+        backups.last().map(last -> !last.wholeCluster()).orElse(false),
+        backups.jobs().stream()
+            .filter(RecordedBackups::isLog)
+            .flatMap(log -> backups.lagMillis(log).stream())
+            .min(Long::compare)
+            .orElse(null),
         backup.staleness(),
         minutes,
         charts(samples));

@@ -11,6 +11,8 @@ import java.util.List;
  * @param problems most severe first
  * @param load the last sample; null if there is none
  * @param lastBackupAgeMillis null if no backup is recorded, or the catalog has not been read
+ * @param lastBackupPartial whether the last backup contains only selected tables
+ * @param logBackupLagMillis the age of the newest checkpoint of a log backup; null if there is none
  * @param catalog null if the catalog is readable
  * @param minutes the time that the charts cover
  */
@@ -23,6 +25,8 @@ public record OverviewView(
     long availableBytes,
     LoadInterval.Load load,
     Long lastBackupAgeMillis,
+    boolean lastBackupPartial,
+    Long logBackupLagMillis,
     Observed.Staleness catalog,
     int minutes,
     List<TimeChart> charts) {

@@ -25,6 +25,7 @@ public final class DashboardSources {
   private final PdExtension.Host host;
   private final Supplier<AsyncClient> client;
   private final CachedSource<KeyLabels> catalog;
+  private final CachedSource<RecordedBackups> backups;
 
   /**
    * Creates the sources. No request is sent until a page needs it.
@@ -38,6 +39,7 @@ public final class DashboardSources {
     this.host = host;
     this.client = client;
     this.catalog = fromCatalog(KeyLabels::read);
+    this.backups = fromCatalog(connected -> RecordedBackups.read(connected, time));
   }
 
   public EventLoop loop() {
@@ -76,6 +78,11 @@ public final class DashboardSources {
   /** Returns the tables. Use {@code orElse(KeyLabels.NONE)} to continue without a catalog. */
   public CompletableFuture<Observed<KeyLabels>> catalog() {
     return catalog.get();
+  }
+
+  /** Returns the last backup, and the backups and restores in progress. */
+  public CompletableFuture<Observed<RecordedBackups>> backups() {
+    return backups.get();
   }
 
   /** Creates a cache of a query that reads the catalog. */

@@ -66,7 +66,6 @@ public final class StoresPage {
     return new StoresView.StoreRow(
         store.id(),
         store.address(),
-        store.status().meta().getVersion(),
         store.status().meta().getLabelsList().stream()
             .map(label -> label.getKey() + "=" + label.getValue())
             .toList(),

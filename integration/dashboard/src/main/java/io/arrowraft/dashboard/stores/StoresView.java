@@ -23,7 +23,6 @@ public record StoresView(
   public record StoreRow(
       long id,
       String address,
-      String version,
       List<String> labels,
       String state,
       long silenceMillis,

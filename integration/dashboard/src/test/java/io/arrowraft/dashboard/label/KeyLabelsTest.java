@@ -52,6 +52,13 @@ class KeyLabelsTest {
   }
 
   @Test
+  void rangeFromTheStartOfATableToItsRowsIsItsIndex() {
+    assertThat(label(TableKeys.tablePrefix(5), TableKeys.rowPrefix(5), true))
+        .isEqualTo("shop.users, index by_name");
+    assertThat(label(TableKeys.tablePrefix(5), ROW, true)).isEqualTo("shop.users");
+  }
+
+  @Test
   void containsNoUserDataIfKeysAreHidden() {
     assertThat(label(ROW, TableKeys.tablePrefix(8), false)).isEqualTo("shop.users");
     assertThat(label(ENTRY, TableKeys.rowPrefix(5), false)).isEqualTo("shop.users, index by_name");
