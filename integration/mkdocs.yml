@@ -98,6 +98,8 @@ nav:
       - Configure: operations/configuration.md
       - Secure: operations/security.md
       - Encrypt data at rest: operations/encryption.md
+      - Enforce grants: operations/grants.md
+      - Audit log: operations/audit-log.md
       - Back up and restore: operations/backup.md
       - Point-in-time restore: operations/point-in-time-restore.md
       - Use the dashboard: operations/dashboard.md

@@ -8,8 +8,16 @@
       <SizeBasedTriggeringPolicy size="64MB"/>
       <DefaultRolloverStrategy max="4"/>
     </RollingFile>
+    <RollingFile name="audit" fileName="${sys:arrowraft.log.dir}/audit.log" filePattern="${sys:arrowraft.log.dir}/audit-%i.log">
+      <PatternLayout pattern="%msg%n"/>
+      <SizeBasedTriggeringPolicy size="64MB"/>
+      <DefaultRolloverStrategy max="9"/>
+    </RollingFile>
   </Appenders>
   <Loggers>
+    <Logger name="arrowraft.audit" level="info" additivity="false">
+      <AppenderRef ref="audit"/>
+    </Logger>
     <Root level="${sys:arrowraft.log.level:-info}">
       <AppenderRef ref="file"/>
     </Root>

@@ -5,8 +5,14 @@
     <Console name="terminal" target="SYSTEM_ERR">
       <PatternLayout pattern="%d{HH:mm:ss.SSS} %-5level %logger{1} - %msg%notEmpty{ %X}%n%ex{short}"/>
     </Console>
+    <Console name="audit" target="SYSTEM_ERR">
+      <PatternLayout pattern="%msg%n"/>
+    </Console>
   </Appenders>
   <Loggers>
+    <Logger name="arrowraft.audit" level="info" additivity="false">
+      <AppenderRef ref="audit"/>
+    </Logger>
     <Logger name="org.apache.spark" level="error"/>
     <Logger name="org.apache.hadoop" level="error"/>
     <Logger name="org.sparkproject" level="error"/>

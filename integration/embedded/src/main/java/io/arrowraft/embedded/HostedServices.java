@@ -35,6 +35,7 @@ public final class HostedServices implements StoreExtension {
                 .withSecurity(StoreConfig.from(host.settings()).listen().security())
                 .withPriority(Priority.LOW),
             host.environment().loops().newPool("client-connect", 1, 1));
+    GrantEnforcement.install(host, client);
     components.forEach(component -> component.install(host, client));
     return client;
   }

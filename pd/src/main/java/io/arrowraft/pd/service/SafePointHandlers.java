@@ -131,8 +131,8 @@ final class SafePointHandlers {
         .thenApply(
             result -> {
               if (result instanceof PdResult.NotOwner other) {
-                throw new RpcException(
-                    RpcStatus.PERMISSION_DENIED,
+                throw call.deny(
+                    "pdpb.PD/UpdateServiceGCSafePoint",
                     "The service safe point '%s' belongs to %s, and the caller is %s. Use another service id, or remove it as an administrator."
                         .formatted(
                             other.serviceSafePoint().service().toStringUtf8(),

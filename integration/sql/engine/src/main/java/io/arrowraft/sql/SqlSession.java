@@ -33,11 +33,13 @@ public final class SqlSession implements AutoCloseable {
   private final SqlEngine engine;
   private final ClientSession state;
   private final SessionCommands commands;
+  private final StatementAudit audit;
   private StatementRun current;
 
   SqlSession(SqlEngine engine, ClientSession state) {
     this.engine = engine;
     this.state = state;
+    this.audit = new StatementAudit(engine.accounts().audit(), state);
     this.commands = new SessionCommands(state, engine.sessions(), engine.planned());
   }
 
@@ -58,15 +60,26 @@ public final class SqlSession implements AutoCloseable {
       Optional<SqlCommand> account = parse(() -> engine.accounts().parse(text));
       if (account.isPresent()) {
         // The text may contain a password.
-        return run(() -> text.keyword(0) + " ...", account.get(), Kind.OTHER);
+        return audit.run(
+            () -> StatementAudit.redact(text, true),
+            account.get().commitsTransaction(),
+            () -> run(() -> text.keyword(0) + " ...", account.get(), Kind.OTHER));
       }
       Optional<SqlCommand> command =
           parse(() -> commands.parse(text, arguments).or(() -> engine.schemaCommand(text)));
       if (command.isPresent()) {
-        return run(
-            text::source, command.get(), text.token(0).is("COMMIT") ? Kind.COMMIT : Kind.OTHER);
+        Kind kind = text.token(0).is("COMMIT") ? Kind.COMMIT : Kind.OTHER;
+        return audit.run(
+            () -> StatementAudit.redact(text, false),
+            command.get().commitsTransaction() || text.token(0).is("KILL"),
+            () -> run(text::source, command.get(), kind));
       }
     }
+    return audit.run(
+        () -> StatementAudit.redact(text, false), false, () -> runPlanned(text, arguments));
+  }
+
+  private StatementResult runPlanned(SqlText text, List<SqlValue> arguments) {
     return start(
             text::source,
             text.needsTransaction(),
@@ -85,7 +98,10 @@ public final class SqlSession implements AutoCloseable {
   /** Runs a command of a protocol, such as bulk ingestion, as one statement. */
   public StatementResult execute(String description, SqlCommand command) {
     state.clearConditions();
-    return run(() -> description, command, Kind.OTHER);
+    return audit.run(
+        () -> description,
+        command.commitsTransaction(),
+        () -> run(() -> description, command, Kind.OTHER));
   }
 
   private Optional<SqlCommand> parse(Supplier<Optional<SqlCommand>> parser) {
@@ -152,14 +168,16 @@ public final class SqlSession implements AutoCloseable {
       return new PreparedSql(text, List.of());
     }
     List<ResultColumn> columns = new ArrayList<>();
-    run(
-        text::source,
+    SqlCommand describe =
         context -> {
           state.running().detach();
           columns.addAll(engine.planned().planner().describe(text, context));
           return UpdateResult.NONE;
-        },
-        Kind.OTHER);
+        };
+    audit.run(
+        () -> StatementAudit.redact(text, false),
+        false,
+        () -> run(text::source, describe, Kind.OTHER));
     return new PreparedSql(text, List.copyOf(columns));
   }
 

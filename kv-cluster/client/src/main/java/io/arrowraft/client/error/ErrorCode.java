@@ -81,10 +81,8 @@ public enum ErrorCode {
   INVALID_SCHEMA("Correct the table schema."),
   /** A server rejected the request. */
   REQUEST_REFUSED("The server rejected the request; see the error message for the reason."),
-  /** The client's certificate does not permit the request. */
-  PERMISSION_DENIED(
-      "Use a certificate with the required role, or add the permission to"
-          + " security.client-permissions."),
+  /** The role of the client's certificate, or the grants of its user, do not permit the request. */
+  PERMISSION_DENIED("Obtain the grant, role or permission that the message names."),
   /** Stored data cannot be decoded or is inconsistent. */
   CORRUPT_DATA("Stop writing and check the stores for data corruption."),
   /** The client has been closed. */

@@ -4,11 +4,13 @@ import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.CallbackLatch;
 import io.arrowraft.runtime.rpc.RpcCall;
+import io.arrowraft.runtime.security.AuditLog;
 import io.arrowraft.runtime.security.Caller;
 import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -25,11 +27,13 @@ final class GrpcCall implements RpcCall {
 
   private final ServerCall<?, ?> call;
   private final Metadata headers;
+  private final AuditLog audit;
   private final Optional<Deadline> deadline;
   private final CallbackLatch cancelled = new CallbackLatch();
   private final CallbackLatch ended = new CallbackLatch();
 
-  GrpcCall(ServerCall<?, ?> call, Metadata headers, TimeSource time) {
+  GrpcCall(ServerCall<?, ?> call, Metadata headers, TimeSource time, AuditLog audit) {
+    this.audit = audit;
     this.call = call;
     this.headers = headers;
     this.deadline =
@@ -55,6 +59,12 @@ final class GrpcCall implements RpcCall {
   public Caller caller() {
     Caller known = call.getAttributes().get(TlsNegotiator.CALLER);
     return known == null ? Caller.UNCHECKED : known;
+  }
+
+  @Override
+  public void audit(String action, AuditLog.Outcome outcome, String reason) {
+    SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+    audit.record(AuditedCalls.actor(caller(), remote), action, outcome, reason);
   }
 
   @Override

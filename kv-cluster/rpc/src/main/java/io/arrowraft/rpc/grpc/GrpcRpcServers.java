@@ -9,6 +9,7 @@ import io.arrowraft.runtime.rpc.RpcServer;
 import io.arrowraft.runtime.rpc.RpcServers;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.runtime.security.AuditLog;
 import io.arrowraft.runtime.threads.OpenResources;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
@@ -81,18 +82,19 @@ public final class GrpcRpcServers implements RpcServers {
     InetSocketAddress listening = new InetSocketAddress(host, port);
     options.security().requireSafe(listening);
     OpenResources opened = new OpenResources();
+    AuditLog audit = opened.add(new AuditLog(time));
     try {
       InternalProtocolNegotiator.ProtocolNegotiator negotiator =
           options.security().hasTls()
-              ? new TlsNegotiator(opened.add(new ServerTls(options.security())), negotiator())
-              : negotiator();
+              ? new TlsNegotiator(opened.add(new ServerTls(options.security())), negotiator(audit))
+              : negotiator(audit);
       IoThreads ioThreads =
           shared.orElseGet(
               () ->
                   opened.add(
                       IoThreads.start(
                           name + "-server-io", options.ioThreads(), options.shutdownTimeout())));
-      Server server = server(listening, negotiator, ioThreads, services);
+      Server server = server(listening, negotiator, ioThreads, services, audit);
       server.start();
       return new Bound(server, host + ":" + server.getPort(), opened, options.shutdownTimeout());
     } catch (IOException rejected) {
@@ -112,7 +114,8 @@ public final class GrpcRpcServers implements RpcServers {
       InetSocketAddress listening,
       InternalProtocolNegotiator.ProtocolNegotiator negotiator,
       IoThreads ioThreads,
-      List<RpcService> services) {
+      List<RpcService> services,
+      AuditLog audit) {
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(listening)
             .channelType(IoThreads.serverChannelType())
@@ -131,32 +134,40 @@ public final class GrpcRpcServers implements RpcServers {
                     new HealthStatusManager().getHealthService().bindService()));
     meters.ifPresent(
         registry -> builder.intercept(new MetricCollectingServerInterceptor(registry)));
-    services.forEach(service -> builder.addService(definition(service, ioThreads)));
+    services.forEach(service -> builder.addService(definition(service, ioThreads, audit)));
     return builder.build();
   }
 
-  private InternalProtocolNegotiator.ProtocolNegotiator negotiator() {
+  private InternalProtocolNegotiator.ProtocolNegotiator negotiator(AuditLog audit) {
     return http.isPresent()
-        ? new SharedPort(http.get())
+        ? new SharedPort(http.get(), audit)
         : InternalProtocolNegotiators.serverPlaintext();
   }
 
-  private ServerServiceDefinition definition(RpcService service, IoThreads ioThreads) {
+  private ServerServiceDefinition definition(
+      RpcService service, IoThreads ioThreads, AuditLog audit) {
     ServerServiceDefinition.Builder builder = ServerServiceDefinition.builder(service.name());
-    service.bindings().values().forEach(binding -> add(builder, binding, ioThreads));
+    service
+        .bindings()
+        .values()
+        .forEach(binding -> add(builder, AuditedCalls.of(binding), ioThreads, audit));
     return builder.build();
   }
 
   private <Q, R> void add(
       ServerServiceDefinition.Builder builder,
       RpcService.Binding<Q, R> binding,
-      IoThreads ioThreads) {
+      IoThreads ioThreads,
+      AuditLog audit) {
     builder.addMethod(
         RequestMarshaller.checked(RpcMethods.descriptor(binding.method())),
         binding.unary() != null
-            ? new UnaryServerCall<>(binding.unary(), time, ioThreads)
+            ? new UnaryServerCall<>(binding.unary(), time, ioThreads, audit)
             : new StreamServerCall<>(
-                new StreamQuota<>(binding.stream(), StreamQuota.STREAMS_MAX), time, ioThreads));
+                new StreamQuota<>(binding.stream(), StreamQuota.STREAMS_MAX),
+                time,
+                ioThreads,
+                audit));
   }
 
   private static String rootMessage(Throwable failure) {

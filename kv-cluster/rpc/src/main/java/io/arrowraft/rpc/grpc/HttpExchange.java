@@ -9,6 +9,7 @@ import io.arrowraft.rpc.http.RouteRoles;
 import io.arrowraft.rpc.limits.Limit;
 import io.arrowraft.rpc.limits.LimitViolation;
 import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.security.AuditLog;
 import io.arrowraft.runtime.security.Caller;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
@@ -65,21 +66,23 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   private final HttpHandler handler;
   private final Caller caller;
+  private final AuditLog audit;
   private boolean received;
 
-  private HttpExchange(HttpHandler handler, Caller caller) {
+  private HttpExchange(HttpHandler handler, Caller caller, AuditLog audit) {
+    this.audit = audit;
     this.handler = handler;
     this.caller = caller;
   }
 
   /** Returns the channel handlers for an HTTP connection, in pipeline order. */
-  static List<ChannelHandler> handlers(HttpHandler handler, Caller caller) {
+  static List<ChannelHandler> handlers(HttpHandler handler, Caller caller, AuditLog audit) {
     return List.of(
         new ReadTimeoutHandler(SECONDS_MAX, TimeUnit.SECONDS),
         new HttpServerCodec(
             new HttpDecoderConfig().setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)),
         new LimitedBody(),
-        new HttpExchange(handler, caller));
+        new HttpExchange(handler, caller, audit));
   }
 
   @Override
@@ -115,11 +118,12 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
               message.method().name(),
               message.uri(),
               message.content().toString(StandardCharsets.UTF_8));
-      Optional<HttpResult> denied = RouteRoles.authorize(caller, request);
       reply =
-          denied.isPresent()
-              ? CompletableFuture.completedFuture(denied.get())
-              : handler.handle(request.withCaller(caller));
+          AuditedCalls.http(
+              audit,
+              AuditedCalls.actor(caller, context.channel().remoteAddress()),
+              request,
+              () -> serve(request));
     } catch (IllegalArgumentException invalid) {
       write(context, HttpResult.error(400, String.valueOf(invalid.getMessage())), head);
       return;
@@ -131,6 +135,13 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     reply.whenComplete(
         (value, failure) ->
             write(context, failure == null ? value : failed(uri, Async.cause(failure)), head));
+  }
+
+  private CompletionStage<HttpResult> serve(HttpRequest request) {
+    Optional<HttpResult> denied = RouteRoles.authorize(caller, request);
+    return denied.isPresent()
+        ? CompletableFuture.completedFuture(denied.get())
+        : handler.handle(request.withCaller(caller));
   }
 
   @Override

@@ -5,8 +5,10 @@ import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcServer;
 import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.runtime.security.AuditLog;
 import io.arrowraft.runtime.security.Caller;
 import io.arrowraft.runtime.threads.OpenResources;
+import io.arrowraft.runtime.threads.SystemTime;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
@@ -48,6 +50,7 @@ public final class HttpServers {
         options.security().hasTls()
             ? Optional.of(opened.add(new ServerTls(options.security())))
             : Optional.empty();
+    AuditLog audit = opened.add(new AuditLog(SystemTime.INSTANCE));
     IoThreads thread = opened.add(IoThreads.start(name + "-http", 1, options.shutdownTimeout()));
     ChannelFuture bound =
         new ServerBootstrap()
@@ -59,9 +62,9 @@ public final class HttpServers {
                   protected void initChannel(Channel channel) {
                     if (tls.isPresent()) {
                       channel.pipeline().addLast(tls.get().newHandler(channel.alloc()));
-                      channel.pipeline().addLast(new AfterHandshake(tls.get(), handler));
+                      channel.pipeline().addLast(new AfterHandshake(tls.get(), handler, audit));
                     } else {
-                      exchange(channel, handler, Caller.UNCHECKED);
+                      exchange(channel, handler, Caller.UNCHECKED, audit);
                     }
                   }
                 })
@@ -79,16 +82,19 @@ public final class HttpServers {
     return new Bound(bound.channel(), host + ":" + chosen, opened, options.shutdownTimeout());
   }
 
-  private static void exchange(Channel channel, HttpHandler handler, Caller caller) {
-    HttpExchange.handlers(handler, caller).forEach(channel.pipeline()::addLast);
+  private static void exchange(
+      Channel channel, HttpHandler handler, Caller caller, AuditLog audit) {
+    HttpExchange.handlers(handler, caller, audit).forEach(channel.pipeline()::addLast);
   }
 
   /** Installs the HTTP handlers once the TLS handshake has identified the caller. */
   private static final class AfterHandshake extends ChannelInboundHandlerAdapter {
     private final ServerTls tls;
     private final HttpHandler handler;
+    private final AuditLog audit;
 
-    AfterHandshake(ServerTls tls, HttpHandler handler) {
+    AfterHandshake(ServerTls tls, HttpHandler handler, AuditLog audit) {
+      this.audit = audit;
       this.tls = tls;
       this.handler = handler;
     }
@@ -99,7 +105,7 @@ public final class HttpServers {
         super.userEventTriggered(context, event);
       } else if (end.isSuccess()) {
         SslHandler ssl = context.pipeline().get(SslHandler.class);
-        exchange(context.channel(), handler, tls.caller(ssl.engine().getSession()));
+        exchange(context.channel(), handler, tls.caller(ssl.engine().getSession()), audit);
         context.pipeline().remove(this);
       } else {
         tls.reject(context.channel(), end.cause());

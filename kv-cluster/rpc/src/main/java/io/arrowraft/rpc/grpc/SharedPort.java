@@ -1,6 +1,7 @@
 package io.arrowraft.rpc.grpc;
 
 import io.arrowraft.rpc.http.HttpHandler;
+import io.arrowraft.runtime.security.AuditLog;
 import io.arrowraft.runtime.security.Caller;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
@@ -23,8 +24,10 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
   private final InternalProtocolNegotiator.ProtocolNegotiator grpc =
       InternalProtocolNegotiators.serverPlaintext();
   private final HttpHandler http;
+  private final AuditLog audit;
 
-  SharedPort(HttpHandler http) {
+  SharedPort(HttpHandler http, AuditLog audit) {
+    this.audit = audit;
     this.http = http;
   }
 
@@ -81,7 +84,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         // Insert the HTTP handlers directly after this handler, not at the end of the pipeline:
         // gRPC's last handler treats any data that reaches it as an error.
         String place = context.name();
-        for (ChannelHandler next : HttpExchange.handlers(http, caller())) {
+        for (ChannelHandler next : HttpExchange.handlers(http, caller(), audit)) {
           context.pipeline().addAfter(place, null, next);
           place = context.pipeline().context(next).name();
         }

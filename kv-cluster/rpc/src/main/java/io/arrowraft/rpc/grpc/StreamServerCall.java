@@ -7,6 +7,7 @@ import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
+import io.arrowraft.runtime.security.AuditLog;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -21,8 +22,14 @@ final class StreamServerCall<Q, R> implements ServerCallHandler<Parsed<Q>, R> {
   private final RpcService.StreamHandler<Q, R> handler;
   private final TimeSource time;
   private final IoThreads ioThreads;
+  private final AuditLog audit;
 
-  StreamServerCall(RpcService.StreamHandler<Q, R> handler, TimeSource time, IoThreads ioThreads) {
+  StreamServerCall(
+      RpcService.StreamHandler<Q, R> handler,
+      TimeSource time,
+      IoThreads ioThreads,
+      AuditLog audit) {
+    this.audit = audit;
     this.handler = handler;
     this.time = time;
     this.ioThreads = ioThreads;
@@ -30,7 +37,7 @@ final class StreamServerCall<Q, R> implements ServerCallHandler<Parsed<Q>, R> {
 
   @Override
   public ServerCall.Listener<Parsed<Q>> startCall(ServerCall<Parsed<Q>, R> call, Metadata headers) {
-    GrpcCall context = new GrpcCall(call, headers, time);
+    GrpcCall context = new GrpcCall(call, headers, time, audit);
     IoThread thread = ioThreads.current();
     ServerStream<R> responses = new ServerStream<>(call, thread);
     call.sendHeaders(new Metadata());

@@ -4,6 +4,7 @@ import io.arrowraft.rpc.grpc.RequestMarshaller.Parsed;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcService;
+import io.arrowraft.runtime.security.AuditLog;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -16,8 +17,11 @@ final class UnaryServerCall<Q, R> implements ServerCallHandler<Parsed<Q>, R> {
   private final RpcService.UnaryHandler<Q, R> handler;
   private final TimeSource time;
   private final IoThreads ioThreads;
+  private final AuditLog audit;
 
-  UnaryServerCall(RpcService.UnaryHandler<Q, R> handler, TimeSource time, IoThreads ioThreads) {
+  UnaryServerCall(
+      RpcService.UnaryHandler<Q, R> handler, TimeSource time, IoThreads ioThreads, AuditLog audit) {
+    this.audit = audit;
     this.handler = handler;
     this.time = time;
     this.ioThreads = ioThreads;
@@ -25,7 +29,7 @@ final class UnaryServerCall<Q, R> implements ServerCallHandler<Parsed<Q>, R> {
 
   @Override
   public ServerCall.Listener<Parsed<Q>> startCall(ServerCall<Parsed<Q>, R> call, Metadata headers) {
-    GrpcCall context = new GrpcCall(call, headers, time);
+    GrpcCall context = new GrpcCall(call, headers, time, audit);
     // Request two messages, so that gRPC delivers the half-close without a further call to
     // request().
     call.request(2);

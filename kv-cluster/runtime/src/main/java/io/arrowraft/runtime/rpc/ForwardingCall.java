@@ -2,6 +2,7 @@ package io.arrowraft.runtime.rpc;
 
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.security.AccessRule;
+import io.arrowraft.runtime.security.AuditLog;
 import io.arrowraft.runtime.security.Caller;
 import java.util.Optional;
 
@@ -43,6 +44,11 @@ public abstract class ForwardingCall implements RpcCall {
   @Override
   public final void authorize(String what, AccessRule rule) {
     RpcCall.super.authorize(what, rule);
+  }
+
+  @Override
+  public void audit(String action, AuditLog.Outcome outcome, String reason) {
+    call.audit(action, outcome, reason);
   }
 
   @Override

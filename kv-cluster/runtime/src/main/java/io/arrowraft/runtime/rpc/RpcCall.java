@@ -2,6 +2,7 @@ package io.arrowraft.runtime.rpc;
 
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.security.AccessRule;
+import io.arrowraft.runtime.security.AuditLog;
 import io.arrowraft.runtime.security.Caller;
 import java.util.Optional;
 
@@ -28,9 +29,18 @@ public interface RpcCall {
    */
   default void authorize(String what, AccessRule rule) {
     if (!caller().may(rule)) {
-      throw new RpcException(RpcStatus.PERMISSION_DENIED, caller().denialMessage(what, rule));
+      throw deny(what, caller().denialMessage(what, rule));
     }
   }
+
+  /** Records a denial in the audit log, and returns the failure for the caller. */
+  default RpcException deny(String what, String reason) {
+    audit(what, AuditLog.Outcome.DENIED, reason);
+    return new RpcException(RpcStatus.PERMISSION_DENIED, reason);
+  }
+
+  /** Records an action of the caller in the server's audit log, if it has one. */
+  default void audit(String action, AuditLog.Outcome outcome, String reason) {}
 
   /** Returns the value of a request header, such as {@code pd-forwarded-host}. */
   Optional<String> header(String name);

@@ -19,8 +19,8 @@ public enum Effect {
    */
   ADVISE(false),
   /**
-   * Allocates timestamps, acquires or revokes schema leases, or sets a service safe point. The
-   * handler restricts callers to their own safe points.
+   * Allocates timestamps or table ids, acquires or revokes schema leases, or sets a service safe
+   * point. The handler restricts callers to their own safe points.
    */
   RESERVE(false),
   /** Erases all versions in a key range. */

@@ -41,6 +41,7 @@ class CallEffectsTest {
           Tikv/KVPessimisticRollback Tikv/KvFlush Tikv/KvTxnHeartBeat Tikv/RawPut Tikv/RawBatchPut
           Tikv/RawDelete Tikv/RawBatchDelete Tikv/RawCompareAndSwap Tikv/BatchCommands
           ImportSST/Write ImportSST/RawWrite ImportSST/Ingest ImportSST/MultiIngest
+          Grants/RunSchemaChange
           """;
       case ADVISE ->
           """
@@ -50,7 +51,7 @@ class CallEffectsTest {
       case RESERVE ->
           """
           PD/Tso PD/GetMinTS PD/UpdateServiceGCSafePoint SchemaLeases/AcquireSchemaLease
-          SchemaLeases/RevokeSchemaLeases
+          SchemaLeases/RevokeSchemaLeases Grants/ReserveTableId
           """;
       case DELETE_RANGE ->
           """

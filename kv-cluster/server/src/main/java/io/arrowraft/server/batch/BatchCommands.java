@@ -160,8 +160,12 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
       // client that it cannot.
       dropResponse(own);
     } else {
-      enqueueResponse(
-          new ReadyResponse(id, BatchedMethods.response(kind, failed(kind, failure)), own));
+      BatchCommandsResponse.Response error = BatchedMethods.response(kind, failed(kind, failure));
+      if (Async.cause(failure) instanceof RpcException rpc
+          && rpc.status() == RpcStatus.PERMISSION_DENIED) {
+        error = error.toBuilder().setPermissionDenied(rpc.getMessage()).build();
+      }
+      enqueueResponse(new ReadyResponse(id, error, own));
     }
   }
 

@@ -62,7 +62,7 @@ final class RegionLockResolver {
    * The action to apply to a region's locks. Concurrent requests with equal actions for the same
    * region share one execution.
    */
-  sealed interface LockAction {
+  interface LockAction {
     Set<Long> startTimestamps();
 
     /**
@@ -70,6 +70,16 @@ final class RegionLockResolver {
      * has locked since.
      */
     Command<Done> on(List<Bytes> keys);
+
+    /** Returns the encoded keys to visit. */
+    default KeyRange range() {
+      return KeyRange.ALL;
+    }
+
+    /** Returns the keys of those locks of a page to which the action may be applied. */
+    default CompletionStage<List<Bytes>> select(List<LockedKey> locks) {
+      return CompletableFuture.completedFuture(locks.stream().map(LockedKey::key).toList());
+    }
   }
 
   /**
@@ -124,7 +134,7 @@ final class RegionLockResolver {
             ? CompletableFuture.failedFuture(
                 RegionErrors.serverIsBusy(
                     BusyCause.QUEUE_FULL, "the locks of too many transactions are being resolved"))
-            : resolve(own, action, KeyRange.ALL);
+            : resolve(own, action, action.range());
     resolved.whenComplete(
         (done, failure) -> {
           walks.remove(walk);
@@ -152,16 +162,23 @@ final class RegionLockResolver {
     }
   }
 
+  private CompletionStage<TxnResult<Done>> apply(
+      RegionContext region, LockAction action, List<Bytes> keys) {
+    long bytes = keys.stream().mapToLong(Bytes::length).sum();
+    return keys.isEmpty()
+        ? CompletableFuture.completedFuture(new TxnResult.Success<>(Done.DONE))
+        : commands.submit(region, action.on(keys), bytes, InternalCall.INSTANCE);
+  }
+
   private CompletionStage<TxnResult<Done>> resolvePage(
       RegionContext region, LockAction action, ScanLocks.Page page) {
     if (page.locks().isEmpty()) {
       return CompletableFuture.completedFuture(new TxnResult.Success<>(Done.DONE));
     }
-    List<Bytes> keys = page.locks().stream().map(LockedKey::key).toList();
-    long bytes = keys.stream().mapToLong(Bytes::length).sum();
     Optional<KeyRange> rest = page.remaining();
-    return commands
-        .submit(region, action.on(keys), bytes, InternalCall.INSTANCE)
+    return action
+        .select(page.locks())
+        .thenCompose(keys -> apply(region, action, keys))
         .thenCompose(
             result ->
                 rest.isEmpty() || result instanceof TxnResult.Failure

@@ -1,16 +1,21 @@
 package io.arrowraft.server.service;
 
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.kvrpcpb.ResolveLockRequest;
 import io.arrowraft.proto.kvrpcpb.ResolveLockResponse;
 import io.arrowraft.proto.kvrpcpb.TxnInfo;
 import io.arrowraft.runtime.rpc.RpcCall;
+import io.arrowraft.runtime.security.GrantAuthority;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.txn.TxnCommands;
 import io.arrowraft.storage.txn.Done;
 import io.arrowraft.storage.txn.ResolveLockKeys;
 import io.arrowraft.storage.txn.TxnResult;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -22,12 +27,15 @@ final class ResolveLockRequests {
   private final RequestResponder responder;
   private final TxnCommands commands;
   private final RegionLockResolver locks;
+  private final GrantGuard grants;
 
   ResolveLockRequests(
       RequestGate gate,
       RequestResponder responder,
       TxnCommands commands,
-      RegionLockResolver locks) {
+      RegionLockResolver locks,
+      GrantGuard grants) {
+    this.grants = grants;
     this.gate = gate;
     this.responder = responder;
     this.commands = commands;
@@ -43,7 +51,15 @@ final class ResolveLockRequests {
         form,
         () -> {
           RegionContext region = gate.admit(request, request.getContext(), call);
-          if (request.getKeysCount() > 0 && request.getTxnInfosCount() == 0) {
+          boolean byKeys = request.getKeysCount() > 0 && request.getTxnInfosCount() == 0;
+          Optional<GrantAuthority> authority = grants.authorityOver(call);
+          if (authority.isPresent()) {
+            List<Bytes> keys = byKeys ? gate.lockable(request.getKeysList()) : List.of();
+            return locks
+                .resolve(region, VerifiedResolving.of(statuses(request), keys, authority.get()))
+                .thenApply(ResolveLockRequests::response);
+          }
+          if (byKeys) {
             return commands
                 .submit(region, onKeys(request), request.getSerializedSize(), call)
                 .thenApply(ResolveLockRequests::response);

@@ -19,6 +19,7 @@ import io.arrowraft.server.coprocessor.CoprocessorCounters;
 import io.arrowraft.server.coprocessor.CoprocessorEndpoint;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.flow.MemoryGuard;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.lockwait.DeadlockDetector;
 import io.arrowraft.server.lockwait.LockQueues;
 import io.arrowraft.server.region.RegionStore;
@@ -69,7 +70,8 @@ public final class StoreServices implements AutoCloseable {
       ChangeStreams streams,
       Engine engine,
       ChunkFiles chunks,
-      MemoryLocks memoryLocks) {}
+      MemoryLocks memoryLocks,
+      GrantGuard grants) {}
 
   /**
    * Creates the services.
@@ -139,7 +141,7 @@ public final class StoreServices implements AutoCloseable {
                 gate, responder, commands, new TimestampSync(regions, memoryLocks, timestamps)),
             new PessimisticRequests(
                 gate, responder, commands, locks, lockQueues, config.lockWaits(), time),
-            new ResolveLockRequests(gate, responder, commands, locks),
+            new ResolveLockRequests(gate, responder, commands, locks, served.grants()),
             new RawReadRequests(gate, responder, reads, largeScans),
             new RawWriteRequests(gate, responder, scheduler),
             new CoprocessorRequests(gate, responder, coprocessor),
@@ -151,7 +153,7 @@ public final class StoreServices implements AutoCloseable {
     MemoryGuard memory = new MemoryGuard(flow.memory());
     this.services =
         List.of(
-            tikv.bind(activity, memory, batchStreams),
+            tikv.bind(activity, memory, batchStreams, served.grants()),
             new ChangeRequests(gate, responder, reads, memoryLocks, recentChanges)
                 .bind(activity.slowLog(), memory),
             activity.service(environment.loops().newPool("activity", 1, ACTIVITY_REQUESTS_MAX)));

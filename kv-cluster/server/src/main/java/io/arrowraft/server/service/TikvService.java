@@ -14,6 +14,7 @@ import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.activity.StoreActivity;
 import io.arrowraft.server.batch.BatchStreams;
 import io.arrowraft.server.flow.MemoryGuard;
+import io.arrowraft.server.grants.GrantGuard;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -37,7 +38,8 @@ record TikvService(
    * @param memory accounts for the memory of requests and responses
    * @param streams tracks the open batch command streams
    */
-  RpcService bind(StoreActivity activity, MemoryGuard memory, BatchStreams streams) {
+  RpcService bind(
+      StoreActivity activity, MemoryGuard memory, BatchStreams streams, GrantGuard grants) {
     RpcService.Builder service = RpcService.named(TikvGrpc.SERVICE_NAME);
     bindTransactions(service);
     bindRaw(service);
@@ -48,10 +50,11 @@ record TikvService(
         .unary(RpcMethods.of(TikvGrpc.getGetStoreSafeTSMethod()), store::safeTs)
         .unary(RpcMethods.of(TikvGrpc.getGetHealthFeedbackMethod()), store::health)
         .unary(RpcMethods.of(TikvGrpc.getBroadcastTxnStatusMethod()), store::hint);
-    // The store checks request limits only for a BatchCommands message as a whole, so check each
-    // request in the batch here.
+    // The store checks request limits and grants only for the calls that it receives, so check
+    // each request of a batch here.
     RpcService unary =
-        RequestLimits.guard(memory.guard(activity.watch(service.build())), LimitErrors::ofBatched);
+        RequestLimits.guard(
+            grants.guard(memory.guard(activity.watch(service.build()))), LimitErrors::ofBatched);
     RpcService all =
         service.stream(RpcMethods.of(TikvGrpc.getCoprocessorStreamMethod()), coprocessor::stream)
             .stream(RpcMethods.of(TikvGrpc.getBatchCoprocessorMethod()), coprocessor::batch)

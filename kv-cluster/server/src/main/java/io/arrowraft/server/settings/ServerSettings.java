@@ -44,6 +44,19 @@ public final class ServerSettings {
 
   public static final Setting<String> CA_PATH = TlsSettings.caPath("security.ca-path");
 
+  public static final Setting<Boolean> ENFORCE_GRANTS =
+      Setting.flag("security.enforce-grants", false)
+          .description(
+              "Restrict each certificate with the role client to the grants of the SQL user with"
+                  + " its common name. Requires TLS.");
+
+  public static final Setting<Duration> GRANTS_STALENESS_MAX =
+      Setting.duration("security.grants-max-staleness", "5s")
+          .range("100ms", "5m")
+          .description(
+              "Longest time for which a store applies the grants that it has read, and thus the"
+                  + " longest delay of REVOKE.");
+
   public static final Setting<String> LOG_LEVEL =
       Setting.string("log.level", "info")
           .oneOf("trace", "debug", "info", "warn", "error")

@@ -171,6 +171,13 @@ public record StoreConfig(
    */
   public static StoreConfig from(Configuration settings) {
     settings.validate();
+    if (settings.get(ServerSettings.ENFORCE_GRANTS)
+        && (!TlsSettings.read(settings, ServerSettings.CA_PATH).hasTls()
+            || settings.get(StorageSettings.API_VERSION) != 1)) {
+      throw new IllegalArgumentException(
+          "security.enforce-grants requires TLS, which identifies the users, and"
+              + " storage.api-version 1. Change these settings, or do not enforce grants.");
+    }
     String address = settings.get(ServerSettings.ADDRESS);
     long capacity = settings.get(StorageSettings.CAPACITY);
     RaftGroupConfig raft =

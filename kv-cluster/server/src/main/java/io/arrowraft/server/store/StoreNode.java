@@ -5,6 +5,7 @@ import io.arrowraft.keys.Timestamp;
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.pd.client.PdException;
 import io.arrowraft.pd.client.PdRegion;
+import io.arrowraft.proto.grants.GrantsGrpc;
 import io.arrowraft.proto.history.HistoryGrpc;
 import io.arrowraft.proto.kvrpcpb.UnsafeDestroyRangeRequest;
 import io.arrowraft.proto.kvrpcpb.UnsafeDestroyRangeResponse;
@@ -27,7 +28,9 @@ import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.rpc.RpcServer;
 import io.arrowraft.runtime.rpc.RpcServers;
 import io.arrowraft.runtime.rpc.RpcService;
+import io.arrowraft.runtime.security.GrantAuthority;
 import io.arrowraft.server.gc.GcWorker;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.ingest.ImportServices;
 import io.arrowraft.server.lockwait.ClusterDeadlockDetector;
 import io.arrowraft.server.lockwait.DeadlockDetectorService;
@@ -62,7 +65,10 @@ public final class StoreNode implements AutoCloseable {
    * and the recovery tool does not know it yet.
    */
   private static final Set<String> CALLED_BY_CLIENTS =
-      Set.of(HistoryGrpc.SERVICE_NAME, RecoveryRecordKeeper.SURVEY.fullName());
+      Set.of(
+          GrantsGrpc.SERVICE_NAME,
+          HistoryGrpc.SERVICE_NAME,
+          RecoveryRecordKeeper.SURVEY.fullName());
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreNode.class);
   private static final Duration STOP_GRACE = Duration.ofMillis(500);
@@ -87,6 +93,7 @@ public final class StoreNode implements AutoCloseable {
   private final EventLoop transportLoop;
   private final List<RegionObserver> observers = new ArrayList<>();
   private final List<RpcService> hosted = new ArrayList<>();
+  private volatile GrantGuard grants = GrantGuard.NONE;
 
   // Initialized in sequence by start(), on the worker.
   private volatile long storeId;
@@ -156,6 +163,11 @@ public final class StoreNode implements AutoCloseable {
     observers.add(observer);
   }
 
+  /** Restricts clients to the grants of their users. Must be called before {@link #start}. */
+  public void enforceGrants(GrantAuthority authority) {
+    grants = new GrantGuard(authority, transportLoop);
+  }
+
   /**
    * Adds a service to the store's address, with the same role checks and request limits as the
    * store's own services. Must be called before {@link #start}.
@@ -217,7 +229,7 @@ public final class StoreNode implements AutoCloseable {
         new StoreServices(
             environment,
             new StoreServices.Served(
-                regions.regions(), streams, storage.data(), storage.chunks(), memoryLocks),
+                regions.regions(), streams, storage.data(), storage.chunks(), memoryLocks, grants),
             config.services(),
             () -> pd.timestamp().thenApply(Timestamp::value),
             () -> pd.gcSafePoint().thenApply(Timestamp::value),
@@ -251,9 +263,11 @@ public final class StoreNode implements AutoCloseable {
     recovery =
         new RecoveryRecordKeeper(storage.data(), pd, transportLoop, worker, environment.time());
     bound.add(recovery.service(this::describe));
+    bound.add(grants.service());
     bound.add(waits.service());
     bound.add(StoreAdminService.of(regions));
     bound.add(RaftRpcService.of(storeId, regions.receiver()));
+    bound.replaceAll(grants::guard);
     server =
         servers.bind(
             config.listen().host(),

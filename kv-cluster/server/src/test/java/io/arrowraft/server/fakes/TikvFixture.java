@@ -19,6 +19,7 @@ import io.arrowraft.runtime.threads.SystemRandom;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.runtime.threads.ThreadLoopFactory;
 import io.arrowraft.server.columnar.MemoryChunkFiles;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.lockwait.ClusterDeadlockDetector;
 import io.arrowraft.server.lockwait.DeadlockDetectorService;
 import io.arrowraft.server.region.RegionEvent;
@@ -69,7 +70,12 @@ public final class TikvFixture implements AutoCloseable {
                 (component, cause) -> fault.set(cause),
                 new SimpleMeterRegistry()),
             new StoreServices.Served(
-                regions, streams, regions.engine(), new MemoryChunkFiles(), new MemoryLocks()),
+                regions,
+                streams,
+                regions.engine(),
+                new MemoryChunkFiles(),
+                new MemoryLocks(),
+                GrantGuard.NONE),
             config,
             () ->
                 placementStopped

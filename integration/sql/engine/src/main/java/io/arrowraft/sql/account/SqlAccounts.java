@@ -2,6 +2,8 @@ package io.arrowraft.sql.account;
 
 import io.arrowraft.client.internal.table.UserAccount;
 import io.arrowraft.config.Configuration;
+import io.arrowraft.runtime.security.AuditLog;
+import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.session.EngineContext;
@@ -25,6 +27,7 @@ public final class SqlAccounts implements AutoCloseable {
   private final AccountCache cache;
   private final Authenticator authenticator;
   private final AccountCommands commands;
+  private final AuditLog audit = new AuditLog(SystemTime.INSTANCE);
 
   /** Reads the users, and applies the setting {@code root-password-file}. */
   public SqlAccounts(EngineContext engine) {
@@ -76,6 +79,11 @@ public final class SqlAccounts implements AutoCloseable {
                 AccountCache.ROOT,
                 (name, root) -> root.password().isEmpty() ? root.withPassword(hash) : root));
     LOG.info("Set the password of root from the password file");
+    audit.record(
+        new AuditLog.Actor("", ""),
+        "set the password of root from the password file",
+        AuditLog.Outcome.SUCCEEDED,
+        "");
   }
 
   /**
@@ -94,6 +102,11 @@ public final class SqlAccounts implements AutoCloseable {
   public SqlUser authenticate(String user, String password, InetAddress client) {
     Optional<UserAccount> account = authenticator.byPassword(user, password, client);
     if (account.isEmpty()) {
+      audit.record(
+          new AuditLog.Actor(user, client.getHostAddress()),
+          "login",
+          AuditLog.Outcome.DENIED,
+          "Unknown user or wrong password.");
       throw SqlError.ACCESS_DENIED.exception(
           "Access denied for user '%s'@'%s' (using password: %s).",
           user, client.getHostAddress(), password.isEmpty() ? "NO" : "YES");
@@ -132,6 +145,11 @@ public final class SqlAccounts implements AutoCloseable {
     }
   }
 
+  /** Returns the server's audit log. */
+  public AuditLog audit() {
+    return audit;
+  }
+
   /** Returns a user with all privileges, for the statements of the server itself. */
   public static SqlUser internalUser() {
     return new SqlUser() {
@@ -154,6 +172,7 @@ public final class SqlAccounts implements AutoCloseable {
 
   @Override
   public void close() {
+    audit.close();
     cache.close();
   }
 }

@@ -29,8 +29,8 @@ record BatchKind(FieldDescriptor request, FieldDescriptor response, FieldDescrip
       Set.of("KvScan", "RawScan", "RawBatchScan", "Coprocessor", "KvScanLock");
 
   /**
-   * Range deletion methods, which are never batched: a store can deny them, and only a unary call
-   * carries the status PERMISSION_DENIED.
+   * Range deletion methods, which are never batched: a store can deny them, and with stores of
+   * earlier releases only a unary call carries the status PERMISSION_DENIED.
    */
   private static final Set<String> DESTRUCTIVE = Set.of("KvDeleteRange", "RawDeleteRange");
 

@@ -147,8 +147,14 @@ final class BatchStream {
     for (int i = 0; i < batch.getRequestIdsCount(); i++) {
       BatchEntry entry = inFlight.remove(batch.getRequestIds(i));
       // The entry is missing if the request has already timed out.
-      if (entry != null) {
+      if (entry == null) {
+        continue;
+      }
+      String denial = batch.getResponses(i).getPermissionDenied();
+      if (denial.isEmpty()) {
         completeEntry(entry, entry.kind().answer(batch.getResponses(i)));
+      } else {
+        entry.onFailure().accept(new RpcException(RpcStatus.PERMISSION_DENIED, denial));
       }
     }
     stream.request(1);

@@ -226,7 +226,11 @@ public final class CoprocessorCalls {
     }
     return CompletableFuture.failedFuture(
         new InvalidRequestException(
-            ErrorCode.REQUEST_REFUSED, broken.failure().getMessage(), broken.failure()));
+            broken.failure().status() == RpcStatus.PERMISSION_DENIED
+                ? ErrorCode.PERMISSION_DENIED
+                : ErrorCode.REQUEST_REFUSED,
+            broken.failure().getMessage(),
+            broken.failure()));
   }
 
   /**

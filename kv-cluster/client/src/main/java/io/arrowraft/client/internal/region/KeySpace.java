@@ -34,4 +34,14 @@ public enum KeySpace {
   public Bytes keyAt(Bytes bound) {
     return this == RAW || bound.isEmpty() ? bound : Memcomparable.lowerBound(bound);
   }
+
+  /**
+   * Returns the bound of a scan that stops at a region boundary: the boundary's key, which shows a
+   * store that enforces grants that the scan stays within a table. If the boundary is not the
+   * encoding of a key, returns the empty key, at which a store also stops at the boundary.
+   */
+  public Bytes scanBound(Bytes boundary) {
+    Bytes key = keyAt(boundary);
+    return this == TRANSACTIONAL && regionKey(key).equals(boundary) ? key : Bytes.EMPTY;
+  }
 }

@@ -274,7 +274,7 @@ final class RegionAttempts<Q, R> {
       }
     } else if (rpc.status() == RpcStatus.PERMISSION_DENIED) {
       outcome.completeExceptionally(
-          new InvalidRequestException(ErrorCode.PERMISSION_DENIED, reason, rpc));
+          new InvalidRequestException(ErrorCode.PERMISSION_DENIED, rpc.getMessage(), rpc));
     } else if (rpc.status() == RpcStatus.RESOURCE_EXHAUSTED) {
       outcome.completeExceptionally(
           new OverloadedException(ErrorCode.RESPONSE_TOO_LARGE, reason, rpc));

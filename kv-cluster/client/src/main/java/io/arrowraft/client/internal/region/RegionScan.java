@@ -144,17 +144,13 @@ public final class RegionScan {
         && space.regionKey(range.start()).compareTo(region.endKey()) >= 0;
   }
 
-  /**
-   * Clips a range to a region. A bound outside the region is replaced with an empty key, because a
-   * region boundary may not decode to a user key, and the store stops at the region boundary
-   * anyway.
-   */
+  /** Clips a range to a region. */
   private ScanRange within(Region region, ScanRange range) {
     return new ScanRange(
         space.regionKey(range.start()).compareTo(region.startKey()) < 0
-            ? Bytes.EMPTY
+            ? space.scanBound(region.startKey())
             : range.start(),
-        space.endsIn(region, range.end()) ? range.end() : Bytes.EMPTY,
+        space.endsIn(region, range.end()) ? range.end() : space.scanBound(region.endKey()),
         range.descending(),
         range.keysOnly());
   }

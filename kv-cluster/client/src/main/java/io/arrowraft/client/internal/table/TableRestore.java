@@ -151,6 +151,7 @@ public final class TableRestore implements AutoCloseable {
     TableSchema restored = plan.restored();
     return tables
         .stage(
+            restored.tableName(),
             id -> SchemaStep.settled(restored, id, restored.tableName()),
             OptionalLong.of(restored.tableId()))
         .thenCompose(

@@ -214,10 +214,17 @@ public final class TableStage {
 
   /**
    * Same as {@link #replace}, but only if the table is empty and its schema is unchanged. Returns
-   * whether the table was replaced.
+   * whether the table was replaced, which it is not if the user's grants only allow it to insert.
    */
   public CompletableFuture<Boolean> replaceIfEmpty() {
-    return swap(true, sourceTableId(), Optional.empty()).thenApply(Optional::isEmpty);
+    return swap(true, sourceTableId(), Optional.empty())
+        .thenApply(Optional::isEmpty)
+        .exceptionallyCompose(
+            failure ->
+                Async.cause(failure) instanceof InvalidRequestException denied
+                        && denied.code() == ErrorCode.PERMISSION_DENIED
+                    ? CompletableFuture.completedFuture(false)
+                    : CompletableFuture.failedFuture(failure));
   }
 
   /**

@@ -12,7 +12,7 @@ import io.arrowraft.client.internal.table.change.SchemaChange;
 import io.arrowraft.client.internal.table.change.SchemaChanges;
 import io.arrowraft.client.internal.table.change.SchemaJob;
 import io.arrowraft.client.internal.table.schema.CatalogNames;
-import io.arrowraft.client.internal.table.schema.MetaCounter;
+import io.arrowraft.client.internal.table.schema.DelegatedCalls;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.NameMatching;
 import io.arrowraft.client.internal.table.schema.SchemaCache;
@@ -100,7 +100,9 @@ public final class Tables {
     return create(
         definition.name(),
         matching,
-        transaction -> MetaCounter.takeTableId(transaction).thenApply(definition::toSchema));
+        transaction ->
+            DelegatedCalls.takeTableId(transactions, transaction, definition.name())
+                .thenApply(definition::toSchema));
   }
 
   /**
@@ -319,7 +321,7 @@ public final class Tables {
   /** Creates a staging table that is published under its name after it has been loaded. */
   public CompletableFuture<TableStage> stage(TableDefinition definition) {
     definition.toSchema(1);
-    return stage(definition::toSchema, OptionalLong.empty());
+    return stage(definition.name(), definition::toSchema, OptionalLong.empty());
   }
 
   /**
@@ -327,7 +329,8 @@ public final class Tables {
    * continues the table's row id sequence.
    */
   public CompletableFuture<TableStage> stageLike(TableSchema table) {
-    return stage(id -> SchemaStep.truncated(table, id), OptionalLong.of(table.tableId()));
+    return stage(
+        table.tableName(), id -> SchemaStep.truncated(table, id), OptionalLong.of(table.tableId()));
   }
 
   /**
@@ -343,14 +346,16 @@ public final class Tables {
     return TableRestore.prepare(this, transactions, imports, name, at, newName, matching);
   }
 
-  CompletableFuture<TableStage> stage(LongFunction<TableSchema> schema, OptionalLong counter) {
+  CompletableFuture<TableStage> stage(
+      TableName name, LongFunction<TableSchema> schema, OptionalLong counter) {
     reclaims.watch();
     return imports
         .hold()
         .thenCompose(
             hold ->
                 transactions
-                    .retrying(MetaCounter::takeTableId)
+                    .retrying(
+                        transaction -> DelegatedCalls.takeTableId(transactions, transaction, name))
                     .thenCompose(id -> stage(schema.apply(id), counter.orElse(id), hold))
                     .whenComplete(
                         (stage, failure) -> {

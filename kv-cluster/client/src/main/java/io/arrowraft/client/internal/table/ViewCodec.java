@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Serializes a view as a version byte followed by lists of strings, one list for each field. Lists
  * and strings start with a four-byte length, and strings are in UTF-8.
  */
-final class ViewCodec {
+public final class ViewCodec {
   private static final int VERSION = 1;
   private static final int BYTES_MAX = 1 << 20;
 
@@ -66,7 +66,7 @@ final class ViewCodec {
     }
   }
 
-  static ViewDefinition decode(TableName name, Bytes stored) {
+  public static ViewDefinition decode(TableName name, Bytes stored) {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(stored.unsafeArray()))) {
       int version = in.readUnsignedByte();
       if (version != VERSION) {

@@ -97,9 +97,10 @@ final class ChangePageReader {
 
   private RegionRequest<ScanChangesRequest, ScanChangesResponse> request(
       Region region, ChangeRange range) {
-    // If the range extends past the region, send an empty end key. The region boundary may not be a
-    // valid key, and the store stops there anyway.
-    Bytes end = KeySpace.TRANSACTIONAL.endsIn(region, range.end()) ? range.end() : Bytes.EMPTY;
+    Bytes end =
+        KeySpace.TRANSACTIONAL.endsIn(region, range.end())
+            ? range.end()
+            : KeySpace.TRANSACTIONAL.scanBound(region.endKey());
     return new RegionRequest<ScanChangesRequest, ScanChangesResponse>(
             SCAN_CHANGES,
             context ->

@@ -4,6 +4,7 @@ import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.table.TableKeys;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -105,19 +106,29 @@ record DistributedState(long startTs, int writeSets, List<KeyRange> ranges) {
 
   /** Returns the key range of all the transaction's internal records. */
   KeyRange records() {
-    return KeyRange.prefix(
-        ByteBuffer.allocate(ROOT.length + Long.BYTES).put(ROOT).putLong(startTs).array());
+    return KeyRange.prefix(prefix(0).array());
+  }
+
+  /**
+   * Returns a buffer that starts with the prefix of this transaction's records. It includes the
+   * prefix of the first table that is written, so that only that table's writers can access them.
+   */
+  private ByteBuffer prefix(int remaining) {
+    byte[] table =
+        ranges.stream()
+            .flatMapToLong(range -> TableKeys.tableIdOf(range.start().unsafeArray()).stream())
+            .mapToObj(TableKeys::tablePrefix)
+            .findFirst()
+            .orElse(new byte[0]);
+    return ByteBuffer.allocate(ROOT.length + table.length + Long.BYTES + remaining)
+        .put(ROOT)
+        .put(table)
+        .putLong(startTs);
   }
 
   private Bytes key(byte kind, int writeSet, int index) {
     return Bytes.wrap(
-        ByteBuffer.allocate(ROOT.length + Long.BYTES + 1 + 2 * Integer.BYTES)
-            .put(ROOT)
-            .putLong(startTs)
-            .put(kind)
-            .putInt(writeSet)
-            .putInt(index)
-            .array());
+        prefix(1 + 2 * Integer.BYTES).put(kind).putInt(writeSet).putInt(index).array());
   }
 
   /**

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
@@ -228,6 +229,34 @@ public final class LockResolver {
         .thenApply(response -> interpret(lock, response));
   }
 
+  /**
+   * Determines a transaction's outcome, and rolls it back if it has expired. The cache is bypassed,
+   * because an untrusted client can create locks with the start timestamp of another transaction.
+   *
+   * @return the commit timestamp, 0 if it was rolled back, or empty if it is still undecided
+   */
+  public CompletableFuture<OptionalLong> outcome(Bytes primary, long startTs) {
+    LockInfo lock = primaryLock(primary, startTs, Long.MAX_VALUE);
+    return calls
+        .operation(backoff -> currentStatus(lock, 0, backoff))
+        .thenApply(
+            status ->
+                status instanceof TransactionStatus.Final outcome
+                    ? OptionalLong.of(outcome.commitVersion())
+                    : OptionalLong.empty());
+  }
+
+  private CompletableFuture<TransactionStatus> currentStatus(
+      LockInfo lock, long callerTs, Backoff backoff) {
+    return calls
+        .timestamp(backoff)
+        .thenCompose(
+            now ->
+                checkStatus(lock, callerTs, now, false, backoff)
+                    .thenCompose(
+                        response -> resolveStatus(lock, callerTs, now, response, backoff)));
+  }
+
   private static LockInfo primaryLock(Bytes primary, long startTs, long ttlMillis) {
     return LockInfo.newBuilder()
         .setKey(Wire.of(primary))
@@ -243,12 +272,7 @@ public final class LockResolver {
     if (known != null) {
       return CompletableFuture.completedFuture(known);
     }
-    return calls
-        .timestamp(backoff)
-        .thenCompose(
-            now ->
-                checkStatus(lock, callerTs, now, false, backoff)
-                    .thenCompose(response -> resolveStatus(lock, callerTs, now, response, backoff)))
+    return currentStatus(lock, callerTs, backoff)
         .thenApply(
             status -> {
               if (status instanceof TransactionStatus.Final outcome) {

@@ -6,6 +6,7 @@ import io.arrowraft.client.internal.keyvalue.ChangePage;
 import io.arrowraft.client.internal.keyvalue.ChangeRange;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.internal.region.RegionCalls;
+import io.arrowraft.client.internal.region.RegionRequest;
 import io.arrowraft.client.options.Limits;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
@@ -197,6 +198,17 @@ public final class Transactions {
   public CompletableFuture<List<Bytes>> regionStarts(Bytes start, Bytes end) {
     return calls.operation(
         backoff -> calls.regionStarts(KeySpace.TRANSACTIONAL, start, end, backoff));
+  }
+
+  /** Sends a request to the leader of the region that contains a key. */
+  public <Q, R> CompletableFuture<R> call(Bytes key, RegionRequest<Q, R> request) {
+    return calls.operation(
+        backoff -> calls.callByKey(KeySpace.TRANSACTIONAL, key, request, backoff));
+  }
+
+  /** Returns whether the stores can identify this client by a certificate. */
+  public boolean usesTls() {
+    return calls.options().security().hasTls();
   }
 
   /** Returns the GC safe point, below which reads are no longer allowed. */

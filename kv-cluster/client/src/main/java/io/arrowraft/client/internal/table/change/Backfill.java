@@ -1,6 +1,8 @@
 package io.arrowraft.client.internal.table.change;
 
 import io.arrowraft.client.data.KeyValue;
+import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.keyvalue.ScanPage;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.txn.OptimisticTransaction;
@@ -68,6 +70,12 @@ final class Backfill {
    */
   CompletableFuture<Added> add(
       OptimisticTransaction transaction, Job job, BackfillPart part, TableSchema schema) {
+    if (!part.isWithin(schema.tableId())) {
+      throw new InvalidRequestException(
+          ErrorCode.CORRUPT_DATA,
+          "Backfill part %d of schema change %d is not within table %s"
+              .formatted(part.number(), job.id(), schema.tableName()));
+    }
     return transaction
         .scan(part.next(), part.end(), batch)
         .thenCompose(page -> addAll(transaction, job, part, schema, page));

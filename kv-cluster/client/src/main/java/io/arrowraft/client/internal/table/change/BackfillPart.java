@@ -3,6 +3,8 @@ package io.arrowraft.client.internal.table.change;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.table.TableKeys;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
@@ -28,6 +30,11 @@ record BackfillPart(int number, Bytes next, Bytes end, long rowsDone, boolean co
 
   BackfillPart completedAfter(int rows) {
     return new BackfillPart(number, end, end, rowsDone + rows, true);
+  }
+
+  boolean isWithin(long tableId) {
+    KeyRange table = KeyRange.prefix(TableKeys.tablePrefix(tableId));
+    return table.contains(next) && table.contains(end);
   }
 
   Bytes encode() {

@@ -108,6 +108,11 @@ public final class DeleteRangeTasks {
                   && closed.code() == ErrorCode.CLIENT_CLOSED) {
                 return;
               }
+              if (cause instanceof InvalidRequestException denied
+                  && denied.code() == ErrorCode.PERMISSION_DENIED) {
+                // Stores that enforce grants run the tasks themselves.
+                return;
+              }
               if (cause != null) {
                 LOG.warn(
                     "Failed to reclaim the space of dropped tables and indexes, will retry", cause);

@@ -5,6 +5,7 @@ import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.error.OverloadedException;
 import io.arrowraft.client.internal.table.change.Job.Phase;
+import io.arrowraft.client.internal.table.schema.DelegatedCalls;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.SchemaLeases;
 import io.arrowraft.client.internal.table.schema.SchemaRecords;
@@ -33,7 +34,6 @@ final class JobRunner {
   private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
   private static final Duration OWNERSHIP = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-  private static final long ENDED_KEPT = 1000;
   private static final CompletableFuture<Long> NO_STEP = CompletableFuture.completedFuture(0L);
 
   private final Transactions transactions;
@@ -143,13 +143,23 @@ final class JobRunner {
     if (isOwnedByOther(first, now)) {
       return pause().thenApply(paused -> false);
     }
+    if (first.change() instanceof SchemaChange.RenameTable
+        && (owner == 0 || first.owner() != owner)) {
+      return DelegatedCalls.runSchemaChange(transactions, first.table())
+          .thenCompose(
+              delegated ->
+                  delegated ? pause().thenApply(paused -> false) : advance(first, mine.get(), now));
+    }
+    return advance(first, mine.get(), now);
+  }
+
+  private CompletableFuture<Boolean> advance(Job first, Job job, Timestamp now) {
     if (first.id() != jobId) {
       // Changes to a table run sequentially, so first finish the abandoned job ahead of this one.
       return new JobRunner(transactions, leases, reclaims, estimate, first.id())
           .run()
           .thenApply(done -> false);
     }
-    Job job = mine.get();
     boolean ours = owner != 0 && job.owner() == owner;
     return ours && job.ownedUntilMillis() - now.physicalMillis() > OWNERSHIP.toMillis() / 2
         ? work(job, now)
@@ -229,7 +239,7 @@ final class JobRunner {
         .thenCompose(
             passed ->
                 JobStep.changesTableId(job.change())
-                    ? onTable(job, RowSwap::step)
+                    ? onTable(job, new RowSwap(transactions)::step)
                     : step(job, JobStep::next));
   }
 
@@ -430,8 +440,8 @@ final class JobRunner {
     Job ended = withoutUnusedParts(transaction, job.fill().parts(), job);
     transaction.delete(MetaKeys.job(jobId));
     transaction.put(MetaKeys.endedJob(jobId), JobCodec.encode(ended));
-    if (jobId > ENDED_KEPT) {
-      transaction.delete(MetaKeys.endedJob(jobId - ENDED_KEPT));
+    if (jobId > ChangeRecords.ENDED_JOBS_KEPT) {
+      transaction.delete(MetaKeys.endedJob(jobId - ChangeRecords.ENDED_JOBS_KEPT));
     }
   }
 

@@ -1,9 +1,12 @@
 package io.arrowraft.client.internal.table.change;
 
+import io.arrowraft.client.internal.table.schema.CatalogNames;
+import io.arrowraft.client.internal.table.schema.DelegatedCalls;
 import io.arrowraft.client.internal.table.schema.MetaCounter;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.StreamMarkers;
 import io.arrowraft.client.internal.txn.OptimisticTransaction;
+import io.arrowraft.client.internal.txn.Transactions;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.SchemaStep;
@@ -17,15 +20,18 @@ import java.util.concurrent.CompletableFuture;
  * The table is already closed to writes.
  */
 final class RowSwap {
-  private RowSwap() {}
+  private final Transactions transactions;
+
+  RowSwap(Transactions transactions) {
+    this.transactions = transactions;
+  }
 
   /**
    * Computes the step. If the table keeps its schema, the commit markers of streams that write to
    * it move to the new table id, just as they would survive a deletion of all rows. The markers of
    * applications always move. A restored table has the markers that belong to its rows instead.
    */
-  static CompletableFuture<JobStep> step(
-      OptimisticTransaction transaction, Job job, TableSchema before) {
+  CompletableFuture<JobStep> step(OptimisticTransaction transaction, Job job, TableSchema before) {
     boolean keepsSchema =
         job.change() instanceof SchemaChange.Truncate
             || (job.change() instanceof SchemaChange.Swap swap && swap.sameDefinition());
@@ -65,10 +71,10 @@ final class RowSwap {
         .thenCompose(last -> MetaCounter.skip(transaction, MetaKeys.rowIds(newId), last));
   }
 
-  private static CompletableFuture<JobStep> swap(
+  private CompletableFuture<JobStep> swap(
       OptimisticTransaction transaction, Job job, TableSchema before) {
     if (!(job.change() instanceof SchemaChange.Swap swap)) {
-      return MetaCounter.takeTableId(transaction)
+      return DelegatedCalls.takeTableId(transactions, transaction, before.tableName())
           .thenApply(
               id ->
                   JobStep.swapped(
@@ -95,7 +101,13 @@ final class RowSwap {
   private static CompletableFuture<JobStep> take(
       OptimisticTransaction transaction, Job job, TableSchema before, SchemaChange.Swap swap) {
     TableSchema after = SchemaStep.replaced(before, swap.staged(), swap.staged().tableId());
-    return DeleteRangeTasks.withdraw(transaction, swap.reclaim())
+    // A user that is restricted by grants may have recorded the job, and published the rows since.
+    return CatalogNames.schemas(transaction, table -> table.tableId() == after.tableId())
+        .thenCompose(
+            published ->
+                published.isEmpty()
+                    ? DeleteRangeTasks.withdraw(transaction, swap.reclaim())
+                    : CompletableFuture.completedFuture(false))
         .thenApply(
             intact ->
                 intact

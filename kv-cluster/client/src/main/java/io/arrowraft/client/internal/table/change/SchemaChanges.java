@@ -2,6 +2,7 @@ package io.arrowraft.client.internal.table.change;
 
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.client.internal.table.schema.DelegatedCalls;
 import io.arrowraft.client.internal.table.schema.MetaCounter;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.SchemaLeases;
@@ -148,6 +149,13 @@ public final class SchemaChanges {
                         job ->
                             new JobRunner(transactions, leases, reclaims, estimate, job.id()).run())
                     .orElseGet(() -> CompletableFuture.completedFuture(null)))
+        .exceptionallyCompose(
+            failure ->
+                // A writer may lack the privileges for the change that blocks it.
+                Async.cause(failure) instanceof InvalidRequestException denied
+                        && denied.code() == ErrorCode.PERMISSION_DENIED
+                    ? DelegatedCalls.runSchemaChange(transactions, table).thenApply(started -> null)
+                    : CompletableFuture.failedFuture(failure))
         .whenComplete(
             (ended, failure) -> {
               resuming.remove(table);
@@ -246,6 +254,11 @@ public final class SchemaChanges {
    */
   public CompletableFuture<Integer> reclaim() {
     return reclaims.sweep();
+  }
+
+  /** Starts to {@link #reclaim} periodically, unless this client already does. */
+  public void reclaimPeriodically() {
+    reclaims.watch();
   }
 
   /**

@@ -124,6 +124,11 @@ public final class MetaKeys {
     return Bytes.ofUtf8(ROOT + "counter/table-id");
   }
 
+  /** Returns the key whose versions record the table ids that stores have reserved for users. */
+  public static Bytes tableIdReservations() {
+    return Bytes.ofUtf8(ROOT + "table-id-reservation");
+  }
+
   public static Bytes rowIds(long tableId) {
     return Bytes.ofUtf8(ROOT + "counter/row-id/" + tableId);
   }

@@ -1,0 +1,408 @@
+package io.arrowraft.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.arrowraft.client.Arrowraft;
+import io.arrowraft.client.Database;
+import io.arrowraft.client.Table;
+import io.arrowraft.client.data.Row;
+import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.client.error.ArrowraftException;
+import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.keyvalue.ChangeRange;
+import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.client.internal.region.RegionRequest;
+import io.arrowraft.client.internal.table.TableNames;
+import io.arrowraft.client.internal.table.TableRestore;
+import io.arrowraft.client.internal.table.UserAccount;
+import io.arrowraft.client.internal.table.UserAccount.Grant;
+import io.arrowraft.client.internal.table.schema.MetaKeys;
+import io.arrowraft.client.internal.table.schema.NameMatching;
+import io.arrowraft.client.internal.table.schema.SchemaRecords;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.proto.coprocessor.Request;
+import io.arrowraft.proto.kvrpcpb.Context;
+import io.arrowraft.proto.kvrpcpb.Mutation;
+import io.arrowraft.proto.kvrpcpb.MvccGetByKeyRequest;
+import io.arrowraft.proto.kvrpcpb.MvccGetByStartTsRequest;
+import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
+import io.arrowraft.proto.kvrpcpb.ResolveLockRequest;
+import io.arrowraft.proto.kvrpcpb.ScanLockRequest;
+import io.arrowraft.proto.kvrpcpb.ScanRequest;
+import io.arrowraft.proto.tikvpb.TikvGrpc;
+import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.rpc.grpc.tls.LocalCertificates;
+import io.arrowraft.runtime.rpc.RpcMethod;
+import io.arrowraft.runtime.security.Role;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.SchemaStep;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the grants of the user {@code client}, whose certificate has the role client. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class StoreGrantsIT {
+  private static final String ALL = "SELECT INSERT UPDATE DELETE CREATE ALTER DROP";
+  private static final Duration STALENESS = Duration.ofMillis(200);
+  private static final Bytes KEY = Bytes.ofUtf8("key");
+
+  private EmbeddedCluster cluster;
+  private AsyncClient admin;
+  private AsyncClient client;
+  private Database adminDatabase;
+  private Database database;
+  private TableSchema secret;
+  private KeyRange secretRows;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws IOException {
+    LocalCertificates certificates =
+        LocalCertificates.in(Files.createDirectory(directory.resolve("tls")));
+    cluster =
+        EmbeddedCluster.start(
+            EmbeddedOptions.defaults(directory)
+                .withStores(1)
+                .withSecurity(certificates.options(Role.MEMBER))
+                .withSetting("security.enforce-grants", "true")
+                .withSetting("security.grants-max-staleness", STALENESS.toMillis() + "ms")
+                .withSetting("security.client-permissions", "delete-range,raw-delete-range"));
+    ClientOptions plain = ClientOptions.of(cluster.pdAddress());
+    admin = AsyncClient.connect(plain.withSecurity(certificates.options(Role.ADMINISTRATOR)));
+    client = AsyncClient.connect(plain.withSecurity(certificates.options(Role.CLIENT)));
+    adminDatabase = Arrowraft.connect(admin.options());
+    database = Arrowraft.connect(client.options());
+    secret = create(adminDatabase, "hr.salaries").schema();
+    secretRows = TableKeys.tableRange(secret.tableId());
+    // A cluster that has never had users must not be open to all.
+    assertDenied(() -> client.await(client.raw().get(KEY)), "'client' has no SQL user");
+  }
+
+  @AfterAll
+  void stop() {
+    database.close();
+    adminDatabase.close();
+    client.close();
+    admin.close();
+    cluster.check();
+    cluster.close();
+  }
+
+  @Test
+  void eachRowOperationRequiresItsPrivilege() {
+    create(adminDatabase, "rows.t");
+    admin.await(
+        admin.split(
+            KeySpace.TRANSACTIONAL,
+            List.of(admin.await(admin.tables().open("rows.t")).rowKey(2L))));
+    grant("rows", "t", "SELECT");
+    Table<Row> table = database.table("rows.t");
+    assertThat(table.get(1L)).isPresent();
+    assertThat(table.scan().list()).hasSize(2);
+    assertThat(table.scan().descending().list()).hasSize(2);
+    assertDenied(() -> table.insert(row(3)), "GRANT INSERT ON `rows`.`t` TO 'client'");
+
+    grant("rows", "t", "SELECT INSERT");
+    table.insert(row(3));
+    assertDenied(() -> table.upsert(row(3).with("v", 0L)), "lacks the UPDATE privilege");
+    assertDenied(() -> table.delete(3L), "lacks the DELETE privilege");
+
+    grant("rows", "t", "SELECT INSERT UPDATE DELETE");
+    table.upsert(row(3).with("v", 0L));
+    table.delete(1L);
+    assertThat(table.scan().list()).containsExactly(row(2), row(3).with("v", 0L));
+  }
+
+  @Test
+  void noRequestReachesATableWithoutAGrant() {
+    grant("own", "", ALL);
+    Table<Row> table = database.table("hr.salaries");
+    Timestamp now = now();
+    ByteString start = wire(secretRows.start());
+    ByteString end = wire(secretRows.end());
+    List<ThrowingCallable> requests =
+        List.of(
+            () -> table.get(1L),
+            () -> table.getAll(List.of(1L, 2L)),
+            () -> table.scan().list(),
+            () -> table.scan().descending().list(),
+            () -> table.insert(row(3)),
+            () -> table.loader().asImport().load(List.of(row(3))),
+            () -> database.run(transaction -> transaction.delete(secretRows.start())),
+            () ->
+                client.await(
+                    client.await(client.beginPessimistic()).getForUpdate(secretRows.start())),
+            () ->
+                client.await(
+                    client
+                        .transactions()
+                        .changes(ChangeRange.state(secretRows.start(), secretRows.end(), now))),
+            () ->
+                call(
+                    client,
+                    RpcMethods.of(TikvGrpc.getCoprocessorMethod()),
+                    context ->
+                        Request.newBuilder()
+                            .setContext(context)
+                            .setStartTs(now.value())
+                            .addRanges(
+                                io.arrowraft.proto.coprocessor.KeyRange.newBuilder()
+                                    .setStart(start)
+                                    .setEnd(end))
+                            .build()),
+            () ->
+                call(
+                    client,
+                    RpcMethods.of(TikvGrpc.getMvccGetByKeyMethod()),
+                    context ->
+                        MvccGetByKeyRequest.newBuilder().setContext(context).setKey(start).build()),
+            () ->
+                call(
+                    client,
+                    RpcMethods.of(TikvGrpc.getKvScanLockMethod()),
+                    context ->
+                        ScanLockRequest.newBuilder()
+                            .setContext(context)
+                            .setStartKey(start)
+                            .setEndKey(end)
+                            .build()),
+            () -> database.catalog().dropTable("hr.salaries"),
+            () -> database.catalog().truncateTable("hr.salaries"),
+            () -> database.catalog().addIndex("hr.salaries", "by_v", "v"),
+            () -> database.catalog().renameTable("hr.salaries", "hr.other"));
+    requests.forEach(request -> assertDenied(request, " privilege on "));
+    assertThat(adminDatabase.table("hr.salaries").scan().list()).containsExactly(row(1), row(2));
+  }
+
+  @Test
+  void requestsBeyondOneTableRequireGrantsOnTheCluster() {
+    grant("hr", "", ALL);
+    Timestamp now = now();
+    assertDenied(() -> database.raw().get(KEY), "SELECT privilege on *.*");
+    assertDenied(() -> database.raw().put(KEY, KEY), "INSERT privilege on *.*");
+    assertDenied(() -> database.raw().deleteRange(KEY, KEY.next()), "DELETE privilege on *.*");
+    assertDenied(() -> database.run(transaction -> transaction.put(KEY, KEY)), "on *.*");
+    assertDenied(
+        () ->
+            call(
+                client,
+                RpcMethods.of(TikvGrpc.getKvScanMethod()),
+                context ->
+                    ScanRequest.newBuilder()
+                        .setContext(context)
+                        .setStartKey(wire(secretRows.start()))
+                        .setVersion(now.value())
+                        .setLimit(10)
+                        .build()),
+        "SELECT privilege on *.*");
+    assertDenied(
+        () ->
+            call(
+                client,
+                RpcMethods.of(TikvGrpc.getMvccGetByStartTsMethod()),
+                context -> MvccGetByStartTsRequest.newBuilder().setContext(context).build()),
+        "ADMIN");
+    assertDenied(
+        () -> client.await(client.transactions().destroy(secretRows.start(), secretRows.end(), 9)),
+        "ADMIN");
+  }
+
+  @Test
+  void usersCannotBeReadOrChangedWithoutAdmin() {
+    grant("", "", ALL);
+    database.raw().put(KEY, KEY);
+    Bytes user = MetaKeys.user("client");
+    assertDenied(() -> client.await(client.snapshotAt(now()).get(user)), "ADMIN");
+    assertDenied(
+        () -> client.await(client.snapshotAt(now()).scan(Bytes.EMPTY, Bytes.EMPTY, 999)), "ADMIN");
+    for (Bytes key :
+        List.of(
+            user, MetaKeys.usersVersion(), MetaKeys.tableIds(), MetaKeys.tableIdReservations())) {
+      assertDenied(() -> database.run(transaction -> transaction.delete(key)), "ADMIN");
+    }
+
+    grant("", "", "ADMIN");
+    assertThat(client.await(client.snapshotAt(now()).get(user))).isPresent();
+  }
+
+  @Test
+  void userCannotPublishTheIdOfAnotherTable() {
+    grant("own", "", ALL);
+    TableName alias = new TableName("own", "alias");
+    Bytes record = SchemaRecords.encode(SchemaStep.renamed(secret, alias));
+    assertDenied(
+        () ->
+            client.transact(
+                transaction -> {
+                  transaction.put(MetaKeys.table(alias), record);
+                  return null;
+                }),
+        "an id that was not reserved for it");
+  }
+
+  @Test
+  void userCannotCommitTheLocksOfAnUndecidedTransaction() {
+    grant("own", "", ALL);
+    long start = now().value();
+    Bytes key = Bytes.wrap(TableKeys.importLogPrefix(secret.tableId()));
+    call(
+        admin,
+        RpcMethods.of(TikvGrpc.getKvPrewriteMethod()),
+        context ->
+            PrewriteRequest.newBuilder()
+                .setContext(context)
+                .addMutations(Mutation.newBuilder().setKey(wire(key)).setValue(wire(KEY)))
+                .setPrimaryLock(wire(key))
+                .setStartVersion(start)
+                .setLockTtl(60_000)
+                .build());
+
+    resolve(client, start, now().value());
+    resolve(admin, start, 0);
+
+    assertThat(admin.await(admin.snapshotAt(now()).get(key))).isEmpty();
+  }
+
+  @Test
+  void revokingAndDroppingTheUserEndItsAccess() {
+    grant("hr", "", "SELECT");
+    Table<Row> table = database.table("hr.salaries");
+    assertThat(table.get(1L)).isPresent();
+    grant("hr", "", "INSERT");
+    assertDenied(() -> table.get(1L), "lacks the SELECT privilege");
+
+    admin.await(admin.tables().users().change(users -> users.remove("client")));
+    awaitStaleness();
+    assertDenied(() -> table.insert(row(3)), "'client' has no SQL user");
+  }
+
+  @Test
+  @Tag("nightly")
+  void schemaChangesWorkWithGrantsOnTheNamespace() {
+    grant("ddl", "", ALL);
+    create(database, "ddl.t");
+    database.catalog().addIndex("ddl.t", "by_v", "v");
+    assertThat(database.table("ddl.t").index("by_v").scan().list()).hasSize(2);
+    database.catalog().renameTable("ddl.t", "ddl.u");
+    assertDenied(() -> database.catalog().renameTable("ddl.u", "hr.u"), "CREATE privilege");
+    Timestamp before = now();
+    database.catalog().truncateTable("ddl.u");
+    assertThat(database.table("ddl.u").scan().list()).isEmpty();
+    try (TableRestore restore =
+        client.await(
+            client
+                .tables()
+                .restore(
+                    TableNames.parse("ddl.u"), before, Optional.empty(), NameMatching.EXACT))) {
+      assertThat(client.await(restore.run())).isEqualTo(2);
+    }
+    database.catalog().dropIndex("ddl.u", "by_v");
+    assertThat(database.table("ddl.u").scan().list()).containsExactly(row(1), row(2));
+    database.catalog().truncateTable("ddl.u");
+    database.table("ddl.u").loader().asImport().load(List.of(row(3)));
+    assertThat(database.table("ddl.u").scan().list()).containsExactly(row(3));
+    database.catalog().dropTable("ddl.u");
+    database.catalog().dropNamespace("ddl");
+  }
+
+  /** Replaces the user's grants, and waits until the store no longer uses the previous ones. */
+  private void grant(String namespace, String table, String privileges) {
+    UserAccount user =
+        new UserAccount(
+            "client",
+            1,
+            Optional.empty(),
+            Arrays.stream(privileges.split(" "))
+                .map(privilege -> new Grant(namespace, table, privilege))
+                .collect(Collectors.toSet()));
+    admin.await(admin.tables().users().change(users -> users.put("client", user)));
+    awaitStaleness();
+  }
+
+  private void awaitStaleness() {
+    long end = now().physicalMillis() + STALENESS.multipliedBy(2).toMillis();
+    admin.await(admin.transactions().after(Timestamp.of(end, 0)));
+  }
+
+  private Timestamp now() {
+    return admin.await(admin.timestamp());
+  }
+
+  private void resolve(AsyncClient caller, long start, long commit) {
+    call(
+        caller,
+        RpcMethods.of(TikvGrpc.getKvResolveLockMethod()),
+        context ->
+            ResolveLockRequest.newBuilder()
+                .setContext(context)
+                .setStartVersion(start)
+                .setCommitVersion(commit)
+                .build());
+  }
+
+  private <Q, R extends com.google.protobuf.Message> void call(
+      AsyncClient caller, RpcMethod<Q, R> method, Function<Context, Q> request) {
+    RegionRequest<Q, R> routed =
+        new RegionRequest<>(
+            method,
+            request::apply,
+            response -> {
+              var field = response.getDescriptorForType().findFieldByName("region_error");
+              return response.hasField(field)
+                  ? Optional.of((io.arrowraft.proto.errorpb.Error) response.getField(field))
+                  : Optional.empty();
+            });
+    caller.await(caller.transactions().call(secretRows.start(), routed));
+  }
+
+  private static Table<Row> create(Database in, String name) {
+    in.catalog()
+        .createTable(
+            TableDefinition.named(name)
+                .required("id", DataType.BIGINT)
+                .column("v", DataType.BIGINT)
+                .primaryKey("id")
+                .build());
+    Table<Row> table = in.table(name);
+    table.insertAll(List.of(row(1), row(2)));
+    return table;
+  }
+
+  private static Row row(long id) {
+    return Row.builder().set("id", id).set("v", id).build();
+  }
+
+  private static ByteString wire(Bytes bytes) {
+    return ByteString.copyFrom(bytes.unsafeArray());
+  }
+
+  private static void assertDenied(ThrowingCallable request, String message) {
+    assertThatThrownBy(request)
+        .hasMessageContaining(message)
+        .isInstanceOfSatisfying(
+            ArrowraftException.class,
+            denied -> assertThat(denied.code()).isEqualTo(ErrorCode.PERMISSION_DENIED));
+  }
+}

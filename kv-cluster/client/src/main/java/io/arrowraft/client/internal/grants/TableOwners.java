@@ -1,0 +1,103 @@
+package io.arrowraft.client.internal.grants;
+
+import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.client.internal.keyvalue.CommittedChange;
+import io.arrowraft.client.internal.table.schema.MetaKeys;
+import io.arrowraft.client.internal.table.schema.SchemaRecords;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.table.TableName;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The name to which each table id belongs. Immutable.
+ *
+ * @param names the latest name of each id that was published, even if the table is gone
+ * @param reservations the ids that stores have reserved above the GC safe point. A staging table
+ *     holds back the safe point, so its reservation lasts as long as it is needed
+ */
+record TableOwners(Map<Long, TableName> names, Map<Long, Reservation> reservations) {
+  static final TableOwners NONE = new TableOwners(Map.of(), Map.of());
+
+  private static final Logger LOG = LoggerFactory.getLogger(TableOwners.class);
+
+  /** An id that was allocated for a user. Stored as a version, the id, the name and the user. */
+  record Reservation(long tableId, TableName name, String user) {
+    private static final String VERSION = "1";
+
+    /** Joins the fields with slashes, which only the user's name can contain. */
+    Bytes encode() {
+      return Bytes.ofUtf8(
+          String.join("/", VERSION, Long.toString(tableId), name.namespace(), name.name(), user));
+    }
+
+    static Reservation decode(Bytes stored) {
+      String[] fields = stored.toUtf8().split("/", 5);
+      if (fields.length != 5 || !fields[0].equals(VERSION)) {
+        throw new InvalidRequestException(
+            ErrorCode.CORRUPT_DATA, "A table id reservation is corrupt: " + stored);
+      }
+      return new Reservation(
+          Long.parseLong(fields[1]), new TableName(fields[2], fields[3]), fields[4]);
+    }
+  }
+
+  /** Returns the reservation of an id that has not been published. */
+  Optional<Reservation> staged(long tableId) {
+    return names.containsKey(tableId)
+        ? Optional.empty()
+        : Optional.ofNullable(reservations.get(tableId));
+  }
+
+  /** Returns the name under which an id was published, or else the name that it is reserved for. */
+  Optional<TableName> name(long tableId) {
+    return Optional.ofNullable(names.get(tableId)).or(() -> staged(tableId).map(Reservation::name));
+  }
+
+  /** Returns whether an id was reserved for a name, and has never had another. */
+  boolean isReservedFor(long tableId, TableName name) {
+    Reservation reservation = reservations.get(tableId);
+    return reservation != null
+        && reservation.name().equals(name)
+        && names.getOrDefault(tableId, name).equals(name);
+  }
+
+  /** Returns the owners after changes of table records and of the reservation key. */
+  TableOwners after(List<CommittedChange> changes) {
+    if (changes.isEmpty()) {
+      return this;
+    }
+    Map<Long, TableName> newNames = new HashMap<>(names);
+    Map<Long, Reservation> newReservations = new HashMap<>(reservations);
+    List<CommittedChange> inOrder = new ArrayList<>(changes);
+    inOrder.sort(Comparator.comparing(CommittedChange::commit));
+    for (CommittedChange change : inOrder) {
+      try {
+        if (change.key().equals(MetaKeys.tableIdReservations())) {
+          change
+              .value()
+              .map(Reservation::decode)
+              .ifPresent(reserved -> newReservations.put(reserved.tableId(), reserved));
+        } else {
+          TableName name = MetaKeys.tableOf(change.key());
+          change.previous().ifPresent(record -> newNames.putIfAbsent(idOf(name, record), name));
+          change.value().ifPresent(record -> newNames.put(idOf(name, record), name));
+        }
+      } catch (InvalidRequestException unreadable) {
+        LOG.warn("Grants on a table do not apply, because its record is unreadable", unreadable);
+      }
+    }
+    return new TableOwners(newNames, newReservations);
+  }
+
+  private static long idOf(TableName name, Bytes record) {
+    return SchemaRecords.decode(name, record).tableId();
+  }
+}

@@ -1,0 +1,45 @@
+package io.arrowraft.client.internal.table.change;
+
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.table.TableName;
+import java.util.Optional;
+
+/**
+ * Decodes the parts of schema change records that determine which keys another client accesses when
+ * it continues the work. All methods throw if the record is corrupt.
+ */
+public final class ChangeRecords {
+  /** Number of job ids for which the record of a finished job is kept. */
+  public static final long ENDED_JOBS_KEPT = 1000;
+
+  /**
+   * The subject of a job.
+   *
+   * @param tableId 0 before the change starts
+   * @param next the key at which a scan of the table continues; empty at the start
+   */
+  public record JobSubject(
+      long id, TableName table, SchemaChange change, long tableId, Bytes next) {}
+
+  private ChangeRecords() {}
+
+  public static JobSubject job(Bytes key, Bytes stored) {
+    Job job = JobCodec.decode(key, stored);
+    return new JobSubject(job.id(), job.table(), job.change(), job.tableId(), job.fill().next());
+  }
+
+  public static boolean isBackfillPartOf(long tableId, Bytes stored) {
+    return BackfillPart.decode(0, stored).isWithin(tableId);
+  }
+
+  /** Returns the range of a delete-range task, or empty if a client has already worked on it. */
+  public static Optional<KeyRange> rangeOfNewTask(Bytes stored) {
+    DeleteRangeTask task = DeleteRangeTask.decode(0, stored);
+    return Optional.of(task.keys()).filter(keys -> task.equals(DeleteRangeTask.of(0, keys)));
+  }
+
+  public static KeyRange rangeOfTask(Bytes stored) {
+    return DeleteRangeTask.decode(0, stored).keys();
+  }
+}

@@ -1,0 +1,47 @@
+package io.arrowraft.rpc.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.rpc.http.HttpRequest;
+import io.arrowraft.rpc.http.HttpResult;
+import io.arrowraft.runtime.security.AuditLog;
+import io.arrowraft.runtime.threads.SystemTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class AuditedCallsTest {
+  private final List<String> lines = new ArrayList<>();
+  private final AuditLog audit = new AuditLog(SystemTime.INSTANCE, lines::add);
+
+  private void serve(String method, String uri, String body, int status) {
+    AuditedCalls.http(
+        audit,
+        new AuditLog.Actor("ops", "host:1"),
+        HttpRequest.of(method, uri, body),
+        () -> CompletableFuture.completedFuture(HttpResult.error(status, "text")));
+  }
+
+  @Test
+  void recordsHttpChangesAndDenialsButNotReads() {
+    serve("GET", "/config", "", 200);
+    serve("POST", "/unknown", "", 404);
+    serve("DELETE", "/pd/api/v1/store/4", "", 200);
+    serve("POST", "/config", "{}", 400);
+    serve("GET", "/regions", "", 403);
+
+    assertThat(lines)
+        .satisfiesExactly(
+            line -> assertThat(line).contains("succeeded", "ops", "DELETE /pd/api/v1/store/4"),
+            line -> assertThat(line).contains("failed", "POST /config {}"),
+            line -> assertThat(line).contains("denied", "GET /regions"));
+  }
+
+  @Test
+  void omitsSecretsOfParametersAndBodies() {
+    serve("POST", "/config?token=hunter2&force=true", "{\"s3.secret\":\"hunter2\"}", 200);
+
+    assertThat(lines).singleElement().asString().contains("force=true").doesNotContain("hunter2");
+  }
+}

@@ -1,0 +1,90 @@
+package io.arrowraft.server.grants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.proto.kvrpcpb.GetRequest;
+import io.arrowraft.proto.kvrpcpb.GetResponse;
+import io.arrowraft.proto.tikvpb.TikvGrpc;
+import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.runtime.rpc.RpcMethod;
+import io.arrowraft.runtime.rpc.RpcService;
+import io.arrowraft.runtime.security.GrantAuthority;
+import io.arrowraft.runtime.security.KeyAccess;
+import io.arrowraft.runtime.security.Role;
+import io.arrowraft.server.fakes.TestCall;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class GrantGuardTest {
+  private static final RpcMethod<GetRequest, GetResponse> GET =
+      RpcMethods.of(TikvGrpc.getKvGetMethod());
+  private static final GetResponse SERVED = GetResponse.newBuilder().setNotFound(true).build();
+
+  @Test
+  void onlyAdministratorsAreServedWhileTheGrantsCannotBeRead() {
+    assertThat(get(Role.CLIENT).getRegionError().getServerIsBusy().getReason())
+        .contains("the grants cannot be read");
+    assertThat(get(Role.ADMINISTRATOR)).isEqualTo(SERVED);
+  }
+
+  @Test
+  void unknownRequestTypeRequiresTheAdminPrivilege() {
+    assertThat(new RequestAccesses().of(SERVED))
+        .extracting(KeyAccess::kind)
+        .containsExactly(KeyAccess.Kind.UNCONFINED);
+  }
+
+  @SuppressWarnings("unchecked") // The service has only the method GET.
+  private static GetResponse get(Role role) {
+    RpcService service =
+        RpcService.named(TikvGrpc.SERVICE_NAME)
+            .unary(GET, (request, call) -> CompletableFuture.completedFuture(SERVED))
+            .build();
+    RpcService guarded = new GrantGuard(new UnreadableGrants(), null).guard(service);
+    var binding =
+        (RpcService.Binding<GetRequest, GetResponse>) guarded.bindings().values().iterator().next();
+    return binding
+        .unary()
+        .handle(GetRequest.getDefaultInstance(), new TestCall().withRole(role))
+        .toCompletableFuture()
+        .join();
+  }
+
+  private static final class UnreadableGrants implements GrantAuthority {
+    private static <T> CompletableFuture<T> failed() {
+      return CompletableFuture.failedFuture(new IllegalStateException("no leader"));
+    }
+
+    @Override
+    public CompletableFuture<Map<Bytes, Denial>> check(
+        String user, List<KeyAccess> accesses, long startTs) {
+      return failed();
+    }
+
+    @Override
+    public Optional<String> describeCatalogChange(KeyAccess write) {
+      return Optional.empty();
+    }
+
+    @Override
+    public CompletableFuture<OptionalLong> reserveTableId(
+        String user, String namespace, String table) {
+      return failed();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> runSchemaChange(String user, String namespace, String table) {
+      return failed();
+    }
+
+    @Override
+    public CompletableFuture<OptionalLong> outcome(Bytes primary, long startTs) {
+      return failed();
+    }
+  }
+}
