@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
+import io.arrowraft.proto.backup.BackupLocation;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.runtime.Async;
@@ -34,6 +35,9 @@ final class AuditedCalls {
   /** Matches the names of parameters whose values may be secrets or the keys of rows. */
   private static final Pattern CONFIDENTIAL =
       Pattern.compile("password|secret|token|credential|key", Pattern.CASE_INSENSITIVE);
+
+  /** Matches a URL with user information or a query, either of which may contain credentials. */
+  private static final Pattern URL_SECRET = Pattern.compile("[@?]");
 
   private static final Set<String> RANGE_BOUNDS = Set.of("start_key", "end_key");
   private static final Set<String> ERROR_FIELDS = Set.of("error", "region_error");
@@ -96,8 +100,8 @@ final class AuditedCalls {
     }
   }
 
-  /** Lists numbers, flags and range bounds. Other fields may contain secrets. */
-  private static String arguments(Message request) {
+  /** Lists numbers, flags, range bounds and backup locations. Other fields may contain secrets. */
+  static String arguments(Message request) {
     StringJoiner shown = new StringJoiner(" ", " ", "").setEmptyValue("");
     request
         .getAllFields()
@@ -106,6 +110,9 @@ final class AuditedCalls {
               JavaType type = field.getJavaType();
               if (value instanceof ByteString key && RANGE_BOUNDS.contains(field.getName())) {
                 shown.add(field.getName() + "=" + HexFormat.of().formatHex(key.toByteArray()));
+              } else if (value instanceof BackupLocation location) {
+                String url = location.getUrl();
+                shown.add("location=" + (URL_SECRET.matcher(url).find() ? "(omitted)" : url));
               } else if (type != JavaType.MESSAGE
                   && type != JavaType.STRING
                   && type != JavaType.BYTE_STRING) {

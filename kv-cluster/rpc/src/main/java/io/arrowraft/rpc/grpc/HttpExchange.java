@@ -107,10 +107,6 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
             message.method().name(),
             message.headers().get(HttpHeaderNames.HOST),
             message.headers().get(HttpHeaderNames.ORIGIN));
-    if (rejection.isPresent()) {
-      write(context, rejection.get(), head);
-      return;
-    }
     CompletionStage<HttpResult> reply;
     try {
       HttpRequest request =
@@ -123,7 +119,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
               audit,
               AuditedCalls.actor(caller, context.channel().remoteAddress()),
               request,
-              () -> serve(request));
+              () -> serve(request, rejection));
     } catch (IllegalArgumentException invalid) {
       write(context, HttpResult.error(400, String.valueOf(invalid.getMessage())), head);
       return;
@@ -137,8 +133,8 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
             write(context, failure == null ? value : failed(uri, Async.cause(failure)), head));
   }
 
-  private CompletionStage<HttpResult> serve(HttpRequest request) {
-    Optional<HttpResult> denied = RouteRoles.authorize(caller, request);
+  private CompletionStage<HttpResult> serve(HttpRequest request, Optional<HttpResult> crossSite) {
+    Optional<HttpResult> denied = crossSite.or(() -> RouteRoles.authorize(caller, request));
     return denied.isPresent()
         ? CompletableFuture.completedFuture(denied.get())
         : handler.handle(request.withCaller(caller));

@@ -2,10 +2,17 @@ package io.arrowraft.rpc.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.proto.backup.BackupLocation;
+import io.arrowraft.proto.backup.RunTaskRequest;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.runtime.security.AuditLog;
+import io.arrowraft.runtime.security.Caller;
 import io.arrowraft.runtime.threads.SystemTime;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +43,37 @@ class AuditedCallsTest {
             line -> assertThat(line).contains("succeeded", "ops", "DELETE /pd/api/v1/store/4"),
             line -> assertThat(line).contains("failed", "POST /config {}"),
             line -> assertThat(line).contains("denied", "GET /regions"));
+  }
+
+  @Test
+  void recordsCrossSiteRequestsAsDenied() {
+    EmbeddedChannel connection =
+        new EmbeddedChannel(
+            HttpExchange.handlers(
+                    request -> CompletableFuture.failedFuture(new AssertionError("served")),
+                    Caller.UNCHECKED,
+                    audit)
+                .toArray(ChannelHandler[]::new));
+    connection.writeInbound(
+        Unpooled.copiedBuffer(
+            "POST /config HTTP/1.1\r\nHost: localhost\r\nOrigin: https://evil.example\r\n\r\n",
+            StandardCharsets.UTF_8));
+    connection.finishAndReleaseAll();
+
+    assertThat(lines).singleElement().asString().contains("denied", "POST /config");
+  }
+
+  @Test
+  void recordsTheLocationOfABackupTaskWithoutItsCredentials() {
+    assertThat(taskArguments("s3://backups/prod")).isEqualTo(" location=s3://backups/prod");
+    assertThat(taskArguments("s3://id:hunter2@backups")).isEqualTo(" location=(omitted)");
+  }
+
+  private static String taskArguments(String url) {
+    return AuditedCalls.arguments(
+        RunTaskRequest.newBuilder()
+            .setLocation(BackupLocation.newBuilder().setUrl(url).setSecretAccessKey("hunter2"))
+            .build());
   }
 
   @Test
