@@ -1,5 +1,7 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.backup.storage.StorageAddress;
 import io.arrowraft.client.internal.AsyncClient;
@@ -101,6 +103,11 @@ public final class Backup {
     Manifest done =
         new BackupWriter(runner, started, options.fileBytes(), job)
             .write(before.filter(base -> base.timestamp() == started.base()));
+    Optional<String> loss = findLossSince(client, started.oldestRead());
+    if (loss.isPresent()) {
+      throw new BackupException(
+          "The backup cannot be completed: " + loss.get() + ". Run the backup again.");
+    }
     // Register the new backup's service safe point before releasing the old ones, so that the
     // newest backup has one after a crash at any step.
     if (!options.hold().isZero()) {
@@ -110,6 +117,21 @@ public final class Backup {
     before.ifPresent(last -> client.await(BackupSafePoints.completed(client, last).release()));
     client.await(BackupSafePoints.running(client, done).release());
     return BackupSummary.of(done, done.parts());
+  }
+
+  /**
+   * Describes an unsafe recovery after a timestamp. The writes that it lost are not recorded as
+   * deletions, so the state at that timestamp plus the later changes is not the current state.
+   */
+  static Optional<String> findLossSince(AsyncClient client, long timestamp) {
+    long recovery =
+        client
+            .awaitRead(client.transactions().lastRecovery(new KeyRange(Bytes.EMPTY, Bytes.EMPTY)))
+            .value();
+    return recovery > timestamp
+        ? Optional.of(
+            "the unsafe recovery at " + Timestamps.describe(recovery) + " may have lost writes")
+        : Optional.empty();
   }
 
   private void protect(Manifest backup) {
@@ -188,6 +210,10 @@ public final class Backup {
         || (incremental && checkpoint.base() != before.orElseThrow().timestamp())) {
       return Optional.of("the previous backup no longer exists");
     }
+    Optional<String> loss = findLossSince(client, checkpoint.oldestRead());
+    if (loss.isPresent()) {
+      return loss;
+    }
     if (!client.await(
         BackupSafePoints.running(client, checkpoint).register(BackupSafePoints.WHILE_RUNNING))) {
       return Optional.of("garbage collection has passed its timestamp");
@@ -233,7 +259,10 @@ public final class Backup {
    * taken.
    */
   private boolean canBuildOn(Manifest before, Timestamp now) throws IOException {
-    Optional<String> obstacle = findChainProblem(before);
+    Optional<String> obstacle = findLossSince(client, before.timestamp());
+    if (obstacle.isEmpty()) {
+      obstacle = findChainProblem(before);
+    }
     if (obstacle.isEmpty()
         && !client.await(
             BackupSafePoints.running(client, now.value(), before.timestamp())

@@ -90,14 +90,14 @@ public final class LogBackup {
 
   /**
    * Logs all commits up to now, and returns the new checkpoint. If garbage collection has passed
-   * the previous one, first takes a new backup. May be called again after a failure.
+   * the previous one, or an unsafe recovery has happened since, first takes a new backup. May be called again after a failure.
    *
    * @throws LogTakenOverException if another process owns the log
    */
   public Timestamp advance() throws IOException {
     requireOwnership();
     // The TTL counts from the last progress, so that a failing log does not hold back GC forever.
-    boolean continues = state.current().isPresent() && isRetained(state.current().get().end());
+    boolean continues = state.current().isPresent() && canContinue(state.current().get().end());
     LogState before = continues ? state : withNewSpan();
     long from = before.current().orElseThrow().end();
     LogRound.Progress renew =
@@ -107,6 +107,11 @@ public final class LogBackup {
         };
     Timestamp to = client.await(client.timestamp());
     LogState after = new LogRound(client, folder, before, to, renew).run();
+    Optional<String> loss = Backup.findLossSince(client, from);
+    if (loss.isPresent()) {
+      throw new BackupException(
+          "The log cannot continue from its checkpoint: " + loss.get() + ". A retry starts with a full backup.");
+    }
     if (after.sinceCatalog() == 0 && before.sinceCatalog() > 0) {
       after = after.since(directory.manifest(directory.requireNumbers().first()).timestamp());
     }
@@ -156,18 +161,23 @@ public final class LogBackup {
             .register(Duration.ZERO));
   }
 
-  /** Starts a span at the newest backup, or at a new one if garbage collection has passed it. */
+  /** Returns whether the changes after a checkpoint lead to the current state, or notes why not. */
+  private boolean canContinue(long checkpoint) {
+    Optional<String> obstacle =
+        isRetained(checkpoint)
+            ? Backup.findLossSince(client, checkpoint).map(loss -> "The log is interrupted: " + loss)
+            : Optional.of("Garbage collection has passed the log's checkpoint");
+    obstacle.ifPresent(
+        reason ->
+            listener.note(
+                reason + ". Times from " + Timestamps.describe(checkpoint) + " until the next backup cannot be restored."));
+    return obstacle.isEmpty();
+  }
+
+  /** Starts a span at the newest backup, or at a new one if the log cannot continue from it. */
   private LogState withNewSpan() throws IOException {
-    state
-        .current()
-        .ifPresent(
-            ended ->
-                listener.note(
-                    "Garbage collection has passed the log's checkpoint. Times from "
-                        + Timestamps.describe(ended.end())
-                        + " until the next backup cannot be restored."));
     Optional<Manifest> base = newest(directory);
-    if (base.isEmpty() || !client.await(safePoint(base.get().timestamp()).register(hold))) {
+    if (base.isEmpty() || Backup.findLossSince(client, base.get().timestamp()).isPresent() || !client.await(safePoint(base.get().timestamp()).register(hold))) {
       Backup.run(client, folder.storage(), BackupOptions.defaults().withHold(hold), listener);
       base = newest(directory);
       inheritSafePoint(base.orElseThrow());

@@ -45,6 +45,11 @@ record Manifest(
     return new Timestamp(timestamp);
   }
 
+  /** Returns the oldest timestamp whose state the backup depends on. */
+  long oldestRead() {
+    return base == 0 ? timestamp : base;
+  }
+
   Manifest withParts(List<BackupPart> done) {
     return new Manifest(version, number, cluster, timestamp, base, only, format, catalog, done);
   }

@@ -67,7 +67,9 @@ public final class PdService {
 
   private static RpcService statistics(LeaderState leader, EventLoop loop) {
     RpcService.Builder service = RpcService.named(StatisticsGrpc.SERVICE_NAME);
-    new StatisticsHandlers(leader.regions()).bind(new PdRpcBindings(service, leader, loop));
+    PdRpcBindings bindings = new PdRpcBindings(service, leader, loop);
+    new StatisticsHandlers(leader.regions()).bind(bindings);
+    new RecoveryHistory(leader).bind(bindings);
     return service.build();
   }
 

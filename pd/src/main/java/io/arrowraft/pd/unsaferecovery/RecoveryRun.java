@@ -1,5 +1,6 @@
 package io.arrowraft.pd.unsaferecovery;
 
+import io.arrowraft.pd.service.RecoveryHistory;
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.service.LeaderState;
@@ -162,7 +163,13 @@ final class RecoveryRun {
     }
     List<LostRange> ranges = plan.ranges(leader.regions());
     if (!ranges.isEmpty() || !plan.storesWithFencedReplicas().isEmpty()) {
-      return allocateIds(2 * ranges.size(), new ArrayDeque<>())
+      // The ranges are in key order. One entry covers them all, which keeps the history small.
+      CompletableFuture<?> recorded =
+          ranges.isEmpty()
+              ? CompletableFuture.completedFuture(null)
+              : new RecoveryHistory(leader).record(ranges.get(0).start(), ranges.get(ranges.size() - 1).end());
+      return recorded
+          .thenCompose(done -> allocateIds(2 * ranges.size(), new ArrayDeque<>()))
           .thenCompose(ids -> rebuild(round, plan, ranges, ids));
     }
     if (leader.regions().isComplete()

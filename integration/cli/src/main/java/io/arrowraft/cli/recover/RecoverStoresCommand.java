@@ -1,5 +1,7 @@
 package io.arrowraft.cli.recover;
 
+import io.arrowraft.client.internal.table.CounterRepair;
+import io.arrowraft.client.internal.AsyncClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -88,12 +90,22 @@ final class RecoverStoresCommand implements Callable<Integer> {
       LossReport result = new LossReport(last.path("ranges"));
       result.print(out, LossReport.tables(pd.clientOptions(), out));
     }
+    repairCounters(out);
     out.println("Next steps:");
     out.println("  1. Add stores. A rebuilt region has only one replica until then.");
     out.println("  2. Run `arrowraft check table NAME` for each affected table.");
-    out.println("  3. Take a full backup.");
+    out.println("  3. Take a backup.");
     out.flush();
     return 0;
+  }
+
+  private void repairCounters(PrintWriter out) {
+    try (AsyncClient client = AsyncClient.connect(pd.clientOptions())) {
+      if (new CounterRepair(client.transactions(), client::await)
+          .run(table -> out.printf("Finding the highest id in %s.%n", table.tableName()).flush())) {
+        out.println("Advanced the catalog's id counters, so that no id is issued twice.");
+      }
+    }
   }
 
   private static JsonNode last(JsonNode events) {

@@ -85,6 +85,8 @@ public enum ErrorCode {
   PERMISSION_DENIED("Obtain the grant, role or permission that the message names."),
   /** Stored data cannot be decoded or is inconsistent. */
   CORRUPT_DATA("Stop writing and check the stores for data corruption."),
+  /** No id can be allocated, because the catalog has not been repaired after an unsafe recovery. */
+  RECOVERY_INCOMPLETE("Wait for `arrowraft recover stores` to finish, or run it again."),
   /** The client has been closed. */
   CLIENT_CLOSED("Create a new client."),
   /** A write may or may not have taken effect. */

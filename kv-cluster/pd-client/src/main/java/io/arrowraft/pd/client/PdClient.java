@@ -58,6 +58,12 @@ public interface PdClient extends AutoCloseable {
   CompletableFuture<RangeStatistics> rangeStatistics(Bytes start, Bytes end);
 
   /**
+   * Returns a timestamp before which unsafe recovery may have lost writes to [start, end), or zero.
+   * It is recorded before a rebuilt region serves, so call this after the reads that it validates.
+   */
+  CompletableFuture<Timestamp> lastRecovery(Bytes start, Bytes end);
+
+  /**
    * Registers a lease on the schema of a table.
    *
    * @param holder identifies this client

@@ -1,5 +1,7 @@
 package io.arrowraft.pd.client;
 
+import io.arrowraft.proto.pd.LastRecoveryResponse;
+import io.arrowraft.proto.pd.LastRecoveryRequest;
 import io.arrowraft.proto.pd.AcquireSchemaLeaseResponse;
 import io.arrowraft.proto.pd.GarbageCollectionGrpc;
 import io.arrowraft.proto.pd.GcProgress;
@@ -128,6 +130,10 @@ final class PdMethods {
           new PdCalls.Kind<>(
               RpcMethods.of(PDGrpc.getUpdateServiceGCSafePointMethod()),
               UpdateServiceGCSafePointResponse::getHeader);
+
+  static final PdCalls.Kind<LastRecoveryRequest, LastRecoveryResponse> LAST_RECOVERY =
+      new PdCalls.Kind<>(
+          RpcMethods.of(StatisticsGrpc.getLastRecoveryMethod()), LastRecoveryResponse::getHeader);
 
   static final PdCalls.Kind<RangeStatisticsRequest, RangeStatisticsResponse> RANGE_STATISTICS =
       new PdCalls.Kind<>(

@@ -1,5 +1,6 @@
 package io.arrowraft.pd.client;
 
+import io.arrowraft.proto.pd.LastRecoveryRequest;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.proto.limits.ItemsLimit;
@@ -190,6 +191,21 @@ public final class RpcPdClient implements PdClient {
                                 new RangeStatistics.StoreLoad(
                                     load.getStoreId(), load.getLeaders(), load.getPeers()))
                         .toList()));
+  }
+
+  @Override
+  public CompletableFuture<Timestamp> lastRecovery(Bytes start, Bytes end) {
+    return calls
+        .call(
+            PdMethods.LAST_RECOVERY,
+            header ->
+                LastRecoveryRequest.newBuilder()
+                    .setHeader(header)
+                    .setStartKey(PdRegion.wire(start))
+                    .setEndKey(PdRegion.wire(end))
+                    .build())
+        .thenApply(response -> new Timestamp(response.getTimestamp()))
+        .exceptionallyCompose(failure -> ifUnimplemented(failure, Timestamp.ZERO));
   }
 
   @Override

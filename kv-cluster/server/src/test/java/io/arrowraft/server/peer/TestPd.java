@@ -312,6 +312,11 @@ public final class TestPd {
     }
 
     @Override
+    public CompletableFuture<Timestamp> lastRecovery(Bytes start, Bytes end) {
+      return unused();
+    }
+
+    @Override
     public CompletableFuture<Void> reportJob(JobReport job) {
       return unused();
     }

@@ -3,6 +3,9 @@ package io.arrowraft.e2e.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.client.data.Row;
+import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.Arrowraft;
 import io.arrowraft.client.Database;
 import io.arrowraft.client.data.TableDefinition;
@@ -43,9 +46,13 @@ class UnsafeRecoveryLongIT {
             .createTable(
                 TableDefinition.named("bank.branches")
                     .required("id", DataType.BIGINT)
+                    .column("name", DataType.STRING)
                     .primaryKey("id")
+                    .autoIncrement()
                     .build());
       }
+      long firstBranch = addBranch(cluster);
+      backUp(cluster);
       List<ServerNode> lost = cluster.stores().subList(1, 3);
       String failed = ids(session.client(), lost);
       assertThatThrownBy(() -> recover(cluster, failed, "--yes"))
@@ -70,19 +77,37 @@ class UnsafeRecoveryLongIT {
             System.out.println(output);
             assertThat(output)
                 .contains(
-                    "Unsafe recovery finished", "Affected tables: bank.branches", "check table")
+                    "Unsafe recovery finished", "Advanced the catalog's id counters", "Affected tables: bank.branches", "check table")
                 .doesNotContain("ALL DATA IS LOST");
             FaultSession.awaitProgress(load, "writes with one store", TIMEOUT);
             assertThat(recover(cluster, failed, "--yes"))
                 .as("a repeated recovery")
                 .contains("No region is without a majority", "Affected tables: bank.branches")
-                .doesNotContain("Rebuilding");
+                .doesNotContain("Rebuilding", "Advanced");
+            assertThat(addBranch(cluster)).isGreaterThan(firstBranch + 1_000_000);
+            assertThat(backUp(cluster)).contains("Taking a full backup: the unsafe recovery at");
 
             lost.forEach(ServerNode::start);
             lost.forEach(ServerNode::awaitReady);
             session.awaitReplicas();
           });
     }
+  }
+
+  private static long addBranch(FaultCluster cluster) {
+    try (AsyncClient client = AsyncClient.connect(ClientOptions.of(cluster.pdAddress()))) {
+      TableHandle branches = client.await(client.tables().open("bank.branches"));
+      return client.await(branches.autoCommit().insert(Row.of(List.of("name"), "main"))).getLong("id");
+    }
+  }
+
+  private String backUp(FaultCluster cluster) {
+    return HostCommands.run(
+        LocalCluster.launcher().toString(),
+        "backup",
+        data.resolve("backups").toString(),
+        "--table=bank.branches",
+        "--pd=" + cluster.pdAddress());
   }
 
   private static String ids(AsyncClient client, List<ServerNode> nodes) {

@@ -2,6 +2,7 @@ package io.arrowraft.simulation.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.keyvalue.ScanPage;
 import io.arrowraft.client.internal.region.KeySpace;
@@ -243,6 +244,7 @@ final class StoreLoss {
   String recover(int crashes) {
     List<SimulatedMachine> victims = new ArrayList<>(cluster.placement());
     stores.stream().filter(store -> !failed.contains(store)).forEach(victims::add);
+    long before = await(client.timestamp()).value();
     String status = "";
     int remaining = crashes;
     for (int i = 0; i < 400 && !status.contains("\"finished\""); i++) {
@@ -259,7 +261,15 @@ final class StoreLoss {
       status = send("GET", PATH + "/show", "");
     }
     assertThat(status).as("status with seed %d", world.seed()).contains("\"finished\"");
+    if (status.contains("Rebuilding")) {
+      assertThat(lastRecovery()).as("record with seed %d", world.seed()).isGreaterThan(before);
+    }
     return status;
+  }
+
+  /** Returns the timestamp of the last recovery in the placement driver's history. */
+  long lastRecovery() {
+    return await(client.transactions().lastRecovery(new KeyRange(Bytes.EMPTY, Bytes.EMPTY))).value();
   }
 
   /** Checks the data, then lets the failed machines return, which makes them new stores. */

@@ -51,6 +51,7 @@ class UnsafeRecoverySimulationIT {
     third.start();
     run.awaitReplicas();
     assertThat(List.of(second.storeId(), third.storeId())).isEqualTo(both);
+    assertThat(run.lastRecovery()).isZero();
   }
 
   @Test

@@ -150,6 +150,16 @@ final class IdentityColumns {
     }
   }
 
+  /** Returns whether every column has a value for a number. */
+  boolean canGenerate(long number) {
+    try {
+      fill(new Object[schema.columns().size()], number, 0);
+      return true;
+    } catch (InvalidRequestException exhausted) {
+      return false;
+    }
+  }
+
   private Object valueOf(Entry entry, long number, long seed) {
     ColumnGenerator.Identity identity = entry.identity();
     Column column = entry.column();

@@ -1,5 +1,6 @@
 package io.arrowraft.client.internal.txn;
 
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.keyvalue.ScanPage;
@@ -81,6 +82,11 @@ public final class OptimisticTransaction implements WritableTransaction {
     fences.beforeCommit();
     finished = true;
     return buffer.mutations();
+  }
+
+  /** See {@link Transactions#lastRecovery}. */
+  public CompletableFuture<Timestamp> lastRecovery(KeyRange range) {
+    return transactions.lastRecovery(range);
   }
 
   /** Returns the commit fences of this transaction. */

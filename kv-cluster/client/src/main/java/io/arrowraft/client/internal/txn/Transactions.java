@@ -1,5 +1,6 @@
 package io.arrowraft.client.internal.txn;
 
+import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.client.error.LockConflictException;
 import io.arrowraft.client.error.TransactionAbortedException;
 import io.arrowraft.client.internal.keyvalue.ChangePage;
@@ -147,6 +148,15 @@ public final class Transactions {
    */
   public CompletableFuture<ChangePage> changes(ChangeRange range) {
     return calls.operation(backoff -> new ChangePageReader(calls, resolver, backoff).page(range));
+  }
+
+  /**
+   * Returns a timestamp before which unsafe recovery may have lost writes to a key range, or zero.
+   * Call this after the reads that it validates.
+   */
+  public CompletableFuture<Timestamp> lastRecovery(KeyRange range) {
+    KeyRange encoded = Memcomparable.encode(range);
+    return calls.callPlacement(pd -> pd.lastRecovery(encoded.start(), encoded.end()));
   }
 
   /** Returns a new timestamp from the placement driver. */

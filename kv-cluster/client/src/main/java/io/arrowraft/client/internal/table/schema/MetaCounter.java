@@ -1,5 +1,6 @@
 package io.arrowraft.client.internal.table.schema;
 
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.txn.OptimisticTransaction;
@@ -48,7 +49,30 @@ public final class MetaCounter {
               long last = Math.max(used, stored.map(value -> decode(key, value)).orElse(0L));
               transaction.put(key, encode(last + count));
               return last + 1;
-            });
+            })
+        .thenCompose(first -> requireRepaired(transaction).thenApply(repaired -> first));
+  }
+
+  /** Fails if a counter that the transaction has read may have been reverted by unsafe recovery. */
+  private static CompletableFuture<Void> requireRepaired(OptimisticTransaction transaction) {
+    return transaction
+        .lastRecovery(MetaKeys.counters())
+        .thenCompose(
+            recovery ->
+                recovery.value() == 0
+                    ? CompletableFuture.completedFuture(null)
+                    : last(transaction, MetaKeys.repairedRecovery())
+                        .thenAccept(
+                            repaired -> {
+                              if (repaired < recovery.value()) {
+                                throw new InvalidRequestException(
+                                    ErrorCode.RECOVERY_INCOMPLETE,
+                                    "Cannot allocate an id: the unsafe recovery at "
+                                        + Timestamps.describe(recovery.value())
+                                        + " may have reverted the catalog's counters, and"
+                                        + " `arrowraft recover stores` has not repaired them yet.");
+                              }
+                            }));
   }
 
   /**

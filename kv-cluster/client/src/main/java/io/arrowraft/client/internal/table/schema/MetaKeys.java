@@ -1,5 +1,6 @@
 package io.arrowraft.client.internal.table.schema;
 
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.TableName;
 import java.util.Arrays;
@@ -118,6 +119,16 @@ public final class MetaKeys {
   /** Returns the key of the counter that every change of a user increments. */
   public static Bytes usersVersion() {
     return Bytes.ofUtf8(ROOT + "counter/users-version");
+  }
+
+  /** Returns the key range of all counters. */
+  public static KeyRange counters() {
+    return KeyRange.prefix(Bytes.ofUtf8(ROOT + "counter/").unsafeArray());
+  }
+
+  /** Returns the key of the timestamp of the last unsafe recovery whose counters were repaired. */
+  public static Bytes repairedRecovery() {
+    return Bytes.ofUtf8(ROOT + "counter/repaired-recovery");
   }
 
   public static Bytes tableIds() {

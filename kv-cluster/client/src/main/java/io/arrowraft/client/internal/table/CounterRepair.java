@@ -1,0 +1,124 @@
+package io.arrowraft.client.internal.table;
+
+import io.arrowraft.client.data.KeyValue;
+import io.arrowraft.client.internal.keyvalue.ScanPage;
+import io.arrowraft.client.internal.keyvalue.ScanRange;
+import io.arrowraft.client.internal.table.schema.MetaCounter;
+import io.arrowraft.client.internal.table.schema.MetaKeys;
+import io.arrowraft.client.internal.table.schema.SchemaRecords;
+import io.arrowraft.client.internal.txn.Transactions;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Advances the catalog's counters past the ids that they issued in writes that an unsafe recovery
+ * has lost. {@link MetaCounter} allocates nothing until the repair has finished. It can be repeated
+ * after an interruption.
+ *
+ * <p>A counter of internal ids jumps to a value derived from the time of the recovery, which grows
+ * faster than any counter. The values of identity columns are visible to users and may have a small
+ * type, so their counter continues after the highest stored value.
+ */
+public final class CounterRepair {
+  /** Skips the batches that running clients have reserved but not used up. */
+  private static final long MARGIN = 1_000_000;
+
+  /** The margin is reduced until it uses at most this fraction of a column's remaining values. */
+  private static final long MARGINS_LEFT_MIN = 100;
+
+  private static final int PAGE_KEYS = 4_096;
+
+  private final Transactions transactions;
+  private final Waiter waiter;
+
+  /** Blocks until a request has completed, and returns its result. */
+  public interface Waiter {
+    <T> T await(CompletableFuture<T> request);
+  }
+
+  public CounterRepair(Transactions transactions, Waiter waiter) {
+    this.transactions = transactions;
+    this.waiter = waiter;
+  }
+
+  /**
+   * Repairs the counters, and returns false if that was not necessary. Blocks the calling thread.
+   *
+   * @param scanning receives each table before its rows are read
+   */
+  public boolean run(Consumer<TableSchema> scanning) {
+    Timestamp recovery = waiter.await(transactions.lastRecovery(MetaKeys.counters()));
+    if (recovery.value() == 0 || last(MetaKeys.repairedRecovery()) >= recovery.value()) {
+      return false;
+    }
+    advance(MetaKeys.tableIds(), MetaCounter.TIDB_IDS_MAX + recovery.physicalMillis());
+    advance(MetaKeys.jobIds(), recovery.physicalMillis());
+    advance(MetaKeys.usersVersion(), recovery.physicalMillis());
+    // One snapshot, so that a table is not missed if it is being renamed.
+    Timestamp snapshot = now();
+    List<TableSchema> tables = new ArrayList<>();
+    scan(
+        ScanRange.of(MetaKeys.tables(), MetaKeys.endOf(MetaKeys.tables())),
+        () -> snapshot,
+        pair -> tables.add(SchemaRecords.decode(MetaKeys.tableOf(pair.key()), pair.value())));
+    for (TableSchema table : tables) {
+          TableView view = new TableView(table);
+          if (!view.identities().isEmpty()) {
+            scanning.accept(table);
+            advance(MetaKeys.rowIds(table.tableId()), lastIdentityNumber(view));
+          } else if (view.hasHiddenRowId()) {
+            advance(MetaKeys.rowIds(table.tableId()), recovery.value());
+          }
+        }
+    advance(MetaKeys.repairedRecovery(), recovery.value());
+    return true;
+  }
+
+  private long lastIdentityNumber(TableView view) {
+    IdentityColumns identities = view.identities();
+    RowCodec codec = view.codec();
+    long[] used = {last(MetaKeys.rowIds(view.schema().tableId()))};
+    // Each page is read at a new timestamp, so that a long scan needs no service safe point.
+    scan(
+        view.range(), this::now,
+        row -> {
+          long rowId = view.hasHiddenRowId() ? TableKeys.rowIdOf(row.key().unsafeArray()) : 0;
+          long number = identities.numberOf(codec.decodeValues(row.key(), row.value()));
+          used[0] = Math.max(used[0], Math.max(rowId, number));
+        });
+    long margin = Math.min(MARGIN, (Long.MAX_VALUE - used[0]) / MARGINS_LEFT_MIN);
+    while (margin > 0 && !identities.canGenerate(used[0] + margin * MARGINS_LEFT_MIN)) {
+      margin /= 2;
+    }
+    return used[0] + margin;
+  }
+
+  private void scan(ScanRange range, Supplier<Timestamp> at, Consumer<KeyValue> action) {
+    Optional<ScanRange> rest = Optional.of(range);
+    while (rest.isPresent()) {
+      ScanPage page = waiter.await(transactions.snapshotAt(at.get()).scan(rest.get(), PAGE_KEYS));
+      page.pairs().forEach(action);
+      rest = page.continuation().map(range::continuedAt);
+    }
+  }
+
+  private long last(Bytes counter) {
+    return waiter.await(MetaCounter.last(transactions.snapshotAt(now()), counter));
+  }
+
+  private void advance(Bytes counter, long used) {
+    waiter.await(transactions.retrying(transaction -> MetaCounter.skip(transaction, counter, used)));
+  }
+
+  private Timestamp now() {
+    return waiter.await(transactions.timestamp());
+  }
+}

@@ -1,0 +1,76 @@
+package io.arrowraft.pd.service;
+
+import com.google.protobuf.ByteString;
+import io.arrowraft.pd.state.PdCommand;
+import io.arrowraft.pd.state.PdResult;
+import io.arrowraft.proto.pd.LastRecoveryRequest;
+import io.arrowraft.proto.pd.LastRecoveryResponse;
+import io.arrowraft.proto.pd.StatisticsGrpc;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The durable record of the key ranges that unsafe recovery has rebuilt. Clients use it to detect
+ * that a counter or the base of a backup may refer to lost writes. Each entry is a setting that
+ * maps a range to a timestamp.
+ */
+public final class RecoveryHistory {
+  private static final String PREFIX = "rebuilt-range/";
+
+  /** Beyond this number of entries, a recovery is recorded for the whole key space. */
+  private static final int ENTRIES_MAX = 100;
+
+  private final LeaderState leader;
+
+  public RecoveryHistory(LeaderState leader) {
+    this.leader = leader;
+  }
+
+  /** Records that the writes to a range may be lost. Must complete before the range is rebuilt. */
+  public CompletableFuture<PdResult> record(ByteString start, ByteString end) {
+    String name = PREFIX + (entries().size() < ENTRIES_MAX ? hex(start) + "-" + hex(end) : "-");
+    return leader
+        .timestamps()
+        .next(1)
+        .thenCompose(
+            now ->
+                StoreLifecycle.change(leader, PdCommand.ChangeSettings.put(name, now.toString())));
+  }
+
+  void bind(PdRpcBindings bindings) {
+    bindings.always(
+        StatisticsGrpc.getLastRecoveryMethod(),
+        LastRecoveryRequest::getHeader,
+        (request, ok, call) ->
+            CompletableFuture.completedFuture(
+                LastRecoveryResponse.newBuilder()
+                    .setHeader(ok)
+                    .setTimestamp(last(hex(request.getStartKey()), hex(request.getEndKey())))
+                    .build()));
+  }
+
+  /** Hexadecimal strings sort like the keys that they encode. */
+  private long last(String start, String end) {
+    long last = 0;
+    for (Map.Entry<String, String> entry : entries().entrySet()) {
+      String[] range = entry.getKey().substring(PREFIX.length()).split("-", -1);
+      if (precedes(start, range[1]) && precedes(range[0], end)) {
+        last = Math.max(last, Long.parseLong(entry.getValue()));
+      }
+    }
+    return last;
+  }
+
+  private static boolean precedes(String start, String end) {
+    return end.isEmpty() || start.compareTo(end) < 0;
+  }
+
+  private Map<String, String> entries() {
+    return leader.state().settings().under(PREFIX);
+  }
+
+  private static String hex(ByteString key) {
+    return HexFormat.of().formatHex(key.toByteArray());
+  }
+}
