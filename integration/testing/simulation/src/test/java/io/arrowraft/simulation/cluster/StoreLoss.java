@@ -182,10 +182,14 @@ final class StoreLoss {
     }
   }
 
-  /** Adds the keys in a log, except those of entries that were never applied or were rejected. */
+  /**
+   * Adds the keys in the entries that a store has not applied, if another store has applied them.
+   * The keys of its applied entries may since have been split off and moved to other stores.
+   */
   private void addLogged(SimulatedStore store, long regionId, Set<Bytes> keys) {
     GroupLogState log = store.log().load(regionId).orElse(GroupLogState.EMPTY);
-    for (long index = log.truncatedIndex() + 1; index <= log.lastIndex(); index++) {
+    long applied = RegionRecords.applyState(store.data(), regionId).orElseThrow().getAppliedIndex();
+    for (long index = Math.max(applied, log.truncatedIndex()) + 1; index <= log.lastIndex(); index++) {
       Entry entry = store.log().entries(regionId, index, index + 1, 1).get(0);
       if (CommandCodec.isData(entry)
           && cluster
