@@ -279,7 +279,7 @@ class PlacementDriverTest {
           "arrowraft.pd.Members/Join",
           "arrowraft.pd.RecoveryRecords/SyncRecoveryRecord",
           "arrowraft.pd.Statistics/RangeStatistics",
-"arrowraft.pd.Statistics/LastRecovery",
+          "arrowraft.pd.Statistics/LastRecovery",
           "arrowraft.pd.Jobs/ReportJob",
           "arrowraft.pd.SchemaLeases/AcquireSchemaLease",
           "arrowraft.pd.SchemaLeases/RevokeSchemaLeases",

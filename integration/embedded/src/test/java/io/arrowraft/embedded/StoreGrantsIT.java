@@ -239,9 +239,15 @@ class StoreGrantsIT {
         () -> client.await(client.snapshotAt(now()).scan(Bytes.EMPTY, Bytes.EMPTY, 999)), "ADMIN");
     for (Bytes key :
         List.of(
-            user, MetaKeys.usersVersion(), MetaKeys.tableIds(), MetaKeys.tableIdReservations())) {
+            user,
+            MetaKeys.usersVersion(),
+            MetaKeys.tableIds(),
+            MetaKeys.tableIdReservations(),
+            MetaKeys.repairedRecovery())) {
       assertDenied(() -> database.run(transaction -> transaction.delete(key)), "ADMIN");
     }
+    // After an unsafe recovery, every allocation of ids reads this key.
+    assertThat(client.await(client.snapshotAt(now()).get(MetaKeys.repairedRecovery()))).isEmpty();
 
     grant("", "", "ADMIN");
     assertThat(client.await(client.snapshotAt(now()).get(user))).isPresent();

@@ -1,10 +1,10 @@
 package io.arrowraft.backup;
 
-import io.arrowraft.keys.Bytes;
-import io.arrowraft.keys.KeyRange;
 import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.backup.storage.StorageAddress;
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.runtime.Deadline;

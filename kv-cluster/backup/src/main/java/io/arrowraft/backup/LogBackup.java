@@ -90,7 +90,8 @@ public final class LogBackup {
 
   /**
    * Logs all commits up to now, and returns the new checkpoint. If garbage collection has passed
-   * the previous one, or an unsafe recovery has happened since, first takes a new backup. May be called again after a failure.
+   * the previous one, or an unsafe recovery has happened since, first takes a new backup. May be
+   * called again after a failure.
    *
    * @throws LogTakenOverException if another process owns the log
    */
@@ -110,7 +111,9 @@ public final class LogBackup {
     Optional<String> loss = Backup.findLossSince(client, from);
     if (loss.isPresent()) {
       throw new BackupException(
-          "The log cannot continue from its checkpoint: " + loss.get() + ". A retry starts with a full backup.");
+          "The log cannot continue from its checkpoint: "
+              + loss.get()
+              + ". A retry starts with a full backup.");
     }
     if (after.sinceCatalog() == 0 && before.sinceCatalog() > 0) {
       after = after.since(directory.manifest(directory.requireNumbers().first()).timestamp());
@@ -165,19 +168,25 @@ public final class LogBackup {
   private boolean canContinue(long checkpoint) {
     Optional<String> obstacle =
         isRetained(checkpoint)
-            ? Backup.findLossSince(client, checkpoint).map(loss -> "The log is interrupted: " + loss)
+            ? Backup.findLossSince(client, checkpoint)
+                .map(loss -> "The log is interrupted: " + loss)
             : Optional.of("Garbage collection has passed the log's checkpoint");
     obstacle.ifPresent(
         reason ->
             listener.note(
-                reason + ". Times from " + Timestamps.describe(checkpoint) + " until the next backup cannot be restored."));
+                reason
+                    + ". Times from "
+                    + Timestamps.describe(checkpoint)
+                    + " until the next backup cannot be restored."));
     return obstacle.isEmpty();
   }
 
   /** Starts a span at the newest backup, or at a new one if the log cannot continue from it. */
   private LogState withNewSpan() throws IOException {
     Optional<Manifest> base = newest(directory);
-    if (base.isEmpty() || Backup.findLossSince(client, base.get().timestamp()).isPresent() || !client.await(safePoint(base.get().timestamp()).register(hold))) {
+    if (base.isEmpty()
+        || Backup.findLossSince(client, base.get().timestamp()).isPresent()
+        || !client.await(safePoint(base.get().timestamp()).register(hold))) {
       Backup.run(client, folder.storage(), BackupOptions.defaults().withHold(hold), listener);
       base = newest(directory);
       inheritSafePoint(base.orElseThrow());

@@ -125,7 +125,11 @@ class LostWritesIT extends BackupRestoreFixture {
     KeyRange counters = MetaKeys.counters();
     List<KeyValue> stored =
         source
-            .await(source.client().snapshotAt(source.now()).scan(counters.start(), counters.end(), 1000))
+            .await(
+                source
+                    .client()
+                    .snapshotAt(source.now())
+                    .scan(counters.start(), counters.end(), 1000))
             .pairs();
     Bytes lostSchema = MetaKeys.table(new TableName("shop", "lost"));
     client.transact(

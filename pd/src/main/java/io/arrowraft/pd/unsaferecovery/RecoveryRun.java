@@ -1,9 +1,9 @@
 package io.arrowraft.pd.unsaferecovery;
 
-import io.arrowraft.pd.service.RecoveryHistory;
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.service.LeaderState;
+import io.arrowraft.pd.service.RecoveryHistory;
 import io.arrowraft.pd.service.StoreLifecycle;
 import io.arrowraft.pd.unsaferecovery.LostRange.Loss;
 import io.arrowraft.pd.unsaferecovery.UnsafeRecovery.Event;
@@ -167,7 +167,8 @@ final class RecoveryRun {
       CompletableFuture<?> recorded =
           ranges.isEmpty()
               ? CompletableFuture.completedFuture(null)
-              : new RecoveryHistory(leader).record(ranges.get(0).start(), ranges.get(ranges.size() - 1).end());
+              : new RecoveryHistory(leader)
+                  .record(ranges.get(0).start(), ranges.get(ranges.size() - 1).end());
       return recorded
           .thenCompose(done -> allocateIds(2 * ranges.size(), new ArrayDeque<>()))
           .thenCompose(ids -> rebuild(round, plan, ranges, ids));

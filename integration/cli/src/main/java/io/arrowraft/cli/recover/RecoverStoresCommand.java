@@ -1,11 +1,11 @@
 package io.arrowraft.cli.recover;
 
-import io.arrowraft.client.internal.table.CounterRepair;
-import io.arrowraft.client.internal.AsyncClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.arrowraft.cli.placement.PlacementEndpoints;
+import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.table.CounterRepair;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.time.Duration;

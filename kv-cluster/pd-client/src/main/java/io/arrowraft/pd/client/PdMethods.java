@@ -1,12 +1,12 @@
 package io.arrowraft.pd.client;
 
-import io.arrowraft.proto.pd.LastRecoveryResponse;
-import io.arrowraft.proto.pd.LastRecoveryRequest;
 import io.arrowraft.proto.pd.AcquireSchemaLeaseResponse;
 import io.arrowraft.proto.pd.GarbageCollectionGrpc;
 import io.arrowraft.proto.pd.GcProgress;
 import io.arrowraft.proto.pd.GcReport;
 import io.arrowraft.proto.pd.JobsGrpc;
+import io.arrowraft.proto.pd.LastRecoveryRequest;
+import io.arrowraft.proto.pd.LastRecoveryResponse;
 import io.arrowraft.proto.pd.RangeStatisticsRequest;
 import io.arrowraft.proto.pd.RangeStatisticsResponse;
 import io.arrowraft.proto.pd.RecoveryRecordsGrpc;

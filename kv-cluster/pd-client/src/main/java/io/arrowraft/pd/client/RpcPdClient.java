@@ -1,6 +1,5 @@
 package io.arrowraft.pd.client;
 
-import io.arrowraft.proto.pd.LastRecoveryRequest;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.proto.limits.ItemsLimit;
@@ -10,6 +9,7 @@ import io.arrowraft.proto.metapb.StoreState;
 import io.arrowraft.proto.pd.GcProgress;
 import io.arrowraft.proto.pd.GcReport;
 import io.arrowraft.proto.pd.JobReport;
+import io.arrowraft.proto.pd.LastRecoveryRequest;
 import io.arrowraft.proto.pd.RangeStatisticsRequest;
 import io.arrowraft.proto.pd.ReportJobRequest;
 import io.arrowraft.proto.pd.ResolvedRange;

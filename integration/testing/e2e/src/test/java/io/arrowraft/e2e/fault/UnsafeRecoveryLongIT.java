@@ -3,13 +3,13 @@ package io.arrowraft.e2e.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.data.Row;
-import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.Arrowraft;
 import io.arrowraft.client.Database;
+import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.e2e.load.FaultLoad;
@@ -77,7 +77,10 @@ class UnsafeRecoveryLongIT {
             System.out.println(output);
             assertThat(output)
                 .contains(
-                    "Unsafe recovery finished", "Advanced the catalog's id counters", "Affected tables: bank.branches", "check table")
+                    "Unsafe recovery finished",
+                    "Advanced the catalog's id counters",
+                    "Affected tables: bank.branches",
+                    "check table")
                 .doesNotContain("ALL DATA IS LOST");
             FaultSession.awaitProgress(load, "writes with one store", TIMEOUT);
             assertThat(recover(cluster, failed, "--yes"))
@@ -97,7 +100,9 @@ class UnsafeRecoveryLongIT {
   private static long addBranch(FaultCluster cluster) {
     try (AsyncClient client = AsyncClient.connect(ClientOptions.of(cluster.pdAddress()))) {
       TableHandle branches = client.await(client.tables().open("bank.branches"));
-      return client.await(branches.autoCommit().insert(Row.of(List.of("name"), "main"))).getLong("id");
+      return client
+          .await(branches.autoCommit().insert(Row.of(List.of("name"), "main")))
+          .getLong("id");
     }
   }
 

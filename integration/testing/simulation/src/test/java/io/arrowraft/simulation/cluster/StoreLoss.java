@@ -2,11 +2,11 @@ package io.arrowraft.simulation.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.keys.KeyRange;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.keyvalue.ScanPage;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.metapb.PeerRole;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.store.RegionPhase;
@@ -189,7 +189,9 @@ final class StoreLoss {
   private void addLogged(SimulatedStore store, long regionId, Set<Bytes> keys) {
     GroupLogState log = store.log().load(regionId).orElse(GroupLogState.EMPTY);
     long applied = RegionRecords.applyState(store.data(), regionId).orElseThrow().getAppliedIndex();
-    for (long index = Math.max(applied, log.truncatedIndex()) + 1; index <= log.lastIndex(); index++) {
+    for (long index = Math.max(applied, log.truncatedIndex()) + 1;
+        index <= log.lastIndex();
+        index++) {
       Entry entry = store.log().entries(regionId, index, index + 1, 1).get(0);
       if (CommandCodec.isData(entry)
           && cluster
@@ -273,7 +275,8 @@ final class StoreLoss {
 
   /** Returns the timestamp of the last recovery in the placement driver's history. */
   long lastRecovery() {
-    return await(client.transactions().lastRecovery(new KeyRange(Bytes.EMPTY, Bytes.EMPTY))).value();
+    return await(client.transactions().lastRecovery(new KeyRange(Bytes.EMPTY, Bytes.EMPTY)))
+        .value();
   }
 
   /** Checks the data, then lets the failed machines return, which makes them new stores. */

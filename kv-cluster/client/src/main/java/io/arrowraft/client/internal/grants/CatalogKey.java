@@ -23,6 +23,7 @@ enum CatalogKey {
   DELETE_RANGE_TASK("reclaim/", "([0-9a-f]{16})"),
   JOB_IDS("counter/job-id", ""),
   TABLE_IDS("counter/table-id", ""),
+  REPAIRED_RECOVERY("counter/repaired-recovery", ""),
   ROW_IDS("counter/row-id/", "([1-9][0-9]{0,17})"),
   STATISTICS("statistics/", "([1-9][0-9]{0,17})"),
   STREAM_MARKER("stream-marker/", "([1-9][0-9]{0,17})/.*"),

@@ -160,7 +160,7 @@ final class KeyRules {
       case ROW_IDS, STREAM_MARKER ->
           user.requireAny(tableOf(kind, access), INSERT, UPDATE, DELETE, DROP, CREATE);
       case LEGACY_STREAM_MARKER -> user.requireAny(Scope.CLUSTER, INSERT);
-      case TABLE_IDS -> throw protectedKey();
+      case TABLE_IDS, REPAIRED_RECOVERY -> throw protectedKey();
       default -> {
         if (isWrite(access)) {
           catalogWrites.add(access);

@@ -14,9 +14,9 @@ import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Advances the catalog's counters past the ids that they issued in writes that an unsafe recovery
@@ -70,14 +70,14 @@ public final class CounterRepair {
         () -> snapshot,
         pair -> tables.add(SchemaRecords.decode(MetaKeys.tableOf(pair.key()), pair.value())));
     for (TableSchema table : tables) {
-          TableView view = new TableView(table);
-          if (!view.identities().isEmpty()) {
-            scanning.accept(table);
-            advance(MetaKeys.rowIds(table.tableId()), lastIdentityNumber(view));
-          } else if (view.hasHiddenRowId()) {
-            advance(MetaKeys.rowIds(table.tableId()), recovery.value());
-          }
-        }
+      TableView view = new TableView(table);
+      if (!view.identities().isEmpty()) {
+        scanning.accept(table);
+        advance(MetaKeys.rowIds(table.tableId()), lastIdentityNumber(view));
+      } else if (view.hasHiddenRowId()) {
+        advance(MetaKeys.rowIds(table.tableId()), recovery.value());
+      }
+    }
     advance(MetaKeys.repairedRecovery(), recovery.value());
     return true;
   }
@@ -88,7 +88,8 @@ public final class CounterRepair {
     long[] used = {last(MetaKeys.rowIds(view.schema().tableId()))};
     // Each page is read at a new timestamp, so that a long scan needs no service safe point.
     scan(
-        view.range(), this::now,
+        view.range(),
+        this::now,
         row -> {
           long rowId = view.hasHiddenRowId() ? TableKeys.rowIdOf(row.key().unsafeArray()) : 0;
           long number = identities.numberOf(codec.decodeValues(row.key(), row.value()));
@@ -115,7 +116,8 @@ public final class CounterRepair {
   }
 
   private void advance(Bytes counter, long used) {
-    waiter.await(transactions.retrying(transaction -> MetaCounter.skip(transaction, counter, used)));
+    waiter.await(
+        transactions.retrying(transaction -> MetaCounter.skip(transaction, counter, used)));
   }
 
   private Timestamp now() {

@@ -1,6 +1,5 @@
 package io.arrowraft.client.internal.txn;
 
-import io.arrowraft.keys.KeyRange;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.keyvalue.ScanPage;
@@ -9,6 +8,7 @@ import io.arrowraft.client.internal.region.RegionCalls;
 import io.arrowraft.client.internal.retry.Backoff;
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.runtime.Async;
 import java.time.Duration;

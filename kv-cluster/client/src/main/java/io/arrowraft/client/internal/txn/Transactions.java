@@ -1,6 +1,5 @@
 package io.arrowraft.client.internal.txn;
 
-import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.client.error.LockConflictException;
 import io.arrowraft.client.error.TransactionAbortedException;
 import io.arrowraft.client.internal.keyvalue.ChangePage;
@@ -11,6 +10,7 @@ import io.arrowraft.client.internal.region.RegionRequest;
 import io.arrowraft.client.options.Limits;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.runtime.Timer;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.arrowraft.client.internal.table.schema;
 
-import io.arrowraft.keys.Timestamps;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.txn.OptimisticTransaction;
 import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Timestamps;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 

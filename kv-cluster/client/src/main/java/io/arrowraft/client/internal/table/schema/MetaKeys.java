@@ -1,7 +1,7 @@
 package io.arrowraft.client.internal.table.schema;
 
-import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.TableName;
 import java.util.Arrays;
 import java.util.HexFormat;
