@@ -247,7 +247,20 @@ public final class ConnectedCluster implements TikvCluster {
 
   @Override
   public boolean acceptsImport(TableSchema table) {
-    return !history().hasRows(TableKeys.tableRange(table.tableId()), timestamp());
+    KeyRange rows = TableKeys.tableRange(table.tableId());
+    Timestamp now = new Timestamp(timestamp());
+    try {
+      return await(client -> client.snapshotAt(now).scan(rows.start(), rows.end(), 1))
+          .pairs()
+          .isEmpty();
+    } catch (RuntimeException failure) {
+      // A user that may insert but not read can still append in a transaction.
+      if (failure instanceof ArrowraftException denied
+          && denied.code() == ErrorCode.PERMISSION_DENIED) {
+        return false;
+      }
+      throw ClusterFailures.translate(failure);
+    }
   }
 
   @Override

@@ -145,7 +145,10 @@ public interface TikvCluster {
     void close();
   }
 
-  /** Returns whether rows can be added by bulk import, which requires an empty table. */
+  /**
+   * Returns whether rows can be added by bulk import, which requires an empty table that the user
+   * can read.
+   */
   boolean acceptsImport(TableSchema table);
 
   /** Returns the DDL operations on namespaces and tables. */

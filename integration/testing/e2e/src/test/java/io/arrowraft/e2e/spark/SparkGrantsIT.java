@@ -57,7 +57,10 @@ class SparkGrantsIT {
       for (String table : new String[] {"orders", "salaries", "events"}) {
         sql("CREATE TABLE admin.shop." + table + " AS SELECT id, id v FROM range(10)");
       }
+      sql("CREATE TABLE admin.shop.empty (id BIGINT, v BIGINT)");
       Set<Grant> grants = new TreeSet<>();
+      grants.add(new Grant("shop", "empty", "SELECT"));
+      grants.add(new Grant("shop", "empty", "INSERT"));
       grants.add(new Grant("shop", "orders", "SELECT"));
       grants.add(new Grant("shop", "events", "INSERT"));
       Stream.of("SELECT", "INSERT", "UPDATE", "DELETE", "CREATE", "ALTER", "DROP")
@@ -84,6 +87,8 @@ class SparkGrantsIT {
       assertDenied("DROP TABLE job.shop.orders", "ON `shop`.`orders`");
       assertDenied("CREATE TABLE job.shop.more (id INT)", "CREATE ON `shop`.`more`");
       assertThat(sql("SELECT count(*) FROM admin.shop.orders")).isEqualTo("[[10]]");
+      sql("INSERT INTO job.shop.empty SELECT * FROM job.shop.orders");
+      assertThat(sql("SELECT count(*) FROM job.shop.empty")).isEqualTo("[[10]]");
       cluster.check();
     }
   }
