@@ -6,7 +6,8 @@
 @import java.util.List
 @import java.util.stream.IntStream
 @param HeatMapPage.HeatMapView view
-!{List<String> times = IntStream.rangeClosed(0, 60).mapToObj(column -> Formats.time(view.timeOf(column)).substring(11, 19)).toList();}
+!{int columns = view.ranges().isEmpty() ? 0 : view.layers().get(0).rates().get(0).size();}
+!{List<String> times = IntStream.rangeClosed(0, columns).mapToObj(column -> Formats.time(view.timeOf(column)).substring(11, 19)).toList();}
 @template.stale(view.catalog(), "The catalog")
 @for(Long store : view.silentStores())
   <p class="notice warn">Store ${store} does not report its traffic, which is missing from the latest columns.</p>
@@ -39,7 +40,7 @@
       @endfor
       <div class="axis"><span></span><span>UTC</span></div>
       @for(int i = 0; i < view.layers().size(); i++)
-        <div class="axis">@for(int column : List.of(0, 30, 60))<span>${times.get(column).substring(0, 5)}</span>@endfor</div>
+        <div class="axis">@for(int column : List.of(0, columns / 2, columns))<span>${times.get(column).substring(0, 5)}</span>@endfor</div>
       @endfor
     </div>
   </section>

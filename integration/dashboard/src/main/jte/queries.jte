@@ -13,21 +13,20 @@
   @else
     <table id="queries">
       <tr>
-        <th>Query</th><th>Caller</th><th>Tables and pushed plans</th><th class="number">Duration</th><th class="number">CPU time</th>
+        <th>Query</th><th>Caller and pushed plans</th><th>Tables</th><th class="number">Duration</th><th class="number">CPU time</th>
         <th class="number">From chunks</th><th class="number">From rows</th><th class="number">Returned</th><th></th>
       </tr>
       @for(QueryRow query : view.queries().items())
         <tr>
-          <td class="nowrap">
+          <td class="nowrap" rowspan="2">
             <span class="badge ${query.state().equals("running") ? "info" : query.state().equals("cancelled") ? "bad" : ""}">${query.state()}</span>
             <small><a href="${Page.url("/queries", "query", query.id())}">${query.id()}</a></small>
             <small>${Formats.time(query.startMillis())}</small>
           </td>
           <td>@template.caller(query.caller(), query.certificate(), ActivityFilter.ofCaller(query.caller().replaceFirst(" \\(.*", "")).queriesUrl())</td>
-          <td class="plans">
+          <td>
             @for(QueryRow.Scan scan : query.scans())
-              <div>@template.label(scan.range()) <span class="muted">${Formats.plural(scan.tasks(), "task")}</span></div>
-              <pre>${scan.plan()}</pre>
+              <div>@template.label(scan.range()) <span class="muted nowrap">${Formats.plural(scan.tasks(), "task")}</span></div>
             @endfor
           </td>
           <td class="number">${Formats.millis(query.durationMillis())}@if(query.runningTasks() > 0)<small>${Formats.plural(query.runningTasks(), "task")} running</small>@endif</td>
@@ -42,6 +41,7 @@
             @endif
           </td>
         </tr>
+        <tr class="plans"><td colspan="8">@for(QueryRow.Scan scan : query.scans())<pre>${scan.plan()}</pre>@endfor</td></tr>
       @endfor
     </table>
     @template.pager(view.queries())

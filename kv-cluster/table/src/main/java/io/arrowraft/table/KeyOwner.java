@@ -2,6 +2,7 @@ package io.arrowraft.table;
 
 import io.arrowraft.keys.KeyRange;
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 
 /**
  * The table or index to which a key belongs, as far as the key's prefix shows it.
@@ -13,13 +14,22 @@ public record KeyOwner(long tableId, long indexId) {
   /** The owner of raw keys, catalog keys and all other keys outside tables. */
   public static final KeyOwner NONE = new KeyOwner(0, 0);
 
-  /** Ids are allocated sequentially, so a larger number comes from a key that only starts alike. */
-  private static final long ID_MAX = 1L << 48;
+  /** Ids are allocated sequentially from 2^48; TiDB's tables have the ids below. */
+  private static final long ID_MAX = 1L << 49;
+
+  /**
+   * Returns the table id with which an unencoded key starts, if a table can have that id. In other
+   * keys that start with "t", these bytes are user data.
+   */
+  public static OptionalLong tableIdOf(byte[] key) {
+    OptionalLong id = TableKeys.tableIdOf(key);
+    return id.orElse(0) > 0 && id.getAsLong() <= ID_MAX ? id : OptionalLong.empty();
+  }
 
   /** Returns the owner of an unencoded key or range start. */
   public static KeyOwner of(byte[] key) {
-    long tableId = TableKeys.tableIdOf(key).orElse(0);
-    if (tableId <= 0 || tableId > ID_MAX || key.length < TableKeys.PREFIX_LENGTH) {
+    long tableId = tableIdOf(key).orElse(0);
+    if (tableId == 0 || key.length < TableKeys.PREFIX_LENGTH) {
       return NONE;
     }
     byte kind = key[TableKeys.PREFIX_LENGTH - 1];

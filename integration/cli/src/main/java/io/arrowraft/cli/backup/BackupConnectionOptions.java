@@ -21,6 +21,7 @@ final class BackupConnectionOptions {
     Timeouts defaults = Timeouts.defaults();
     return AsyncClient.connect(
         pd.clientOptions()
+            .withApplicationName("backup")
             .withPriority(Priority.LOW)
             .withTimeouts(
                 new Timeouts(

@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 public final class HeatMapPage {
   static final int ROWS_MAX = 40;
   private static final int TABLES_SHOWN = 10;
+  static final int COLUMNS_MIN = 12;
   private static final int LEVELS = 9;
 
   private final DashboardSources sources;
@@ -92,9 +93,17 @@ public final class HeatMapPage {
     KeyLabels labels = catalog.orElse(KeyLabels.NONE);
     HeatWindow window = HeatWindow.named(request.parameter("window"));
     String table = request.parameter("table");
-    long start = window.startBefore(history.endMillis());
+    long windowStart = window.startBefore(history.endMillis());
+    // A short history fills the width of the map, instead of a sliver at its right edge.
+    int skipped =
+        (int)
+            IntStream.range(0, HeatWindow.COLUMNS - COLUMNS_MIN)
+                .takeWhile(
+                    i -> history.column(window, windowStart + i * window.columnMillis()).isEmpty())
+                .count();
+    long start = windowStart + skipped * window.columnMillis();
     List<List<HeatRange>> columns =
-        IntStream.range(0, HeatWindow.COLUMNS)
+        IntStream.range(0, HeatWindow.COLUMNS - skipped)
             .mapToObj(i -> history.column(window, start + i * window.columnMillis()))
             .map(ranges -> table.isEmpty() ? ranges : within(ranges, table, labels))
             .toList();

@@ -8,6 +8,7 @@ import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.IndexSchema;
+import io.arrowraft.table.KeyOwner;
 import io.arrowraft.table.TableKeyFormatter;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
@@ -125,16 +126,8 @@ public final class KeyLabels {
     return !range.end().isEmpty() && range.end().compareTo(next) <= 0;
   }
 
-  /** Returns the id of the table to which a plain key belongs, whether or not the table exists. */
-  public static OptionalLong tableIdOf(Bytes key) {
-    // The bytes of any other key that starts with "t" are user data, which must not be shown.
-    return TableKeys.tableIdOf(key.unsafeArray()).stream()
-        .filter(id -> id > 0 && id <= Integer.MAX_VALUE)
-        .findAny();
-  }
-
   private static String outsideTables(KeyRange range) {
-    OptionalLong id = tableIdOf(range.start());
+    OptionalLong id = KeyOwner.tableIdOf(range.start().unsafeArray());
     if (id.isPresent()) {
       return "table " + id.getAsLong();
     }

@@ -5,6 +5,7 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.table.IndexSchema;
+import io.arrowraft.table.KeyOwner;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ final class TableRegions {
           new Located(region, KeyLabels.plainRange(region.startKey(), region.endKey()));
       List<Long> ids =
           labels == null
-              ? KeyLabels.tableIdOf(located.range().start()).stream().boxed().toList()
+              ? KeyOwner.tableIdOf(located.range().start().unsafeArray()).stream().boxed().toList()
               : labels.tablesIn(located.range()).stream().map(TableSchema::tableId).toList();
       ids.forEach(id -> byTable.computeIfAbsent(id, absent -> new ArrayList<>()).add(located));
       if (ids.size() > 1) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.client.internal.table.schema.MetaCounter;
+import io.arrowraft.dashboard.label.KeyLabel;
 import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.dashboard.page.PageRequest;
 import io.arrowraft.dashboard.source.Observed;
@@ -37,7 +39,7 @@ class HeatMapTest {
   }
 
   private static List<Double> lastColumn(HeatMapPage.Layer layer) {
-    return layer.rates().stream().map(row -> row.get(HeatWindow.COLUMNS - 1)).toList();
+    return layer.rates().stream().map(row -> row.get(row.size() - 1)).toList();
   }
 
   @Test
@@ -59,6 +61,47 @@ class HeatMapTest {
     assertThat(lastColumn(view.layers().get(2))).endsWith(0.0, 3.0);
     assertThat(view.tables()).extracting(TableTraffic::table).containsExactly("table 7", "table 8");
     assertThat(view(Role.ADMINISTRATOR, Map.of("table", "table 8")).ranges()).hasSize(1);
+  }
+
+  @Test
+  void attributesTrafficToTablesWithTheIdsThatTheCatalogAllocates() {
+    long first = MetaCounter.TIDB_IDS_MAX + 1;
+    history.add(
+        List.of(
+            TrafficInterval.newBuilder()
+                .setStartMs(START)
+                .addRanges(region(first, 0).setKeysRead(9))
+                .addRanges(region(first + 1, 0).setKeysRead(5))
+                .build()),
+        END);
+
+    HeatMapPage.HeatMapView view = view(Role.CLIENT, Map.of());
+
+    assertThat(view.tables())
+        .extracting(TableTraffic::table)
+        .containsExactly("table " + first, "table " + (first + 1));
+    assertThat(view.ranges())
+        .extracting(KeyLabel::text)
+        .containsExactly("table " + first, "table " + (first + 1));
+  }
+
+  @Test
+  void startsAtTheOldestTrafficInTheWindow() {
+    history.add(
+        List.of(
+            TrafficInterval.newBuilder()
+                .setStartMs(START)
+                .addRanges(region(7, 0).setKeysRead(10))
+                .build()),
+        END);
+    assertThat(view(Role.CLIENT, Map.of()).layers().get(0).rates().get(0))
+        .hasSize(HeatMapPage.COLUMNS_MIN);
+
+    history.add(List.of(), START + 300_000);
+
+    HeatMapPage.HeatMapView view = view(Role.CLIENT, Map.of());
+    assertThat(view.startMillis()).isEqualTo(START);
+    assertThat(view.layers().get(0).rates().get(0)).hasSize(30).startsWith(1.0, 0.0);
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.arrowraft.client.internal.coprocessor.QueryTag;
 import io.arrowraft.coprocessor.read.ReadFailedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,7 +79,11 @@ class DashboardBrowserIT {
       // The page is not reloaded here, so this also tests that it refreshes itself.
       browser.open(root);
       cluster.await(TIMEOUT, () -> samples(browser) >= SAMPLES);
-      cluster.await(TIMEOUT, () -> browser.text(".tiles").contains(" behind"));
+      cluster.await(
+          TIMEOUT, () -> browser.text(".tiles").contains(" behind") || !logBackup.isAlive());
+      assertThat(logBackup.isAlive())
+          .as("log backup: %s", Files.readString(directory.resolve("backup.log")))
+          .isTrue();
       assertThat(browser.all(".chart canvas", "tagName")).hasSize(4);
       assertThat(browser.text(".tiles")).contains("3 of 3");
       assertThat(browser.consoleErrors()).isEmpty();

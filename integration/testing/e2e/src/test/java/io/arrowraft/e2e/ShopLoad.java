@@ -58,7 +58,7 @@ final class ShopLoad implements AutoCloseable {
   private volatile boolean stopped;
 
   ShopLoad(String pdAddress) {
-    database = Arrowraft.connect(pdAddress);
+    database = Arrowraft.connect(ClientOptions.of(pdAddress).withApplicationName("web-shop"));
     client = AsyncClient.connect(ClientOptions.of(pdAddress));
     orders =
         create(
@@ -87,6 +87,9 @@ final class ShopLoad implements AutoCloseable {
                 .mapToObj(id -> Row.of(List.of("id", "name"), id, "Customer " + id)));
 
     repeat(8, () -> customers.get(random(CUSTOMERS)));
+    // An export moves through the orders, which the heat map shows as a diagonal.
+    long began = System.nanoTime();
+    repeat(4, () -> orders.get(((System.nanoTime() - began) / 3_000_000 + random(4000)) % ORDERS));
     // The newest orders change most often.
     repeat(
         25,
