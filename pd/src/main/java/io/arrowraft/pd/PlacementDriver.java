@@ -41,7 +41,6 @@ import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcServer;
 import io.arrowraft.runtime.rpc.RpcServers;
 import io.arrowraft.runtime.rpc.RpcService;
-import io.arrowraft.server.flow.Admission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
