@@ -77,7 +77,7 @@ final class BackupChain {
     if (depth == newestFirst.size()) {
       Manifest after = newestFirst.get(depth - 1);
       String folder = directory.folder(after.number() - 1).describe();
-      if (!directory.numbers().contains(after.number() - 1)) {
+      if (!directory.isCompleted(after.number() - 1)) {
         throw new BackupException(
             folder
                 + " is missing, and backup "

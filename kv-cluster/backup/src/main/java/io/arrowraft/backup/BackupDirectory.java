@@ -43,10 +43,26 @@ record BackupDirectory(BackupStorage storage) {
   /** Returns the numbers of the completed backups. */
   TreeSet<Integer> numbers() throws IOException {
     List<String> names = storage.children("");
-    TreeSet<Integer> numbers = numbered(names, "");
-    numbers.removeAll(numbered(names, UNFINISHED));
-    numbers.removeAll(numbered(names, PRUNED));
+    TreeSet<Integer> numbers = new TreeSet<>();
+    for (int number : numbered(names, "")) {
+      if (isCompleted(number, names)) {
+        numbers.add(number);
+      }
+    }
     return numbers;
+  }
+
+  boolean isCompleted(int number) throws IOException {
+    return isCompleted(number, storage.children(""));
+  }
+
+  private boolean isCompleted(int number, List<String> names) throws IOException {
+    BackupFolder folder = folder(number);
+    return !names.contains(marker(number, UNFINISHED))
+        && !names.contains(marker(number, PRUNED))
+        && names.contains(folder.name())
+        // Some services, such as SeaweedFS, still list a folder after its last file is deleted.
+        && (folder.hasManifest() || !storage.list(folder.name()).isEmpty());
   }
 
   /** Returns the numbers of the backups that have a checkpoint. */

@@ -261,6 +261,9 @@ class PointInTimeRestoreIT extends BackupRestoreFixture {
     assertThat(planned.logFiles()).isGreaterThan(LogRound.SEGMENTS_PER_CATALOG);
     assertRestoredExactly(early);
     assertThat(BackupPruning.run(storage, Duration.ZERO, false)).isEqualTo(planned);
+    // Some S3 services keep the empty folders of a deleted backup.
+    Files.createDirectories(directory.resolve("backup-000001/tables"));
+    assertThat(Backup.list(storage)).extracting(BackupSummary::number).containsExactly(2);
 
     assertThatThrownBy(() -> restore(point(early), NEWEST)).hasMessageContaining("restorable time");
     assertRestoredExactly(last);
