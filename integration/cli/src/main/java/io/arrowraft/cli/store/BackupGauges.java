@@ -1,5 +1,6 @@
 package io.arrowraft.cli.store;
 
+import io.arrowraft.backup.LogBackup;
 import io.arrowraft.client.internal.LazyClient;
 import io.arrowraft.client.internal.table.BackupStatus;
 import io.arrowraft.runtime.Deadline;
@@ -77,7 +78,7 @@ public final class BackupGauges {
   private Seconds seconds(Optional<BackupStatus.Completed> last, List<BackupStatus.Job> jobs) {
     long checkpoint =
         jobs.stream()
-            .filter(job -> job.kind().equals("log"))
+            .filter(job -> job.kind().equals(LogBackup.JOB))
             .filter(job -> time.wallMillis() - job.updatedMillis() < SILENCE_MAX.toMillis())
             // A log backup reports its checkpoint as its progress, and 0 before the first one.
             .mapToLong(job -> job.done() == 0 ? job.startedMillis() : job.done())

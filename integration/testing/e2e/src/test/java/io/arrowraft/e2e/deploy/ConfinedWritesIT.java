@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Traces the system calls of servers, from their launcher to a crash of their JVM, and checks that
- * they try to write only to their data directories and to the cache of the class archive.
+ * they write only to their data directories and to the cache of the class archive.
  */
 @Tag("nightly")
 class ConfinedWritesIT {
@@ -29,8 +29,7 @@ class ConfinedWritesIT {
       Pattern.compile(
           "\\d+ +(open\\w*\\(.*O_(WRONLY|RDWR|CREAT)|(creat|mkdir|mknod|rename|link|symlink|truncate)\\w*\\().*");
   private static final Pattern PATH = Pattern.compile("\"([^\"]*)\"");
-  private static final List<String> NOT_FILES =
-      List.of("/dev/null", "/dev/tty", "/proc/self/coredump_filter");
+  private static final Pattern NOT_A_FILE = Pattern.compile("/dev/(null|tty)|/proc/self/.*");
 
   @TempDir private Path directory;
   private NamedCertificate tls;
@@ -43,6 +42,7 @@ class ConfinedWritesIT {
     String store =
         "store run --advertise-host=localhost --set=memory-usage-limit=1GiB --address=127.0.0.1:%d --status-address=127.0.0.1:%d";
     String sql = "sql-server --port=%d --flight-port=%d --status-port=%d";
+    Files.createDirectories(cache().resolve("arrowraft"));
     Path stale = Files.createDirectories(data("sql").resolve("ARROWRAFT.scratch/blockmgr-0/00"));
 
     try (OpenResources opened = new OpenResources()) {
@@ -81,11 +81,9 @@ class ConfinedWritesIT {
     for (String name : List.of("pd", "store", "sql")) {
       Set<String> written = written(name);
       assertThat(written)
-          .filteredOn(path -> !NOT_FILES.contains(path))
+          .filteredOn(path -> !NOT_A_FILE.matcher(path).matches())
           .filteredOn(
               path -> !Path.of(path).startsWith(data(name)) && !Path.of(path).startsWith(cache()))
-          // Creating a directory with its parents tries to create each of them.
-          .filteredOn(path -> !cache().startsWith(path))
           .as("paths outside the directories of %s", name)
           .isEmpty();
       assertThat(written)
@@ -105,7 +103,7 @@ class ConfinedWritesIT {
   private Program start(String name, String arguments) throws IOException {
     List<String> command =
         new ArrayList<>(
-            List.of(Program.installed("strace"), "-f", "--seccomp-bpf", "-e", "trace=%file"));
+            List.of(Program.installed("strace"), "-fz", "--seccomp-bpf", "--trace=%file"));
     command.addAll(List.of("-o", name + ".trace", Tarball.home().resolve("arrowraft").toString()));
     command.addAll(List.of(arguments.split(" ")));
     command.addAll(List.of("--data=" + data(name), "--log-format=text"));
@@ -119,7 +117,7 @@ class ConfinedWritesIT {
     return new Program(directory, environment, command);
   }
 
-  /** Returns the paths that a server has tried to create or to open for writing. */
+  /** Returns the paths that a server has created or opened for writing. */
   private Set<String> written(String name) throws IOException {
     Set<String> paths = new TreeSet<>();
     for (String call : Files.readAllLines(directory.resolve(name + ".trace"))) {

@@ -16,6 +16,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,14 +119,19 @@ final class FaultSession implements AutoCloseable {
 
   /** Returns the leader of the placement driver. All members must be running. */
   ServerNode leadingPd() {
-    String address = cluster.pd().address();
-    String body =
-        send(HttpRequest.newBuilder(URI.create("http://" + address + "/pd/api/v1/leader")).build());
-    return cluster.pds().stream()
-        .filter(member -> body.contains('"' + member.name() + '"'))
-        .findFirst()
-        .orElseThrow(
-            () -> new IllegalStateException("the placement driver has no leader: " + body));
+    URI uri = URI.create("http://" + cluster.pd().address() + "/pd/api/v1/leader");
+    List<ServerNode> leader = new ArrayList<>();
+    ConditionPoller.awaitCondition(
+        "a leader of the placement driver",
+        RECOVERY_TIMEOUT,
+        () -> {
+          String body = send(HttpRequest.newBuilder(uri).build());
+          cluster.pds().stream()
+              .filter(member -> body.contains('"' + member.name() + '"'))
+              .forEach(leader::add);
+          return leader.isEmpty() ? Optional.of(body) : Optional.empty();
+        });
+    return leader.get(0);
   }
 
   /** Returns the total number of elections started on all stores. */

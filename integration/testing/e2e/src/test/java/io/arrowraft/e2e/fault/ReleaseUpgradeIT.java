@@ -7,6 +7,7 @@ import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.e2e.Program;
 import io.arrowraft.e2e.SqlBank;
 import io.arrowraft.e2e.load.FaultLoad;
+import io.arrowraft.runtime.rpc.ProtocolVersion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrades a cluster from an earlier release, one node at a time. The current Java client and an
- * SQL server of the earlier release run bank workloads throughout.
+ * SQL server of the earlier release run bank workloads throughout. The SQL server is upgraded last.
  *
  * <p>The property {@code upgrade.from} is the directory of the earlier installation. {@code
  * .ci/nightly} builds one and sets the property.
@@ -54,10 +55,26 @@ class ReleaseUpgradeIT {
               FaultSession.awaitProgress(load, "writes after upgrading " + node.name(), TIMEOUT);
               awaitCommits(bank);
             }
+            // The new protocol is enabled only now. The next leader must continue with it.
+            awaitRaisedVersion(session);
+            awaitCommits(bank);
+            ServerNode leader = session.leadingPd();
+            leader.kill();
+            leader.start().awaitReady();
+            awaitCommits(bank);
+
+            oldSql.process().destroy();
+            oldSql.success();
+            try (Program newSql = sqlServer(LocalCluster.launcher(), session, ports)) {
+              newSql.awaitReady();
+              awaitCommits(bank);
+              // This ends the transfers, so that the session can compare the replicas.
+              bank.verify();
+            }
           });
-      bank.verify();
 
       String pd = "--pd=" + session.cluster().pdAddress();
+      Program.run(data, LocalCluster.launcher(), "check", "table", "bank.accounts", pd);
       Program.run(data, old, "ctl", "health", pd);
       String region = Program.start(data, LocalCluster.launcher(), "ctl", "region", pd).firstId();
       Program.run(data, LocalCluster.launcher(), "ctl", "region", "check-consistency", region, pd);
@@ -105,6 +122,20 @@ class ReleaseUpgradeIT {
                   "--fail-with-body",
                   node.statusAddress() + path);
           return curl.exitCode() == 0 ? Optional.empty() : Optional.of(curl.output());
+        });
+  }
+
+  private void awaitRaisedVersion(FaultSession session) {
+    List<Object> grep = new ArrayList<>(List.of("grep", "-rh", "Raising the cluster version"));
+    session.cluster().pds().forEach(member -> grep.add(member.log()));
+    ConditionPoller.awaitCondition(
+        "cluster version " + ProtocolVersion.CURRENT,
+        TIMEOUT,
+        () -> {
+          Program search = Program.start(data, grep.toArray());
+          search.exitCode();
+          return Optional.of(search.output())
+              .filter(lines -> !lines.contains(ProtocolVersion.CURRENT.toString()));
         });
   }
 
