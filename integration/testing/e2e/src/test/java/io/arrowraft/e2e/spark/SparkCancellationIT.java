@@ -16,6 +16,7 @@ import io.arrowraft.runtime.rpc.RpcClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.spark.SparkThrowable;
 import org.apache.spark.sql.api.java.UDF1;
 import org.apache.spark.sql.types.DataTypes;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,9 @@ class SparkCancellationIT extends GuestTableTestBase {
             () ->
                 texts(
                     "SELECT city FROM $t WHERE seat + 1 > (SELECT cancel(max(length(city) + id)) FROM $t)"))
-        .hasMessageContaining("TIKV_QUERY_CANCELLED")
+        .isInstanceOfSatisfying(
+            SparkThrowable.class,
+            failure -> assertThat(failure.getCondition()).isEqualTo("TIKV_QUERY_CANCELLED"))
         .hasMessageContaining("cancelled by an administrator");
 
     assertThat(texts("SELECT city FROM $t")).hasSize(4);
