@@ -95,7 +95,9 @@ class PdRecoveryLongIT {
             }
             Files.move(data.resolve("pd-2"), data.resolve("pd-2.old"));
             session.cluster().rejoinPd(2);
-            assertThat(run("ctl", "health", "--pd=" + members.get(0).address())).contains("pd-2");
+            // The leader's lease now depends on a process that has only just started.
+            assertThat(recover("ctl", "health", "--pd=" + members.get(0).address()))
+                .contains("pd-2");
           });
     }
   }
@@ -128,19 +130,22 @@ class PdRecoveryLongIT {
     }
   }
 
-  /** Repeats a command until the cluster has noticed the failure and the command succeeds. */
-  private static void recover(String... arguments) {
+  /** Repeats a command until it succeeds, and returns its output. */
+  private static String recover(String... arguments) {
+    StringBuilder output = new StringBuilder();
     ConditionPoller.awaitCondition(
         String.join(" ", arguments),
         TIMEOUT,
         () -> {
           try {
-            System.out.println(run(arguments));
+            output.append(run(arguments));
             return Optional.empty();
           } catch (HostCommands.DeniedException rejected) {
             return Optional.of(rejected.getMessage());
           }
         });
+    System.out.println(output);
+    return output.toString();
   }
 
   private static String run(String... arguments) {
