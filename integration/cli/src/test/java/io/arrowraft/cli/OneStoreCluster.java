@@ -1,5 +1,6 @@
 package io.arrowraft.cli;
 
+import io.arrowraft.dashboard.main.DashboardExtension;
 import io.arrowraft.cli.process.ProcessMeters;
 import io.arrowraft.cli.store.BackupGauges;
 import io.arrowraft.embedded.HostedServices;
@@ -44,6 +45,12 @@ public final class OneStoreCluster implements AutoCloseable {
             ProcessMeters.prometheus(),
             level -> {},
             new HostedServices(List.of(BackupGauges::install)));
+  }
+
+  /** Serves the dashboard from the placement driver, as a standalone process does. */
+  public OneStoreCluster withDashboard() {
+    pd.extend(DashboardExtension::new);
+    return this;
   }
 
   public String pdAddress() {

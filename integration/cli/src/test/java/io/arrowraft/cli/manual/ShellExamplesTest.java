@@ -60,7 +60,7 @@ class ShellExamplesTest {
 
   @BeforeAll
   static void startCluster(@TempDir Path directory) {
-    cluster = new OneStoreCluster(directory);
+    cluster = new OneStoreCluster(directory).withDashboard();
   }
 
   @AfterAll
