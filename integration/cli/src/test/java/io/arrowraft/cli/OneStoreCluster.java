@@ -1,8 +1,8 @@
 package io.arrowraft.cli;
 
-import io.arrowraft.dashboard.main.DashboardExtension;
 import io.arrowraft.cli.process.ProcessMeters;
 import io.arrowraft.cli.store.BackupGauges;
+import io.arrowraft.dashboard.main.DashboardExtension;
 import io.arrowraft.embedded.HostedServices;
 import io.arrowraft.pd.main.PdProcess;
 import io.arrowraft.pd.settings.PdConfig;

@@ -166,12 +166,13 @@ class SparkRouteIT {
   @Test
   void statementFailsWhenItsQueryIsCancelledOnTheStores() {
     session.run("SET arrowraft_route = 'spark'");
-    // Each partition is read by a job of its own, when the client requests its rows.
+    // SORT BY needs no shuffle, so each partition is read only when the client requests its rows.
     QueryResult result =
         (QueryResult)
             session
                 .session()
-                .execute("SELECT id FROM events UNION ALL SELECT id FROM events WHERE kind = 1");
+                .execute(
+                    "SELECT id FROM events UNION ALL SELECT id FROM events WHERE kind = 1 SORT BY id");
     assertThat(result.rows().next()).isNotNull();
 
     long id =
