@@ -265,8 +265,8 @@ class ColumnarLongIT {
     List<List<Object>> rows = new ArrayList<>();
     try (TableReader reader =
         readers.open(
-            new ReadRequest(
-                plan, List.of(table().range()), at, limits, ReplicaRouting.of(replica)))) {
+            new ReadRequest(plan, List.of(table().range()), at, limits)
+                .withRouting(ReplicaRouting.of(replica)))) {
       for (Optional<ReadBatch> batch = reader.next(); batch.isPresent(); batch = reader.next()) {
         for (int row = 0; row < batch.get().rowCount(); row++) {
           List<Object> values = new ArrayList<>();
