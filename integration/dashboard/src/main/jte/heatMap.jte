@@ -2,7 +2,7 @@
 @import io.arrowraft.dashboard.heat.HeatMapPage
 @import io.arrowraft.dashboard.heat.TableTraffic
 @import io.arrowraft.dashboard.page.Formats
-@import io.arrowraft.dashboard.page.Page
+@import io.arrowraft.dashboard.page.PageRoute
 @import java.util.List
 @import java.util.stream.IntStream
 @param HeatMapPage.HeatMapView view
@@ -14,10 +14,10 @@
 @endfor
 <div class="toolbar">
   @for(String window : view.windows())
-    <a class="button" href="${Page.url("/heat-map", "window", window, "table", view.table())}" aria-current="${String.valueOf(window.equals(view.window()))}">${window}</a>
+    <a class="button" href="${PageRoute.url("/heat-map", "window", window, "table", view.table())}" aria-current="${String.valueOf(window.equals(view.window()))}">${window}</a>
   @endfor
   @if(!view.table().isEmpty())
-    <span class="badge info">${view.table()}</span><a class="button" href="${Page.url("/heat-map", "window", view.window())}">Show all tables</a>
+    <span class="badge info">${view.table()}</span><a class="button" href="${PageRoute.url("/heat-map", "window", view.window())}">Show all tables</a>
   @endif
   <span class="related muted">Select a cell to see the queries or slow requests on its table at that time.</span>
 </div>
@@ -50,14 +50,14 @@
       <tr><th>Table</th><th class="number">Keys read/s</th><th class="number">Keys written/s</th><th class="number">Rows scanned/s</th><th></th></tr>
       @for(TableTraffic table : view.tables())
         <tr>
-          <td>@if(table.table().isEmpty())keys outside tables@else<a href="${Page.tableUrl(table.table())}">${table.table()}</a>@endif</td>
+          <td>@if(table.table().isEmpty())keys outside tables@else<a href="${PageRoute.tableUrl(table.table())}">${table.table()}</a>@endif</td>
           <td class="number">${Formats.count(table.keysReadPerSecond())}</td>
           <td class="number">${Formats.count(table.keysWrittenPerSecond())}</td>
           <td class="number">${Formats.count(table.rowsScannedPerSecond())}</td>
           <td>
             @if(!table.table().isEmpty())
               <span class="related">
-                <a href="${Page.url("/heat-map", "window", view.window(), "table", table.table())}">Zoom in</a>
+                <a href="${PageRoute.url("/heat-map", "window", view.window(), "table", table.table())}">Zoom in</a>
                 <a href="${ActivityFilter.ofTable(table.table()).queriesUrl()}">Queries</a>
                 <a href="${ActivityFilter.ofTable(table.table()).slowRequestsUrl()}">Slow requests</a>
               </span>

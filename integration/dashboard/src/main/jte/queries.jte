@@ -2,7 +2,7 @@
 @import io.arrowraft.dashboard.activity.ActivityPages
 @import io.arrowraft.dashboard.activity.QueryRow
 @import io.arrowraft.dashboard.page.Formats
-@import io.arrowraft.dashboard.page.Page
+@import io.arrowraft.dashboard.page.PageRoute
 @param ActivityPages.QueriesView view
 @template.activitySelection(view.selection(), "/queries")
 <div id="cancel-result" hx-preserve="true"></div>
@@ -20,7 +20,7 @@
         <tr>
           <td class="nowrap" rowspan="2">
             <span class="badge ${query.state().equals("running") ? "info" : query.state().equals("cancelled") ? "bad" : ""}">${query.state()}</span>
-            <small><a href="${Page.url("/queries", "query", query.id())}">${query.id()}</a></small>
+            <small><a href="${PageRoute.url("/queries", "query", query.id())}">${query.id()}</a></small>
             <small>${Formats.time(query.startMillis())}</small>
           </td>
           <td>@template.caller(query.caller(), query.certificate(), ActivityFilter.ofCaller(query.caller().replaceFirst(" \\(.*", "")).queriesUrl())</td>
@@ -36,7 +36,7 @@
           <td class="number">${Formats.count(query.total(QueryRow.Scan::rowsReturned))}</td>
           <td class="number">
             @if(view.mayCancel() && !query.state().equals("cancelled"))
-              <button class="${query.runningTasks() > 0 ? "bad" : "muted"}" hx-post="${Page.url("/queries/" + query.id() + "/cancel")}" hx-target="#cancel-result"
+              <button class="${query.runningTasks() > 0 ? "bad" : "muted"}" hx-post="${PageRoute.url("/queries/" + query.id() + "/cancel")}" hx-target="#cancel-result"
                       hx-confirm="Cancel query ${query.id()}? If it is still running, it fails with an error.">Cancel</button>
             @endif
           </td>

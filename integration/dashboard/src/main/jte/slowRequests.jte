@@ -2,7 +2,7 @@
 @import io.arrowraft.dashboard.activity.ActivityPages
 @import io.arrowraft.dashboard.activity.SlowRequestRow
 @import io.arrowraft.dashboard.page.Formats
-@import io.arrowraft.dashboard.page.Page
+@import io.arrowraft.dashboard.page.PageRoute
 @param ActivityPages.SlowRequestsView view
 @template.activitySelection(view.selection(), "/slow-requests")
 @if(view.requests().total() == 0)
@@ -30,7 +30,7 @@
       @for(SlowRequestRow request : view.requests().items())
         <tr>
           <td class="nowrap">
-            @if(request.query() == null)${request.method()}@else<a href="${Page.url("/queries", "query", request.query())}">${request.method()}</a>@endif
+            @if(request.query() == null)${request.method()}@else<a href="${PageRoute.url("/queries", "query", request.query())}">${request.method()}</a>@endif
             @if(!request.outcome().equals("ok"))<span class="badge warn">${request.outcome()}</span>@endif
             <small>${Formats.time(request.endMillis())}</small>
           </td>

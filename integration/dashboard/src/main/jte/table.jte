@@ -1,5 +1,5 @@
 @import io.arrowraft.dashboard.page.Formats
-@import io.arrowraft.dashboard.page.Page
+@import io.arrowraft.dashboard.page.PageRoute
 @import io.arrowraft.dashboard.tables.TableDetailView
 @param TableDetailView view
 !{var table = view.table(); var usage = table.usage(); String bound = usage.shared() ? "≤ " : "";}
@@ -9,9 +9,9 @@
 @endfor
 <div class="toolbar">
   <h2>${table.name()}</h2>
-  <a class="button" href="${Page.url("/heat-map", "table", table.name())}">Heat map</a>
-  <a class="button" href="${Page.url("/queries", "table", table.name())}">Queries</a>
-  <a class="button" href="${Page.url("/slow-requests", "table", table.name())}">Slow requests</a>
+  <a class="button" href="${PageRoute.url("/heat-map", "table", table.name())}">Heat map</a>
+  <a class="button" href="${PageRoute.url("/queries", "table", table.name())}">Queries</a>
+  <a class="button" href="${PageRoute.url("/slow-requests", "table", table.name())}">Slow requests</a>
 </div>
 <div class="tiles">
   @template.tile("Size", bound + Formats.bytes(usage.bytes()), "of one replica")

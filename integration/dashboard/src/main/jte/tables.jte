@@ -1,5 +1,5 @@
 @import io.arrowraft.dashboard.page.Formats
-@import io.arrowraft.dashboard.page.Page
+@import io.arrowraft.dashboard.page.PageRoute
 @import io.arrowraft.dashboard.tables.TablesView
 @param TablesView view
 @template.stale(view.catalog(), "The catalog")
@@ -24,7 +24,7 @@
         !{String bound = table.usage().shared() ? "≤ " : "";}
         <tr>
           <td>
-            @if(table.known())<a href="${Page.tableUrl(table.name())}">${table.name()}</a>@else${table.name()}@endif
+            @if(table.known())<a href="${PageRoute.tableUrl(table.name())}">${table.name()}</a>@else${table.name()}@endif
             @if(table.usage().hotRegions() > 0) <span class="badge warn">${Formats.plural(table.usage().hotRegions(), "hot region")}</span>@endif
           </td>
           <td class="number">${bound}${Formats.bytes(table.usage().bytes())}</td>

@@ -5,7 +5,7 @@ import io.arrowraft.dashboard.heat.HeatMapPage;
 import io.arrowraft.dashboard.jobs.JobsPage;
 import io.arrowraft.dashboard.load.StoreHistory;
 import io.arrowraft.dashboard.overview.OverviewPage;
-import io.arrowraft.dashboard.page.Page;
+import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.dashboard.stores.StoresPage;
 import io.arrowraft.dashboard.tables.TablePages;
@@ -17,8 +17,8 @@ public final class Dashboard {
   private Dashboard() {}
 
   /** Creates the pages in the order of the navigation, and starts recording their histories. */
-  public static List<Page> pages(DashboardSources sources) {
-    List<Page> pages = new ArrayList<>();
+  public static List<PageRoute> pages(DashboardSources sources) {
+    List<PageRoute> pages = new ArrayList<>();
     StoreHistory history = new StoreHistory(sources);
     history.start();
     pages.add(new OverviewPage(sources, history).page());

@@ -22,7 +22,7 @@ import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.dashboard.main.DashboardExtension;
-import io.arrowraft.dashboard.page.Page;
+import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
@@ -114,14 +114,14 @@ class DashboardIT {
   void everyMemberShowsKeysOnlyToAdministrators() throws Exception {
     HttpClient administrator = browser(Role.ADMINISTRATOR);
     List<HttpClient> others = List.of(browser(Role.CLIENT), browser(Role.MONITOR));
-    await(() -> get(administrator, 0, Page.tableUrl(TABLE)).body().contains("secret"));
+    await(() -> get(administrator, 0, PageRoute.tableUrl(TABLE)).body().contains("secret"));
 
     for (int member = 0; member < 3; member++) {
       for (String format : List.of("", "?format=json")) {
-        assertThat(get(administrator, member, Page.tableUrl(TABLE) + format).body())
+        assertThat(get(administrator, member, PageRoute.tableUrl(TABLE) + format).body())
             .contains("secret");
         for (HttpClient other : others) {
-          HttpResponse<String> response = get(other, member, Page.tableUrl(TABLE) + format);
+          HttpResponse<String> response = get(other, member, PageRoute.tableUrl(TABLE) + format);
           assertThat(response.statusCode()).isEqualTo(200);
           assertThat(response.body()).contains("onerror").doesNotContain("secret");
         }
@@ -132,9 +132,10 @@ class DashboardIT {
   @Test
   void escapesTableNamesAndKeysAndForbidsInlineScripts() throws Exception {
     HttpClient administrator = browser(Role.ADMINISTRATOR);
-    await(() -> get(administrator, 0, Page.tableUrl(TABLE)).body().contains("&lt;b&gt;secret"));
+    await(
+        () -> get(administrator, 0, PageRoute.tableUrl(TABLE)).body().contains("&lt;b&gt;secret"));
 
-    for (String path : List.of("/dashboard/tables", Page.tableUrl(TABLE))) {
+    for (String path : List.of("/dashboard/tables", PageRoute.tableUrl(TABLE))) {
       HttpResponse<String> response = get(administrator, 0, path);
       assertThat(response.body())
           .contains("&lt;img src=x")
@@ -143,7 +144,8 @@ class DashboardIT {
           .contains("script-src 'self'")
           .doesNotContain("unsafe");
     }
-    assertThat(get(administrator, 0, Page.tableUrl("shop.absent")).statusCode()).isEqualTo(404);
+    assertThat(get(administrator, 0, PageRoute.tableUrl("shop.absent")).statusCode())
+        .isEqualTo(404);
   }
 
   @Test
@@ -326,7 +328,8 @@ class DashboardIT {
   }
 
   private static JsonNode json(HttpClient browser, String path) throws Exception {
-    return new ObjectMapper().readTree(get(browser, 0, Page.url(path, "format", "json")).body());
+    return new ObjectMapper()
+        .readTree(get(browser, 0, PageRoute.url(path, "format", "json")).body());
   }
 
   private static HttpResponse<String> get(HttpClient browser, int member, String path)

@@ -1,7 +1,7 @@
 package io.arrowraft.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.arrowraft.dashboard.page.Page;
+import io.arrowraft.dashboard.page.PageRoute;
 import picocli.CommandLine.Option;
 
 /** The options that select queries or slow requests, which are read from the dashboard's pages. */
@@ -36,7 +36,7 @@ final class ActivitySelection {
   JsonNode load(CtlRequests pd, String path, String list) {
     JsonNode view =
         pd.get(
-            Page.url(
+            PageRoute.url(
                 path, "format", "json", "table", table, "caller", caller, "query", query, "offset",
                 offset));
     view.at("/selection/unavailable")

@@ -1,7 +1,7 @@
 package io.arrowraft.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.arrowraft.dashboard.page.Page;
+import io.arrowraft.dashboard.page.PageRoute;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -31,7 +31,7 @@ final class CtlHotCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (what.equals("table")) {
-      return pd.print(pd.get(Page.url("/heat-map", "format", "json")), this::tables);
+      return pd.print(pd.get(PageRoute.url("/heat-map", "format", "json")), this::tables);
     }
     return what.equals(STORES)
         ? pd.print("/hotspot/stores", "No stores were found.", CtlHotCommand::stores)

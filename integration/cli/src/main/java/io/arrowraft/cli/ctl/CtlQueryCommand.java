@@ -2,7 +2,7 @@ package io.arrowraft.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.arrowraft.dashboard.page.Formats;
-import io.arrowraft.dashboard.page.Page;
+import io.arrowraft.dashboard.page.PageRoute;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -112,7 +112,8 @@ final class CtlQueryCommand implements Runnable {
     @Override
     public Integer call() {
       JsonNode result =
-          pd.post(Page.url("/queries/" + CtlRequests.urlEncode(id) + "/cancel", "format", "json"));
+          pd.post(
+              PageRoute.url("/queries/" + CtlRequests.urlEncode(id) + "/cancel", "format", "json"));
       PrintWriter out = spec.commandLine().getOut();
       out.println(pd.isJsonOutput() ? result.toString() : result.path("message").asText());
       out.flush();

@@ -2,7 +2,7 @@ package io.arrowraft.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.arrowraft.dashboard.page.Formats;
-import io.arrowraft.dashboard.page.Page;
+import io.arrowraft.dashboard.page.PageRoute;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -37,7 +37,7 @@ final class CtlTableCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    String path = name == null ? Page.url("/tables") : Page.tableUrl(name);
+    String path = name == null ? PageRoute.url("/tables") : PageRoute.tableUrl(name);
     JsonNode view = pd.get(path + "?format=json&offset=" + offset);
     JsonNode paged = view.path(name == null ? "tables" : "regions");
     pd.print(view, all -> tables(name == null ? paged.path("items") : List.of(view.path("table"))));

@@ -1,7 +1,7 @@
 package io.arrowraft.cli.placement;
 
 import io.arrowraft.cli.security.ClientTlsOptions;
-import io.arrowraft.dashboard.page.Page;
+import io.arrowraft.dashboard.page.PageRoute;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -85,7 +85,7 @@ public final class PlacementHttp {
       throws IOException {
     tls.addressMapping(); // Throws if it is malformed, which must not be attributed to --pd.
     try {
-      return tls.http(address, path.startsWith(Page.ROOT) ? path : PATH + path);
+      return tls.http(address, path.startsWith(PageRoute.ROOT) ? path : PATH + path);
     } catch (IllegalArgumentException invalid) {
       throw new IllegalArgumentException(
           "--pd must be host:port, such as 127.0.0.1:2379, but is '" + address + "'.", invalid);

@@ -1,7 +1,7 @@
 package io.arrowraft.dashboard.activity;
 
-import io.arrowraft.dashboard.page.Page;
 import io.arrowraft.dashboard.page.PageRequest;
+import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.proto.activity.RequestOrigin;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +69,7 @@ public record ActivityFilter(
         set.addAll(List.of(all[i], all[i + 1]));
       }
     }
-    return Page.url(path, set.toArray());
+    return PageRoute.url(path, set.toArray());
   }
 
   boolean matchesTable(String name) {

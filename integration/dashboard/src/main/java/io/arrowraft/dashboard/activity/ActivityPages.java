@@ -1,8 +1,8 @@
 package io.arrowraft.dashboard.activity;
 
 import io.arrowraft.dashboard.label.KeyLabels;
-import io.arrowraft.dashboard.page.Page;
 import io.arrowraft.dashboard.page.PageRequest;
+import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.dashboard.page.Paged;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.dashboard.source.Observed;
@@ -57,11 +57,11 @@ public final class ActivityPages {
         new StoreFanOut<>(sources, RpcMethods.of(ActivityGrpc.getListSlowRequestsMethod()));
   }
 
-  public List<Page> pages() {
+  public List<PageRoute> pages() {
     return List.of(
-        Page.of("/queries", "Queries", "queries.jte", this::queries),
-        Page.action("/queries/{id}/cancel", "cancelled.jte", this::cancel),
-        Page.of("/slow-requests", "Slow requests", "slowRequests.jte", this::slowRequests));
+        PageRoute.of("/queries", "Queries", "queries.jte", this::queries),
+        PageRoute.action("/queries/{id}/cancel", "cancelled.jte", this::cancel),
+        PageRoute.of("/slow-requests", "Slow requests", "slowRequests.jte", this::slowRequests));
   }
 
   private CompletableFuture<QueriesView> queries(PageRequest request) {

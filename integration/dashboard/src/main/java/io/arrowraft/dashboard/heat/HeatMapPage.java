@@ -4,8 +4,8 @@ import io.arrowraft.dashboard.activity.ActivityFilter;
 import io.arrowraft.dashboard.heat.HeatRange.Traffic;
 import io.arrowraft.dashboard.label.KeyLabel;
 import io.arrowraft.dashboard.label.KeyLabels;
-import io.arrowraft.dashboard.page.Page;
 import io.arrowraft.dashboard.page.PageRequest;
+import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.dashboard.source.Observed;
 import io.arrowraft.keys.Bytes;
@@ -81,8 +81,8 @@ public final class HeatMapPage {
     history.collectFrom(sources);
   }
 
-  public Page page() {
-    return Page.of(
+  public PageRoute page() {
+    return PageRoute.of(
         "/heat-map",
         "Heat map",
         "heatMap.jte",

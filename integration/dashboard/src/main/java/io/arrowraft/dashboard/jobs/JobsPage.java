@@ -5,8 +5,8 @@ import io.arrowraft.client.internal.table.BackupStatus;
 import io.arrowraft.client.internal.table.change.JobProgress;
 import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.dashboard.page.Formats;
-import io.arrowraft.dashboard.page.Page;
 import io.arrowraft.dashboard.page.PageRequest;
+import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.dashboard.page.Paged;
 import io.arrowraft.dashboard.source.CachedSource;
 import io.arrowraft.dashboard.source.DashboardSources;
@@ -63,8 +63,8 @@ public final class JobsPage {
     this.schemaChanges = sources.fromCatalog(client -> client.tables().changes().active());
   }
 
-  public Page page() {
-    return Page.of("/jobs", "GC and jobs", "jobs.jte", this::load);
+  public PageRoute page() {
+    return PageRoute.of("/jobs", "GC and jobs", "jobs.jte", this::load);
   }
 
   private CompletableFuture<JobsView> load(PageRequest request) {

@@ -2,8 +2,8 @@ package io.arrowraft.dashboard.overview;
 
 import io.arrowraft.dashboard.load.LoadInterval.Load;
 import io.arrowraft.dashboard.load.StoreHistory;
-import io.arrowraft.dashboard.page.Page;
 import io.arrowraft.dashboard.page.PageRequest;
+import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.dashboard.page.TimeChart;
 import io.arrowraft.dashboard.source.CachedSource;
 import io.arrowraft.dashboard.source.DashboardSources;
@@ -33,8 +33,8 @@ public final class OverviewPage {
     this.members = sources.cached(Duration.ofSeconds(2), sources::members);
   }
 
-  public Page page() {
-    return Page.of("", "Overview", "overview.jte", this::load);
+  public PageRoute page() {
+    return PageRoute.of("", "Overview", "overview.jte", this::load);
   }
 
   private CompletableFuture<OverviewView> load(PageRequest request) {

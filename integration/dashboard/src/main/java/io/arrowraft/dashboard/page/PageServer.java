@@ -31,7 +31,7 @@ public final class PageServer implements HttpHandler {
   private static final int REQUESTS_MAX = 16;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final List<Page> pages;
+  private final List<PageRoute> pages;
   private final EventLoop loop;
   private final TimeSource time;
   private final HttpRoutes routes;
@@ -44,21 +44,21 @@ public final class PageServer implements HttpHandler {
    * @param pages in the order of the navigation
    * @param loop loads and renders the pages
    */
-  public PageServer(List<Page> pages, EventLoop loop, TimeSource time) {
+  public PageServer(List<PageRoute> pages, EventLoop loop, TimeSource time) {
     this.pages = List.copyOf(pages);
     this.loop = loop;
     this.time = time;
     HttpRoutes.Builder builder = HttpRoutes.builder();
-    for (Page page : pages) {
+    for (PageRoute page : pages) {
       HttpRoutes.Route route = (request, parts) -> onLoop(() -> serve(page, request, parts));
       if (page.method().equals("GET")) {
-        builder.get(Page.ROOT + page.path(), route);
+        builder.get(PageRoute.ROOT + page.path(), route);
       } else {
-        builder.post(Page.ROOT + page.path(), route);
+        builder.post(PageRoute.ROOT + page.path(), route);
       }
     }
     builder.get(
-        Page.ROOT + "/assets/{name}",
+        PageRoute.ROOT + "/assets/{name}",
         (request, parts) ->
             onLoop(() -> CompletableFuture.completedFuture(StaticAssets.get(parts.get(0)))));
     this.routes = builder.build();
@@ -80,7 +80,8 @@ public final class PageServer implements HttpHandler {
         .whenComplete((response, failure) -> running.decrementAndGet());
   }
 
-  private CompletionStage<HttpResult> serve(Page page, HttpRequest request, List<String> parts) {
+  private CompletionStage<HttpResult> serve(
+      PageRoute page, HttpRequest request, List<String> parts) {
     boolean json = request.parameter("format").orElse("").equals("json");
     CompletableFuture<? extends Record> view =
         CompletableFuture.completedFuture(parts)
@@ -110,7 +111,7 @@ public final class PageServer implements HttpHandler {
         request.caller());
   }
 
-  private static PageException describe(Page page, Throwable failure) {
+  private static PageException describe(PageRoute page, Throwable failure) {
     if (failure instanceof PageException known) {
       return known;
     }
@@ -129,7 +130,7 @@ public final class PageServer implements HttpHandler {
   }
 
   private HttpResult html(
-      int status, Page page, HttpRequest request, String template, Object view) {
+      int status, PageRoute page, HttpRequest request, String template, Object view) {
     StringOutput content = new StringOutput();
     templates.render(template, view, content);
     if (!page.method().equals("GET")) {
@@ -141,28 +142,28 @@ public final class PageServer implements HttpHandler {
     return HttpResult.html(status, whole.toString());
   }
 
-  private PageFrame frame(Page shown, HttpRequest request) {
+  private PageFrame frame(PageRoute shown, HttpRequest request) {
     List<PageFrame.Link> navigation =
         pages.stream()
-            .filter(Page::isListed)
+            .filter(PageRoute::isListed)
             .map(
                 page ->
                     new PageFrame.Link(
                         page.title(),
-                        Page.url(page.path()),
+                        PageRoute.url(page.path()),
                         page.path().equals(shown.path().replaceFirst("/\\{.*", ""))))
             .toList();
     Object[] query =
         request.query().entrySet().stream()
             .flatMap(each -> Stream.of(each.getKey(), each.getValue()))
             .toArray();
-    String path = ("/" + String.join("/", request.segments())).substring(Page.ROOT.length());
+    String path = ("/" + String.join("/", request.segments())).substring(PageRoute.ROOT.length());
     Caller caller = request.caller();
     return new PageFrame(
         shown.title(),
         navigation,
         shown.scripts(),
-        Page.url(path, query),
+        PageRoute.url(path, query),
         caller.equals(Caller.UNCHECKED) ? "" : caller.certificate() + " (" + caller.role() + ")",
         time.wallMillis());
   }

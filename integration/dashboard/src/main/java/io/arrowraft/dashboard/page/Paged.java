@@ -35,6 +35,6 @@ public record Paged<T>(List<T> items, int offset, int total, String previousUrl,
         query.entrySet().stream()
             .flatMap(each -> Stream.of(each.getKey(), each.getValue()))
             .toArray();
-    return Page.url("", pairs).substring(Page.ROOT.length());
+    return PageRoute.url("", pairs).substring(PageRoute.ROOT.length());
   }
 }

@@ -3,8 +3,8 @@ package io.arrowraft.dashboard.stores;
 import io.arrowraft.dashboard.label.KeyLabel;
 import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.dashboard.load.StoreHistory;
-import io.arrowraft.dashboard.page.Page;
 import io.arrowraft.dashboard.page.PageRequest;
+import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.dashboard.page.Paged;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.pd.http.ClusterStatus;
@@ -30,8 +30,8 @@ public final class StoresPage {
     this.history = history;
   }
 
-  public Page page() {
-    return Page.of(
+  public PageRoute page() {
+    return PageRoute.of(
         "/stores",
         "Stores",
         "stores.jte",

@@ -1,9 +1,9 @@
 package io.arrowraft.dashboard.tables;
 
 import io.arrowraft.dashboard.label.KeyLabels;
-import io.arrowraft.dashboard.page.Page;
 import io.arrowraft.dashboard.page.PageException;
 import io.arrowraft.dashboard.page.PageRequest;
+import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.dashboard.page.Paged;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.dashboard.source.Observed;
@@ -39,10 +39,10 @@ public final class TablePages {
     this.stores = new StoreFanOut<>(sources, RpcMethods.of(StoreReportsGrpc.getListChunksMethod()));
   }
 
-  public List<Page> pages() {
+  public List<PageRoute> pages() {
     return List.of(
-        Page.of("/tables", "Tables", "tables.jte", this::list),
-        Page.of("/tables/{name}", "Table", "table.jte", this::detail));
+        PageRoute.of("/tables", "Tables", "tables.jte", this::list),
+        PageRoute.of("/tables/{name}", "Table", "table.jte", this::detail));
   }
 
   private CompletableFuture<TablesView> list(PageRequest request) {

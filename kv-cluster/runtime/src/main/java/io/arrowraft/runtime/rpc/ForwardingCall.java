@@ -46,6 +46,12 @@ public abstract class ForwardingCall implements RpcCall {
     RpcCall.super.authorize(what, rule);
   }
 
+  /** Records the denial through this object's {@link #audit}, which a subclass may override. */
+  @Override
+  public final RpcException deny(String what, String reason) {
+    return RpcCall.super.deny(what, reason);
+  }
+
   @Override
   public void audit(String action, AuditLog.Outcome outcome, String reason) {
     call.audit(action, outcome, reason);

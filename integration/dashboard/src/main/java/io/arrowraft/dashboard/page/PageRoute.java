@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
  *     strings and numbers, with null for an absent value. The loader may throw {@link
  *     PageException} or {@link IllegalArgumentException}
  */
-public record Page(
+public record PageRoute(
     String method,
     String path,
     String title,
@@ -34,17 +34,17 @@ public record Page(
     CompletionStage<? extends Record> load(PageRequest request);
   }
 
-  public static Page of(String path, String title, String template, Loader loader) {
-    return new Page("GET", path, title, template, List.of(), loader);
+  public static PageRoute of(String path, String title, String template, Loader loader) {
+    return new PageRoute("GET", path, title, template, List.of(), loader);
   }
 
   /** Creates the target of an {@code hx-post} attribute. */
-  public static Page action(String path, String template, Loader loader) {
-    return new Page("POST", path, "", template, List.of(), loader);
+  public static PageRoute action(String path, String template, Loader loader) {
+    return new PageRoute("POST", path, "", template, List.of(), loader);
   }
 
-  public Page withScript(String name) {
-    return new Page(method, path, title, template, List.of(name), loader);
+  public PageRoute withScript(String name) {
+    return new PageRoute(method, path, title, template, List.of(name), loader);
   }
 
   /**
