@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.proto.errorpb.Error;
+import io.arrowraft.proto.grants.GrantsGrpc;
 import io.arrowraft.proto.history.HistoryGrpc;
 import io.arrowraft.proto.history.ScanChangesRequest;
 import io.arrowraft.proto.kvrpcpb.Context;
@@ -88,10 +89,11 @@ class ClusterIdCheckTest {
       for (RpcService.Binding<?, ?> binding : service.bindings().values()) {
         String method = binding.method().fullName();
         assertThat(rejects(binding, Map.of(ClusterIdentity.HEADER, "5"))).as(method).isTrue();
-        // Change scans are exempt from the header check: they come from clients, which put the
-        // cluster id in the request context. So is the survey, from which a recovery learns the id.
+        // Change scans and the schema changes of restricted users come from clients, which send no
+        // header. Neither does the survey, from which a recovery learns the cluster id.
         if (method.startsWith("arrowraft.")
             && !method.startsWith(HistoryGrpc.SERVICE_NAME)
+            && !method.startsWith(GrantsGrpc.SERVICE_NAME)
             && !method.equals(RecoveryRecordKeeper.SURVEY.fullName())) {
           assertThat(rejects(binding, Map.of())).as(method).isTrue();
           closed++;

@@ -132,8 +132,12 @@ class StoreSettingsTest {
       }
     }
     assertThat(unused)
-        .as("only StoreProcess reads these; every other setting must reach a component")
-        .allMatch(key -> key.matches("(rocksdb|raftdb)\\..*|.*block-cache.*|.*grpc-concurrency"));
+        .as(
+            "only the process and its hosted services read these; every other setting must reach a component")
+        .allMatch(
+            key ->
+                key.matches(
+                    "(rocksdb|raftdb)\\..*|.*block-cache.*|.*grpc-concurrency|.*grants-max-staleness"));
   }
 
   @Test
