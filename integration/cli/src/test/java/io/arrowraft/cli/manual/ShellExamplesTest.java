@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -163,6 +164,12 @@ class ShellExamplesTest {
     String method = command.option("-X", body.isEmpty() ? "GET" : "POST");
 
     HttpResponse<String> response = send(method, address + url.group(2), body);
+    // A store reports that it is not ready until its replicas have caught up.
+    long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+    while (response.statusCode() == 503 && System.nanoTime() < end) {
+      Thread.sleep(50);
+      response = send(method, address + url.group(2), body);
+    }
 
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
   }
