@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.pd.flow.HotRegion;
+import io.arrowraft.pd.flow.Rates;
 import io.arrowraft.pd.job.JobRegistry;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.state.ServiceSafePointRecord;
@@ -55,6 +57,19 @@ class DashboardPagesTest {
     return ListChunksResponse.newBuilder()
         .putTables(7, ChunkSummary.newBuilder().setChunks(1).setRows(rows).build())
         .build();
+  }
+
+  @Test
+  void regionIsShownAsHotOnlyWhileItHasTraffic() throws IOException {
+    RegionInfo region = cluster.regions.get(0);
+    Rates rates = new Rates(1e6, 1e4, 1e3);
+    String count = "/tables/items/0/usage/hot_regions";
+    cluster.hotWrites.add(new HotRegion(region.id(), region.leaderStore(), rates, 5));
+    cluster.hotReads.add(new HotRegion(region.id(), region.leaderStore(), rates, 5));
+    assertThat(cluster.json("/dashboard/tables").at(count).asInt(-1)).isZero();
+
+    cluster.hotReads.add(new HotRegion(region.id(), region.leaderStore() % 3 + 1, rates, 5));
+    assertThat(cluster.json("/dashboard/tables").at(count).asInt()).isOne();
   }
 
   @Test

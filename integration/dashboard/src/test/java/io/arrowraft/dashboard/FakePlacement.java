@@ -10,6 +10,7 @@ import io.arrowraft.dashboard.page.PageServer;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Memcomparable;
+import io.arrowraft.pd.flow.HotRegion;
 import io.arrowraft.pd.flow.Rates;
 import io.arrowraft.pd.gc.GarbageCollection;
 import io.arrowraft.pd.http.ClusterStatus;
@@ -57,6 +58,8 @@ public final class FakePlacement implements ClusterStatus.Reader, RpcClient, Aut
   public final List<ClusterStatus.StoreEntry> stores =
       new ArrayList<>(List.of(store(1, true), store(2, true), store(3, true)));
   public final List<RegionInfo> regions = new ArrayList<>();
+  public final List<HotRegion> hotReads = new ArrayList<>();
+  public final List<HotRegion> hotWrites = new ArrayList<>();
   public final List<OperatorProgress> operators = new ArrayList<>();
   public final List<ServiceSafePointRecord> services = new ArrayList<>();
   public final List<JobRegistry.Entry> jobs = new ArrayList<>();
@@ -156,7 +159,7 @@ public final class FakePlacement implements ClusterStatus.Reader, RpcClient, Aut
         .thenApply(
             all ->
                 new ClusterStatus(
-                    all, regions, List.of(), List.of(), operators, List.of(), gc, jobs, config));
+                    all, regions, hotReads, hotWrites, operators, List.of(), gc, jobs, config));
   }
 
   @Override

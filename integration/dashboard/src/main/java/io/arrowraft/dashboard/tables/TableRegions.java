@@ -2,6 +2,7 @@ package io.arrowraft.dashboard.tables;
 
 import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.pd.flow.HotRegion;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.table.IndexSchema;
@@ -21,7 +22,8 @@ final class TableRegions {
   record Located(RegionInfo region, KeyRange range) {}
 
   private final KeyLabels labels;
-  private final Set<Long> hot = new TreeSet<>();
+  private final Map<Long, Set<Long>> storesWithHotReads = new TreeMap<>();
+  private final Set<Long> hotWrites = new TreeSet<>();
   private final Map<Long, List<Located>> byTable = new TreeMap<>();
   private final Set<Long> sharedRegions = new TreeSet<>();
 
@@ -33,8 +35,10 @@ final class TableRegions {
    */
   TableRegions(ClusterStatus cluster, KeyLabels labels) {
     this.labels = labels == null ? KeyLabels.NONE : labels;
-    cluster.hotReads().forEach(region -> hot.add(region.regionId()));
-    cluster.hotWrites().forEach(region -> hot.add(region.regionId()));
+    for (HotRegion hot : cluster.hotReads()) {
+      storesWithHotReads.computeIfAbsent(hot.regionId(), id -> new TreeSet<>()).add(hot.storeId());
+    }
+    cluster.hotWrites().forEach(hot -> hotWrites.add(hot.regionId()));
     this.labels.tables().forEach(table -> byTable.put(table.tableId(), new ArrayList<>()));
     for (RegionInfo region : cluster.regions()) {
       Located located =
@@ -59,8 +63,15 @@ final class TableRegions {
     return byTable.getOrDefault(tableId, List.of());
   }
 
+  /**
+   * Returns whether a region is hot now. The schedulers treat a region as hot for several reports
+   * after its traffic has stopped, which would mislead an operator. A region's own rates do not
+   * include the reads of its followers.
+   */
   boolean isHot(RegionInfo region) {
-    return hot.contains(region.id());
+    return (hotWrites.contains(region.id()) && writeRate(region) > 0)
+        || storesWithHotReads.getOrDefault(region.id(), Set.of()).stream()
+            .anyMatch(store -> store != region.leaderStore() || readRate(region) > 0);
   }
 
   /** Estimates a whole table. Rows are the keys of its regions, without the index entries. */
