@@ -54,7 +54,7 @@
   </section>
 </div>
 <section class="card">
-  <h2>Regions <small>Hot regions first, then in key order</small></h2>
+  <h2>Regions <small>Hot regions (by bytes, keys or requests) first, then in key order</small></h2>
   <table>
     <tr>
       <th>Region</th><th>Starts at</th><th>Leader</th><th class="number">Size</th><th class="number">Reads/s</th><th class="number">Writes/s</th>
