@@ -2,6 +2,7 @@ package io.arrowraft.pd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.runtime.rpc.ProtocolVersion;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.proto.metapb.StoreState;
@@ -85,6 +86,13 @@ class PdHttpChangesTest {
         .isEqualTo("{\"add-peer\":30.0,\"remove-peer\":5.0}");
     api.assertRejected(
         "POST", "/stores/limit", "{\"rate\":0}", "must be greater than 0 peers per minute");
+  }
+
+  @Test
+  void configReportsTheClusterVersionInsteadOfTheMembersOwn() {
+    ProtocolVersion later = ProtocolVersion.parse("99.0.0");
+    harness.state.apply(new PdCommand.RaiseClusterVersion(later));
+    assertThat(api.json("/config").get("cluster-version").asText()).isEqualTo("99.0.0");
   }
 
   @Test

@@ -24,13 +24,11 @@ final class ConfigRoutes {
   private final PdConfig config;
   private final LeaderState leader;
   private final HttpTasks tasks;
-  private final String version;
 
-  ConfigRoutes(PdConfig config, LeaderState leader, HttpTasks tasks, String version) {
+  ConfigRoutes(PdConfig config, LeaderState leader, HttpTasks tasks) {
     this.config = config;
     this.leader = leader;
     this.tasks = tasks;
-    this.version = version;
   }
 
   void add(HttpRoutes.Builder routes) {
@@ -59,7 +57,7 @@ final class ConfigRoutes {
   private JsonNode all(Configuration values) {
     return ConfigJson.tree(values.catalog(), setting -> value(values, setting))
         .put("name", config.name())
-        .put("cluster-version", version);
+        .put("cluster-version", leader.state().clusterVersion().toString());
   }
 
   /**

@@ -70,7 +70,7 @@ public final class PdHttp implements HttpHandler {
     new RegionRoutes(leader, tasks).add(builder);
     new OperatorRoutes(leader, loop, tasks).add(builder);
     new SchedulerRoutes(leader, tasks).add(builder);
-    new ConfigRoutes(config, leader, tasks, VERSION).add(builder);
+    new ConfigRoutes(config, leader, tasks).add(builder);
     new RuleRoutes(leader, tasks).add(builder);
     new HotRoutes(leader, tasks).add(builder);
     new GcRoutes(leader, tasks, time).add(builder);
