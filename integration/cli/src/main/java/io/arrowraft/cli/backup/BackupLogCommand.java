@@ -1,5 +1,7 @@
 package io.arrowraft.cli.backup;
 
+import java.util.function.Consumer;
+import io.arrowraft.pd.client.PdException;
 import io.arrowraft.backup.BackupException;
 import io.arrowraft.backup.LogBackup;
 import io.arrowraft.backup.LogTakenOverException;
@@ -86,30 +88,37 @@ final class BackupLogCommand implements Callable<Integer> {
           BackupStorage storage = storageOptions.openForWriting(location)) {
         LogBackup log = LogBackup.open(client, storage, hold, output);
         report(client, log);
-        follow(log, output);
+        follow(log::advance, interval, output::result, output::note);
         return 0;
       }
     }
   }
 
-  private void follow(LogBackup log, BackupOutput output) throws IOException, InterruptedException {
+  /** The step that {@link #follow} repeats. */
+  interface Round {
+    /** Returns the new checkpoint. */
+    Timestamp advance() throws IOException;
+  }
+
+  /** Advances the log until it is taken over or its client has stopped. */
+  static void follow(Round log, Duration interval, Consumer<String> results, Consumer<String> notes) throws IOException, InterruptedException {
     boolean healthy = false;
     while (true) {
       long next = System.nanoTime() + interval.toNanos();
       try {
         Timestamp checkpoint = log.advance();
         if (!healthy) {
-          output.result("The log has reached " + Timestamps.describe(checkpoint.value()));
+          results.accept("The log has reached " + Timestamps.describe(checkpoint.value()));
         }
         healthy = true;
       } catch (LogTakenOverException replaced) {
         throw replaced;
-      } catch (IOException | UncheckedIOException | BackupException | ArrowraftException failure) {
+      } catch (IOException | UncheckedIOException | BackupException | ArrowraftException | PdException failure) {
         if (failure instanceof OutcomeUnknownException && failure.getCause() instanceof Error) {
           // The client has stopped, so only a new process can continue.
           throw failure;
         }
-        output.note("The log cannot advance and will retry: " + failure.getMessage());
+        notes.accept("The log cannot advance and will retry: " + failure.getMessage());
         healthy = false;
       }
       Thread.sleep(Math.max(healthy ? 0 : 1000, (next - System.nanoTime()) / 1_000_000));
