@@ -2,10 +2,10 @@ package io.arrowraft.pd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.runtime.rpc.ProtocolVersion;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.proto.metapb.StoreState;
+import io.arrowraft.runtime.rpc.ProtocolVersion;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,5 @@
 package io.arrowraft.cli.backup;
 
-import java.util.function.Consumer;
-import io.arrowraft.pd.client.PdException;
 import io.arrowraft.backup.BackupException;
 import io.arrowraft.backup.LogBackup;
 import io.arrowraft.backup.LogTakenOverException;
@@ -13,10 +11,12 @@ import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.table.BackupStatus;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.pd.client.PdException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -101,7 +101,8 @@ final class BackupLogCommand implements Callable<Integer> {
   }
 
   /** Advances the log until it is taken over or its client has stopped. */
-  static void follow(Round log, Duration interval, Consumer<String> results, Consumer<String> notes) throws IOException, InterruptedException {
+  static void follow(Round log, Duration interval, Consumer<String> results, Consumer<String> notes)
+      throws IOException, InterruptedException {
     boolean healthy = false;
     while (true) {
       long next = System.nanoTime() + interval.toNanos();
@@ -113,7 +114,11 @@ final class BackupLogCommand implements Callable<Integer> {
         healthy = true;
       } catch (LogTakenOverException replaced) {
         throw replaced;
-      } catch (IOException | UncheckedIOException | BackupException | ArrowraftException | PdException failure) {
+      } catch (IOException
+          | UncheckedIOException
+          | BackupException
+          | ArrowraftException
+          | PdException failure) {
         if (failure instanceof OutcomeUnknownException && failure.getCause() instanceof Error) {
           // The client has stopped, so only a new process can continue.
           throw failure;
