@@ -3,6 +3,10 @@ package io.arrowraft.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.client.internal.table.change.ForgedJobs;
+import io.arrowraft.client.internal.table.schema.MetaCounter;
+import io.arrowraft.client.internal.table.schema.DelegatedCalls;
+import io.arrowraft.proto.kvrpcpb.CommitRequest;
 import com.google.protobuf.ByteString;
 import io.arrowraft.client.Arrowraft;
 import io.arrowraft.client.Database;
@@ -269,6 +273,71 @@ class StoreGrantsIT {
   }
 
   @Test
+  void creatorCannotReadATableThatItPublishedWithAnOldTimestamp() {
+    grant("old", "", "CREATE");
+    TableName name = new TableName("old", "t");
+    long start = now().value();
+    long commit = now().value();
+    long id =
+        client.transact(
+            transaction ->
+                client.await(DelegatedCalls.takeTableId(client.transactions(), transaction, name)));
+    TableSchema schema = SchemaStep.settled(secret, id, name);
+    ByteString key = wire(MetaKeys.table(name));
+    call(
+        client,
+        RpcMethods.of(TikvGrpc.getKvPrewriteMethod()),
+        context ->
+            PrewriteRequest.newBuilder()
+                .setContext(context)
+                .addMutations(
+                    Mutation.newBuilder().setKey(key).setValue(wire(SchemaRecords.encode(schema))))
+                .setPrimaryLock(key)
+                .setStartVersion(start)
+                .setLockTtl(60_000)
+                .build(),
+        MetaKeys.table(name));
+    call(
+        client,
+        RpcMethods.of(TikvGrpc.getKvCommitMethod()),
+        context ->
+            CommitRequest.newBuilder()
+                .setContext(context)
+                .addKeys(key)
+                .setStartVersion(start)
+                .setCommitVersion(commit)
+                .build(),
+        MetaKeys.table(name));
+    adminDatabase.table("old.t").insert(row(1));
+    awaitStaleness();
+
+    assertDenied(() -> database.table("old.t").get(1L), "lacks the SELECT privilege");
+  }
+
+  @Test
+  void userCannotResetTheRowIdCounter() {
+    Bytes counter = MetaKeys.rowIds(secret.tableId());
+    grant("hr", "", "INSERT");
+    client.transact(transaction -> client.await(MetaCounter.take(transaction, counter, 1)));
+    Bytes earlier = admin.await(admin.snapshotAt(now()).get(counter)).orElseThrow();
+    client.transact(transaction -> client.await(MetaCounter.take(transaction, counter, 1)));
+
+    // Other clients would then overwrite the rows that have these ids.
+    assertDenied(() -> database.run(transaction -> transaction.put(counter, earlier)), "ADMIN");
+    assertDenied(() -> database.run(transaction -> transaction.delete(counter)), "ADMIN");
+  }
+
+  @Test
+  void userCannotDisguiseAnotherChangeAsATruncation() {
+    grant("hr", "", "DELETE");
+    // A store would roll this job back by removing index 1, which requires ALTER.
+    Bytes job = ForgedJobs.truncationRollingBack(999_999, secret, 1);
+
+    assertDenied(
+        () -> database.run(transaction -> transaction.put(MetaKeys.job(999_999), job)), "ADMIN");
+  }
+
+  @Test
   void userCannotCommitTheLocksOfAnUndecidedTransaction() {
     grant("own", "", ALL);
     long start = now().value();
@@ -370,6 +439,11 @@ class StoreGrantsIT {
 
   private <Q, R extends com.google.protobuf.Message> void call(
       AsyncClient caller, RpcMethod<Q, R> method, Function<Context, Q> request) {
+    call(caller, method, request, secretRows.start());
+  }
+
+  private <Q, R extends com.google.protobuf.Message> void call(
+      AsyncClient caller, RpcMethod<Q, R> method, Function<Context, Q> request, Bytes key) {
     RegionRequest<Q, R> routed =
         new RegionRequest<>(
             method,
@@ -380,7 +454,7 @@ class StoreGrantsIT {
                   ? Optional.of((io.arrowraft.proto.errorpb.Error) response.getField(field))
                   : Optional.empty();
             });
-    caller.await(caller.transactions().call(secretRows.start(), routed));
+    caller.await(caller.transactions().call(key, routed));
   }
 
   private static Table<Row> create(Database in, String name) {

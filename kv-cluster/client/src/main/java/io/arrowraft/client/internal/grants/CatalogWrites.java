@@ -120,7 +120,12 @@ final class CatalogWrites {
         long next = MetaCounter.decode(write.key(), value.orElseThrow(this::invalid));
         require(next > last && next - last <= JOB_IDS_MAX);
       }
-      case JOB -> {
+      case ROW_IDS -> {
+ // Clients would overwrite existing rows with ids that the counter issued twice.
+ long last = old.map(stored -> MetaCounter.decode(write.key(), stored)).orElse(0L);
+ require(MetaCounter.decode(write.key(), value.orElseThrow(this::invalid)) >= last);
+ }
+ case JOB -> {
         return job(write.key(), idIn(parts), old, value);
       }
       case ENDED_JOB -> {

@@ -8,6 +8,8 @@ import static io.arrowraft.client.internal.grants.Privileges.INSERT;
 import static io.arrowraft.client.internal.grants.Privileges.SELECT;
 import static io.arrowraft.client.internal.grants.Privileges.UPDATE;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import io.arrowraft.client.internal.grants.Privileges.Scope;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
@@ -36,6 +38,8 @@ final class KeyRules {
   private final Map<Scope, Denial> overwriteDenials = new HashMap<>();
   private final List<KeyAccess> catalogWrites = new ArrayList<>();
 
+  private final Set<TableOwners.Reservation> staged = new LinkedHashSet<>();
+
   KeyRules(Privileges user, TableOwners owners) {
     this.user = user;
     this.owners = owners;
@@ -44,6 +48,11 @@ final class KeyRules {
   /** Returns the keys that the user may create but not overwrite. */
   Map<Bytes, Denial> mustBeNew() {
     return mustBeNew;
+  }
+
+  /** Returns the ids whose keys were permitted only because they are the user's staging tables. */
+  Set<TableOwners.Reservation> staged() {
+    return staged;
   }
 
   /** Returns the writes that {@link CatalogWrites} still has to check. */
@@ -69,10 +78,11 @@ final class KeyRules {
     }
     byte kind = access.key().length() > KIND_POSITION ? access.key().at(KIND_POSITION) : 0;
     Optional<TableOwners.Reservation> own =
-        owners.staged(id.getAsLong()).filter(staged -> staged.user().equals(user.user()));
+        owners.staged(id.getAsLong()).filter(each -> each.user().equals(user.user()));
     if (own.isPresent()) {
       // A staging table has only the rows that its user has written.
       Scope scope = Scope.of(own.get().name());
+ staged.add(own.get());
       if (isWrite(access) && (kind == 'r' || kind == 'i')) {
         user.requireAny(scope, INSERT);
       } else {
@@ -157,8 +167,10 @@ final class KeyRules {
   private void checkCatalogWrite(CatalogKey kind, KeyAccess access) {
     MatchResult parts = kind.parse(access.key()).orElseThrow(this::protectedKey);
     switch (kind) {
-      case ROW_IDS, STREAM_MARKER ->
-          user.requireAny(tableOf(kind, access), INSERT, UPDATE, DELETE, DROP, CREATE);
+      case ROW_IDS, STREAM_MARKER -> {
+ user.requireAny(tableOf(kind, access), INSERT, UPDATE, DELETE, DROP, CREATE);
+ if (kind == CatalogKey.ROW_IDS && isWrite(access)) { catalogWrites.add(access); }
+ }
       case LEGACY_STREAM_MARKER -> user.requireAny(Scope.CLUSTER, INSERT);
       case TABLE_IDS, REPAIRED_RECOVERY -> throw protectedKey();
       default -> {

@@ -175,6 +175,20 @@ final class PolicyCache {
                             new GrantPolicy(now, began, accounts, known.owners().after(found))));
   }
 
+  /**
+   * Returns the owners after checking that a staging table is still unpublished. The copy cannot
+   * show this: it may be stale, and a client can commit below the timestamp at which it was read.
+   */
+  CompletableFuture<TableOwners> verified(TableOwners owners, TableOwners.Reservation staged) {
+    KeyRange record = KeyRange.point(MetaKeys.table(staged.name()));
+    return client.get().thenApply(AsyncClient::transactions)
+        .thenCompose(transactions -> transactions.safePoint().thenCompose(safePoint ->
+            transactions.timestamp().thenCompose(now ->
+               changes(transactions, between(record, safePoint, now), new ArrayList<>())
+                 .thenCompose(history -> changes(transactions, ChangeRange.state(record.start(), record.end(), now), history)))))
+        .thenApply(found -> TableOwners.publishes(found, staged) ? owners.published(staged) : owners);
+  }
+
   /** Reads the users, unless they are still those of {@code known}, which may be null. */
   private static CompletableFuture<UserAccounts.Snapshot> accounts(
       AsyncClient connected, UserAccounts.Snapshot known, Timestamp now) {

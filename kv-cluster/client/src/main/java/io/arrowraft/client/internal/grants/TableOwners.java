@@ -1,5 +1,6 @@
 package io.arrowraft.client.internal.grants;
 
+import java.util.stream.Stream;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.keyvalue.CommittedChange;
@@ -67,6 +68,20 @@ record TableOwners(Map<Long, TableName> names, Map<Long, Reservation> reservatio
     return reservation != null
         && reservation.name().equals(name)
         && names.getOrDefault(tableId, name).equals(name);
+  }
+
+  /** Returns whether one of the changes of a table's record published a reserved id. */
+  static boolean publishes(List<CommittedChange> changes, Reservation reservation) {
+    return changes.stream()
+        .flatMap(change -> Stream.concat(change.previous().stream(), change.value().stream()))
+        .anyMatch(record -> idOf(reservation.name(), record) == reservation.tableId());
+  }
+
+  /** Returns the owners after the publication of a reserved id. */
+  TableOwners published(Reservation reservation) {
+    Map<Long, TableName> newNames = new HashMap<>(names);
+    newNames.put(reservation.tableId(), reservation.name());
+    return new TableOwners(newNames, reservations);
   }
 
   /** Returns the owners after changes of table records and of the reservation key. */
