@@ -1,5 +1,7 @@
 package io.arrowraft.pd.job;
 
+import java.util.Collections;
+import java.util.HashMap;
 import io.arrowraft.proto.pd.JobReport;
 import io.arrowraft.runtime.TimeSource;
 import java.util.LinkedHashMap;
@@ -40,8 +42,16 @@ public final class JobRegistry {
     entries.remove(key);
     entries.put(key, new Entry(report, owner, time.wallMillis()));
     if (entries.size() > JOBS_MAX) {
-      entries.remove(entries.keySet().iterator().next());
+      evict();
     }
+  }
+
+  /** Evicts the oldest job of the owner with the most, so that a client cannot hide other jobs. */
+  private void evict() {
+    Map<String, Integer> counts = new HashMap<>();
+    entries.keySet().forEach(key -> counts.merge(key.owner(), 1, Integer::sum));
+    int most = Collections.max(counts.values());
+    entries.remove(entries.keySet().stream().filter(key -> counts.get(key.owner()) == most).findFirst().orElseThrow());
   }
 
   /** Returns all jobs, least recently reported first. */

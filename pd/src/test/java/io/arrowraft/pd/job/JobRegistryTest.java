@@ -25,6 +25,16 @@ class JobRegistryTest {
   }
 
   @Test
+  void oneOwnerCannotEvictTheJobsOfAnother() {
+    jobs.record(job(1, JobReport.State.FAILED), "backup");
+    for (long id = 2; id < 1000; id++) {
+      jobs.record(job(id, JobReport.State.FINISHED), "flood");
+    }
+
+    assertThat(jobs.all()).hasSize(256).extracting(JobRegistry.Entry::owner).contains("backup");
+  }
+
+  @Test
   void evictsTheJobsThatReportedLongestAgo() {
     for (long id = 2; id < 1000; id++) {
       jobs.record(job(1, JobReport.State.RUNNING), "");
