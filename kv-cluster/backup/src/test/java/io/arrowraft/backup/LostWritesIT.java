@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.backup.storage.BackupStorage;
+import io.arrowraft.client.Arrowraft;
+import io.arrowraft.client.Database;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.table.CounterRepair;
 import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.client.internal.table.TableStage;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
+import io.arrowraft.client.internal.table.schema.SchemaRecords;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
@@ -19,12 +23,17 @@ import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStream;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.SchemaState;
+import io.arrowraft.table.SchemaStep;
 import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -161,6 +170,70 @@ class LostWritesIT extends BackupRestoreFixture {
       assertThat(source.rows(table.schema().tableName().toString())).hasSize(3);
     }
     assertThat(source.rows("shop.steps")).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void newColumnDoesNotShowTheValuesOfALostOne() {
+    TableSchema before = source.create(withText("shop.t")).schema();
+    Column lost = new Column(1, "lost", DataType.STRING, true, Optional.empty());
+    TableSchema altered = withColumn(before, lost);
+    publish(altered);
+    source.await(
+        source
+            .client()
+            .tables()
+            .handle(altered)
+            .autoCommit()
+            .insert(Row.of(List.of("text", "lost"), "a", "secret")));
+    publish(before);
+    recover();
+
+    new CounterRepair(client.transactions(), client::await).run(table -> {});
+
+    TableSchema repaired =
+        client.await(SchemaRecords.get(client.snapshotAt(source.now()), before.tableName()));
+    TableSchema next =
+        withColumn(repaired, new Column(1, "added", DataType.STRING, true, Optional.empty()));
+    publish(next);
+    insert(client, client.tables().handle(next));
+    client.await(
+        client
+            .tables()
+            .handle(next)
+            .autoCommit()
+            .insert(Row.of(List.of("text", "added"), "a", "fresh")));
+    try (Database fresh = Arrowraft.connect(client.options())) {
+      assertThat(fresh.table("shop.t").scan().list().toString())
+          .contains("fresh")
+          .doesNotContain("secret");
+    }
+    assertThat(repaired.evolution().lastIndexId()).isGreaterThan(1_000);
+    assertThat(repaired.schemaVersion()).isGreaterThan(altered.schemaVersion());
+  }
+
+  @Test
+  void rejectsStagingTableThatWasWrittenDuringRecovery() {
+    TableStage stage = client.await(client.tables().stage(withText("shop.staged").build()));
+    recover();
+    try {
+      assertThatThrownBy(() -> client.await(stage.seal(List.of())))
+          .hasMessageContaining("unsafe recovery");
+    } finally {
+      client.await(stage.release());
+    }
+  }
+
+  private static TableSchema withColumn(TableSchema table, Column column) {
+    return SchemaStep.columns(
+        SchemaStep.addColumns(table, List.of(column)), List.of(column.name()), SchemaState.PUBLIC);
+  }
+
+  private void publish(TableSchema table) {
+    client.transact(
+        transaction -> {
+          transaction.put(MetaKeys.table(table.tableName()), SchemaRecords.encode(table));
+          return null;
+        });
   }
 
   private static TableDefinition.Builder withText(String name) {

@@ -285,6 +285,28 @@ public final class SchemaStep {
         schema.state());
   }
 
+  /** Returns the schema whose later versions, columns and indexes have ids above {@code used}. */
+  public static TableSchema skippingIds(TableSchema schema, long used) {
+    SchemaEvolutionState before = schema.evolution();
+    return new TableSchema(
+        schema.tableId(),
+        schema.tableName(),
+        Math.max(schema.schemaVersion(), used) + 1,
+        schema.columns(),
+        schema.primaryKey(),
+        schema.indexes(),
+        schema.state(),
+        schema.autoId(),
+        new SchemaEvolutionState(
+            Math.max(before.lastColumnId(), used),
+            Math.max(before.lastIndexId(), used),
+            before.columns(),
+            before.narrower(),
+            before.formerlyNullable()),
+        schema.properties(),
+        schema.constraints());
+  }
+
   /** Renames the table. */
   public static TableSchema renamed(TableSchema schema, TableName name) {
     if (schema.tableName().equals(name)) {

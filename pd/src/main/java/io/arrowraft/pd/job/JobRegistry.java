@@ -1,9 +1,9 @@
 package io.arrowraft.pd.job;
 
-import java.util.Collections;
-import java.util.HashMap;
 import io.arrowraft.proto.pd.JobReport;
 import io.arrowraft.runtime.TimeSource;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,11 @@ public final class JobRegistry {
     Map<String, Integer> counts = new HashMap<>();
     entries.keySet().forEach(key -> counts.merge(key.owner(), 1, Integer::sum));
     int most = Collections.max(counts.values());
-    entries.remove(entries.keySet().stream().filter(key -> counts.get(key.owner()) == most).findFirst().orElseThrow());
+    entries.remove(
+        entries.keySet().stream()
+            .filter(key -> counts.get(key.owner()) == most)
+            .findFirst()
+            .orElseThrow());
   }
 
   /** Returns all jobs, least recently reported first. */

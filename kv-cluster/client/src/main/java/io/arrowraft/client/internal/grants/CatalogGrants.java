@@ -71,27 +71,36 @@ public final class CatalogGrants implements GrantAuthority {
             return CompletableFuture.completedFuture(Map.of());
           }
           return check(restricted.get(), policy.owners(), accesses)
-              .thenCompose(rules -> {
-          if (rules.catalogWrites().isEmpty()) {
-            return CompletableFuture.completedFuture(rules.mustBeNew());
-          }
-          return before(startTs, restricted.get())
-              .thenCompose(snapshot -> new CatalogWrites(restricted.get(), policy.owners(), isCurrent, snapshot)
-                          .check(rules.catalogWrites()))
-              .thenApply(valid -> rules.mustBeNew());
-              });
+              .thenCompose(
+                  rules -> {
+                    if (rules.catalogWrites().isEmpty()) {
+                      return CompletableFuture.completedFuture(rules.mustBeNew());
+                    }
+                    return before(startTs, restricted.get())
+                        .thenCompose(
+                            snapshot ->
+                                new CatalogWrites(
+                                        restricted.get(), policy.owners(), isCurrent, snapshot)
+                                    .check(rules.catalogWrites()))
+                        .thenApply(valid -> rules.mustBeNew());
+                  });
         });
   }
 
   /** Checks the accesses, and again if a staging table among them has been published. */
-  private CompletableFuture<KeyRules> check(Privileges user, TableOwners owners, List<KeyAccess> accesses) {
+  private CompletableFuture<KeyRules> check(
+      Privileges user, TableOwners owners, List<KeyAccess> accesses) {
     KeyRules rules = new KeyRules(user, owners);
     accesses.forEach(rules::check);
     CompletableFuture<TableOwners> verified = CompletableFuture.completedFuture(owners);
     for (TableOwners.Reservation staged : rules.staged()) {
       verified = verified.thenCompose(known -> policies.verified(known, staged));
     }
-    return verified.thenCompose(known -> known.names().size() == owners.names().size() ? CompletableFuture.completedFuture(rules) : check(user, known, accesses));
+    return verified.thenCompose(
+        known ->
+            known.names().size() == owners.names().size()
+                ? CompletableFuture.completedFuture(rules)
+                : check(user, known, accesses));
   }
 
   /**

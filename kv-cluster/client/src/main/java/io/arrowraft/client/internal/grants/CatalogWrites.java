@@ -121,11 +121,11 @@ final class CatalogWrites {
         require(next > last && next - last <= JOB_IDS_MAX);
       }
       case ROW_IDS -> {
- // Clients would overwrite existing rows with ids that the counter issued twice.
- long last = old.map(stored -> MetaCounter.decode(write.key(), stored)).orElse(0L);
- require(MetaCounter.decode(write.key(), value.orElseThrow(this::invalid)) >= last);
- }
- case JOB -> {
+        // Clients would overwrite existing rows with ids that the counter issued twice.
+        long last = old.map(stored -> MetaCounter.decode(write.key(), stored)).orElse(0L);
+        require(MetaCounter.decode(write.key(), value.orElseThrow(this::invalid)) >= last);
+      }
+      case JOB -> {
         return job(write.key(), idIn(parts), old, value);
       }
       case ENDED_JOB -> {

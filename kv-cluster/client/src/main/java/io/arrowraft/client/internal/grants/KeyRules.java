@@ -8,8 +8,6 @@ import static io.arrowraft.client.internal.grants.Privileges.INSERT;
 import static io.arrowraft.client.internal.grants.Privileges.SELECT;
 import static io.arrowraft.client.internal.grants.Privileges.UPDATE;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
 import io.arrowraft.client.internal.grants.Privileges.Scope;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
@@ -21,10 +19,12 @@ import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.MatchResult;
 
 /** Checks the accesses of one request against a restricted user's grants. Throws {@link Denial}. */
@@ -82,7 +82,7 @@ final class KeyRules {
     if (own.isPresent()) {
       // A staging table has only the rows that its user has written.
       Scope scope = Scope.of(own.get().name());
- staged.add(own.get());
+      staged.add(own.get());
       if (isWrite(access) && (kind == 'r' || kind == 'i')) {
         user.requireAny(scope, INSERT);
       } else {
@@ -168,9 +168,11 @@ final class KeyRules {
     MatchResult parts = kind.parse(access.key()).orElseThrow(this::protectedKey);
     switch (kind) {
       case ROW_IDS, STREAM_MARKER -> {
- user.requireAny(tableOf(kind, access), INSERT, UPDATE, DELETE, DROP, CREATE);
- if (kind == CatalogKey.ROW_IDS && isWrite(access)) { catalogWrites.add(access); }
- }
+        user.requireAny(tableOf(kind, access), INSERT, UPDATE, DELETE, DROP, CREATE);
+        if (kind == CatalogKey.ROW_IDS && isWrite(access)) {
+          catalogWrites.add(access);
+        }
+      }
       case LEGACY_STREAM_MARKER -> user.requireAny(Scope.CLUSTER, INSERT);
       case TABLE_IDS, REPAIRED_RECOVERY -> throw protectedKey();
       default -> {

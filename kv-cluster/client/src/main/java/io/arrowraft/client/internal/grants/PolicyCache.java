@@ -181,12 +181,32 @@ final class PolicyCache {
    */
   CompletableFuture<TableOwners> verified(TableOwners owners, TableOwners.Reservation staged) {
     KeyRange record = KeyRange.point(MetaKeys.table(staged.name()));
-    return client.get().thenApply(AsyncClient::transactions)
-        .thenCompose(transactions -> transactions.safePoint().thenCompose(safePoint ->
-            transactions.timestamp().thenCompose(now ->
-               changes(transactions, between(record, safePoint, now), new ArrayList<>())
-                 .thenCompose(history -> changes(transactions, ChangeRange.state(record.start(), record.end(), now), history)))))
-        .thenApply(found -> TableOwners.publishes(found, staged) ? owners.published(staged) : owners);
+    return client
+        .get()
+        .thenApply(AsyncClient::transactions)
+        .thenCompose(
+            transactions ->
+                transactions
+                    .safePoint()
+                    .thenCompose(
+                        safePoint ->
+                            transactions
+                                .timestamp()
+                                .thenCompose(
+                                    now ->
+                                        changes(
+                                                transactions,
+                                                between(record, safePoint, now),
+                                                new ArrayList<>())
+                                            .thenCompose(
+                                                history ->
+                                                    changes(
+                                                        transactions,
+                                                        ChangeRange.state(
+                                                            record.start(), record.end(), now),
+                                                        history)))))
+        .thenApply(
+            found -> TableOwners.publishes(found, staged) ? owners.published(staged) : owners);
   }
 
   /** Reads the users, unless they are still those of {@code known}, which may be null. */

@@ -9,6 +9,7 @@ import io.arrowraft.client.internal.table.schema.SchemaRecords;
 import io.arrowraft.client.internal.txn.Transactions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.table.SchemaStep;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -34,6 +35,9 @@ public final class CounterRepair {
   /** The margin is reduced until it uses at most this fraction of a column's remaining values. */
   private static final long MARGINS_LEFT_MIN = 100;
 
+  /** Schemas count seconds from 2020, because a column id must fit into 31 bits. */
+  private static final long SCHEMA_EPOCH_SECONDS = 1_577_836_800;
+
   private static final int PAGE_KEYS = 4_096;
 
   private final Transactions transactions;
@@ -55,7 +59,7 @@ public final class CounterRepair {
    * @param scanning receives each table before its rows are read
    */
   public boolean run(Consumer<TableSchema> scanning) {
-    Timestamp recovery = waiter.await(transactions.lastRecovery(MetaKeys.counters()));
+    Timestamp recovery = waiter.await(transactions.lastRecovery(MetaKeys.issuedIds()));
     if (recovery.value() == 0 || last(MetaKeys.repairedRecovery()) >= recovery.value()) {
       return false;
     }
@@ -70,6 +74,7 @@ public final class CounterRepair {
         () -> snapshot,
         pair -> tables.add(SchemaRecords.decode(MetaKeys.tableOf(pair.key()), pair.value())));
     for (TableSchema table : tables) {
+      skipSchemaIds(table, recovery);
       TableView view = new TableView(table);
       if (!view.identities().isEmpty()) {
         scanning.accept(table);
@@ -80,6 +85,23 @@ public final class CounterRepair {
     }
     advance(MetaKeys.repairedRecovery(), recovery.value());
     return true;
+  }
+
+  /** Rows may have values of columns, and entries of indexes, whose addition was lost. */
+  private void skipSchemaIds(TableSchema table, Timestamp recovery) {
+    long used = Math.max(MARGIN, recovery.physicalMillis() / 1000 - SCHEMA_EPOCH_SECONDS);
+    waiter.await(
+        transactions.retrying(
+            transaction ->
+                SchemaRecords.find(transaction, table.tableName())
+                    .thenAccept(
+                        found ->
+                            found.ifPresent(
+                                current ->
+                                    transaction.put(
+                                        MetaKeys.table(current.tableName()),
+                                        SchemaRecords.encode(
+                                            SchemaStep.skippingIds(current, used)))))));
   }
 
   private long lastIdentityNumber(TableView view) {

@@ -17,7 +17,9 @@ import io.arrowraft.client.internal.txn.OptimisticTransaction;
 import io.arrowraft.client.internal.txn.ServiceSafePoint;
 import io.arrowraft.client.internal.txn.Transactions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
@@ -138,6 +140,8 @@ public final class TableStage {
     return range
         .seal(hold.timestamp(), Set.copyOf(runs), this::mayRepeat)
         .thenCompose(sound -> transactions.retrying(this::carryCounter))
+        .thenCompose(carried -> transactions.lastRecovery(KeyRange.ALL))
+        .thenAccept(this::requireNoRecoverySinceStart)
         .thenRun(() -> sealed = true);
   }
 
@@ -154,6 +158,16 @@ public final class TableStage {
                 index ->
                     index.unique()
                         && TableKeys.indexRange(schema.tableId(), index.id()).contains(key));
+  }
+
+  /** An unsafe recovery may have lost staged rows, or reverted the counter of their ids. */
+  private void requireNoRecoverySinceStart(Timestamp recovery) {
+    if (recovery.isAfter(hold.timestamp())) {
+      throw new InvalidRequestException(
+          ErrorCode.RECOVERY_INCOMPLETE,
+          "The staged rows for table %s may be incomplete after the unsafe recovery at %s. Restart the job."
+              .formatted(schema.tableName(), Timestamps.describe(recovery.value())));
+    }
   }
 
   private CompletableFuture<Long> carryCounter(OptimisticTransaction transaction) {

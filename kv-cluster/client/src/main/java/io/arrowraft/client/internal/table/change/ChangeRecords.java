@@ -1,10 +1,10 @@
 package io.arrowraft.client.internal.table.change;
 
-import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.ErrorCode;
-import io.arrowraft.table.SchemaState;
+import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.table.SchemaState;
 import io.arrowraft.table.TableName;
 import java.util.Optional;
 
@@ -31,8 +31,10 @@ public final class ChangeRecords {
     Job job = JobCodec.decode(key, stored);
     // A runner chooses these steps by phase and state, but privileges depend on the kind of change.
     if ((job.phase() == Job.Phase.ROLLING_BACK && JobStep.changesTableId(job.change()))
-        || (job.state() == SchemaState.BACKFILL && !(job.change() instanceof SchemaChange.AddIndex))) {
-      throw new InvalidRequestException(ErrorCode.CORRUPT_DATA,
+        || (job.state() == SchemaState.BACKFILL
+            && !(job.change() instanceof SchemaChange.AddIndex))) {
+      throw new InvalidRequestException(
+          ErrorCode.CORRUPT_DATA,
           "Schema change " + job.id() + " is at a step that its kind of change does not have");
     }
     return new JobSubject(job.id(), job.table(), job.change(), job.tableId(), job.fill().next());

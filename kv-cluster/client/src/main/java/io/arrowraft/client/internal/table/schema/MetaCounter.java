@@ -56,7 +56,7 @@ public final class MetaCounter {
   /** Fails if a counter that the transaction has read may have been reverted by unsafe recovery. */
   private static CompletableFuture<Void> requireRepaired(OptimisticTransaction transaction) {
     return transaction
-        .lastRecovery(MetaKeys.counters())
+        .lastRecovery(MetaKeys.issuedIds())
         .thenCompose(
             recovery ->
                 recovery.value() == 0

@@ -126,6 +126,11 @@ public final class MetaKeys {
     return KeyRange.prefix(Bytes.ofUtf8(ROOT + "counter/").unsafeArray());
   }
 
+  /** Returns a range that spans the counters and the schemas, which count columns and indexes. */
+  public static KeyRange issuedIds() {
+    return new KeyRange(counters().start(), endOf(tables()));
+  }
+
   /** Returns the key of the timestamp of the last unsafe recovery whose counters were repaired. */
   public static Bytes repairedRecovery() {
     return Bytes.ofUtf8(ROOT + "counter/repaired-recovery");
