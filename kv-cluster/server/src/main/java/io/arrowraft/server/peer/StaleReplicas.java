@@ -1,5 +1,6 @@
 package io.arrowraft.server.peer;
 
+import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.server.merge.RegionMerges;
@@ -37,12 +38,25 @@ final class StaleReplicas {
                 logFailure(peer, failure);
               } else if (peer.isClosed()) {
                 LOG.debug("Replica closed during the membership check: region={}", peer.regionId());
+              } else if (isFenced(peer)) {
+                LOG.debug("Keeping a fenced replica for the recovery: region={}", peer.regionId());
               } else if (found.isPresent()) {
                 destroyIfRemoved(peer, found.get().meta());
               } else if (peer.region() != null) {
                 merges.checkMissed(peer);
               }
             });
+  }
+
+  /**
+   * A fenced replica is open again after a restart. It may have the last copy of a range, even if
+   * it is no longer a member, so only unsafe recovery removes it.
+   */
+  private boolean isFenced(RegionPeer peer) {
+    return peer.isCorrupt()
+        && RegionRecords.stopMarker(context.engine(), peer.regionId(), peer.peerId())
+            .filter(marker -> marker.getFenced())
+            .isPresent();
   }
 
   private static void logFailure(RegionPeer peer, Throwable failure) {
