@@ -5,9 +5,11 @@ import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
 import io.arrowraft.proto.pd.LastRecoveryRequest;
 import io.arrowraft.proto.pd.LastRecoveryResponse;
+import io.arrowraft.proto.pd.StateCopy;
 import io.arrowraft.proto.pd.StatisticsGrpc;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -36,6 +38,13 @@ public final class RecoveryHistory {
         .thenCompose(
             now ->
                 StoreLifecycle.change(leader, PdCommand.ChangeSettings.put(name, now.toString())));
+  }
+
+  /** Returns whether a store's copy of the state contains all entries. */
+  public boolean isContainedIn(StateCopy copy) {
+    Map<String, String> missing = new TreeMap<>(entries());
+    copy.getSettingsList().forEach(each -> missing.remove(each.getName(), each.getValue()));
+    return missing.isEmpty();
   }
 
   void bind(PdRpcBindings bindings) {

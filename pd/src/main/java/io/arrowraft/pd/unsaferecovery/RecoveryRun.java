@@ -163,12 +163,14 @@ final class RecoveryRun {
     }
     List<LostRange> ranges = plan.ranges(leader.regions());
     if (!ranges.isEmpty() || !plan.storesWithFencedReplicas().isEmpty()) {
+      RecoveryHistory history = new RecoveryHistory(leader);
       // The ranges are in key order. One entry covers them all, which keeps the history small.
       CompletableFuture<?> recorded =
           ranges.isEmpty()
               ? CompletableFuture.completedFuture(null)
-              : new RecoveryHistory(leader)
-                  .record(ranges.get(0).start(), ranges.get(ranges.size() - 1).end());
+              : history
+                  .record(ranges.get(0).start(), ranges.get(ranges.size() - 1).end())
+                  .thenCompose(done -> stores.awaitCopies(history));
       return recorded
           .thenCompose(done -> allocateIds(2 * ranges.size(), new ArrayDeque<>()))
           .thenCompose(ids -> rebuild(round, plan, ranges, ids));

@@ -1,7 +1,11 @@
 package io.arrowraft.pd.unsaferecovery;
 
 import io.arrowraft.pd.service.LeaderState;
+import io.arrowraft.pd.service.RecoveryHistory;
 import io.arrowraft.pd.store.StoreStatus;
+import io.arrowraft.proto.pd.PdRecoveryGrpc;
+import io.arrowraft.proto.pd.StoreSurvey;
+import io.arrowraft.proto.pd.SurveyStoreRequest;
 import io.arrowraft.proto.store.InspectReplicasRequest;
 import io.arrowraft.proto.store.InspectReplicasResponse;
 import io.arrowraft.proto.store.RebuildRegionsRequest;
@@ -11,6 +15,7 @@ import io.arrowraft.proto.store.StoreAdminGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
+import io.arrowraft.runtime.rpc.ProtocolVersion;
 import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcMethod;
@@ -29,6 +34,13 @@ record SurvivingStores(LeaderState leader, RpcClient client, EventLoop loop, Set
       RpcMethods.of(StoreAdminGrpc.getInspectReplicasMethod());
   private static final RpcMethod<RebuildRegionsRequest, RebuildRegionsResponse> REBUILD =
       RpcMethods.of(StoreAdminGrpc.getRebuildRegionsMethod());
+  private static final RpcMethod<SurveyStoreRequest, StoreSurvey> SURVEY =
+      RpcMethods.of(PdRecoveryGrpc.getSurveyStoreMethod());
+
+  /** Stores fetch the copy of the state once a second. */
+  private static final Duration COPY_POLL_INTERVAL = Duration.ofMillis(500);
+
+  private static final int COPY_POLLS_MAX = 20;
 
   /** Shorter than the timeout of a forwarded HTTP request, which waits for a dry run. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -67,6 +79,39 @@ record SurvivingStores(LeaderState leader, RpcClient client, EventLoop loop, Set
               Map<Long, List<ReplicaReport>> reports = new LinkedHashMap<>();
               calls.forEach((store, call) -> reports.put(store, call.join().getReplicasList()));
               return reports;
+            });
+  }
+
+  /**
+   * Waits until every surviving store has persisted the history, and thus also the earlier removal
+   * of the failed stores. A placement driver that is rebuilt from any of them then knows both.
+   */
+  CompletableFuture<Void> awaitCopies(RecoveryHistory history) {
+    if (!leader.state().clusterVersion().isAtLeast(ProtocolVersion.KEEPS_RECOVERY_RECORDS)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return CompletableFuture.allOf(
+        all().stream()
+            .map(store -> awaitCopy(store, history, COPY_POLLS_MAX))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Void> awaitCopy(StoreStatus store, RecoveryHistory history, int polls) {
+    return call(store, SURVEY, SurveyStoreRequest.getDefaultInstance())
+        .thenCompose(
+            survey -> {
+              if (history.isContainedIn(survey.getRecord().getCopy())) {
+                return CompletableFuture.completedFuture(null);
+              }
+              if (polls == 1) {
+                throw new IllegalStateException(
+                    ("Store %d has not fetched the record of this recovery. Check that it can reach"
+                            + " the placement driver.")
+                        .formatted(store.id()));
+              }
+              CompletableFuture<Void> pause = new CompletableFuture<>();
+              loop.schedule(COPY_POLL_INTERVAL, () -> pause.complete(null));
+              return pause.thenCompose(none -> awaitCopy(store, history, polls - 1));
             });
   }
 

@@ -17,7 +17,8 @@
  *       was reported. No Raft group is ever forced to continue.
  *   <li>A run keeps no durable state of its own, so a new run continues an interrupted one. A store
  *       executes a rebuild only in the round of its latest report.
- *   <li>A range is recorded in the {@code RecoveryHistory} before it is rebuilt.
+ *   <li>A range is recorded in the {@code RecoveryHistory}, and every surviving store has a copy of
+ *       that record, before the range is rebuilt.
  * </ol>
  *
  * <p>Threading: confined to the placement driver's event loop.

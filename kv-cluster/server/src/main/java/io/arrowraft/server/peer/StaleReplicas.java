@@ -1,10 +1,10 @@
 package io.arrowraft.server.peer;
 
-import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.server.merge.RegionMerges;
 import io.arrowraft.server.replica.PeerChanges;
+import io.arrowraft.server.state.RegionRecords;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

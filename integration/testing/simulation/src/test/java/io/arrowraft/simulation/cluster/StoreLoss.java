@@ -7,6 +7,8 @@ import io.arrowraft.client.internal.keyvalue.ScanPage;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.pd.rebuild.ClusterSurvey;
+import io.arrowraft.pd.rebuild.RebuildPlan;
 import io.arrowraft.proto.metapb.PeerRole;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.store.RegionPhase;
@@ -23,6 +25,7 @@ import io.arrowraft.simulation.world.TraceHash;
 import io.arrowraft.simulation.world.WorldOptions;
 import io.arrowraft.storage.engine.ColumnFamily;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -273,6 +276,24 @@ final class StoreLoss {
     return status;
   }
 
+  /** Runs a recovery until the first range is rebuilt, and then rebuilds the placement driver. */
+  void losePlacementDriverDuringRecovery() {
+    SimulatedStore survivor =
+        stores.stream().filter(store -> !failed.contains(store)).findFirst().orElseThrow();
+    assertThat(request(failedIds(), false)).contains("accepted");
+    world.runUntil(
+        () -> replicas(survivor).anyMatch(state -> state.getRegion().getPeersCount() == 1),
+        Duration.ofMinutes(1));
+    SimulatedPlacement member = (SimulatedPlacement) cluster.placement().get(0);
+    member.crash(true);
+    world.runFor(Duration.ofSeconds(11));
+    ClusterSurvey survey =
+        await(ClusterSurvey.take(cluster.rpc(), List.of(survivor.address()), Optional.empty()));
+    RebuildPlan plan = RebuildPlan.of(survey, Set.copyOf(failedIds()), 0, Instant.EPOCH);
+    member.startRebuilt(plan, await(plan.fence(cluster.rpc())));
+    world.runFor(Duration.ofSeconds(10));
+  }
+
   /** Returns the timestamp of the last recovery in the placement driver's history. */
   long lastRecovery() {
     return await(client.transactions().lastRecovery(new KeyRange(Bytes.EMPTY, Bytes.EMPTY)))
@@ -306,6 +327,7 @@ final class StoreLoss {
     List<Long> lost = failedIds();
     send("DELETE", "/stores/remove-tombstone", "");
     failed.forEach(SimulatedStore::start);
+    world.runUntil(() -> failedIds().stream().noneMatch(lost::contains), Duration.ofMinutes(1));
     awaitReplicas();
     assertThat(failedIds()).as("store ids with seed %d", world.seed()).noneMatch(lost::contains);
     assertThat(cluster.replication().check()).as("seed %d", world.seed()).isEmpty();

@@ -68,6 +68,15 @@ class UnsafeRecoverySimulationIT {
   }
 
   @Test
+  void rebuiltPlacementDriverKnowsTheRecoveryAndRejectsTheFailedStores() {
+    StoreLoss run = new StoreLoss(3, 1, 3);
+    run.lose(run.stores.subList(1, 3));
+    run.losePlacementDriverDuringRecovery();
+    assertThat(run.lastRecovery()).isPositive();
+    run.check();
+  }
+
+  @Test
   void recoversFromColumnarLearnerAlone() {
     StoreLoss run = new StoreLoss(6, 1, 4);
     List<SimulatedStore> voters = run.holders();
