@@ -48,6 +48,13 @@ final class StaleReplicas {
             });
   }
 
+  /** Destroys a replica that is known to be removed. Runs on the replica's event loop. */
+  void destroyUnlessFenced(RegionPeer peer) {
+    if (!isFenced(peer)) {
+      peer.lifecycle().destroy(peer.lastKnown());
+    }
+  }
+
   /**
    * A fenced replica is open again after a restart. It may have the last copy of a range, even if
    * it is no longer a member, so only unsafe recovery removes it.
