@@ -183,30 +183,28 @@ final class PolicyCache {
     KeyRange record = KeyRange.point(MetaKeys.table(staged.name()));
     return client
         .get()
-        .thenApply(AsyncClient::transactions)
-        .thenCompose(
-            transactions ->
-                transactions
-                    .safePoint()
-                    .thenCompose(
-                        safePoint ->
-                            transactions
-                                .timestamp()
-                                .thenCompose(
-                                    now ->
-                                        changes(
-                                                transactions,
-                                                between(record, safePoint, now),
-                                                new ArrayList<>())
-                                            .thenCompose(
-                                                history ->
-                                                    changes(
-                                                        transactions,
-                                                        ChangeRange.state(
-                                                            record.start(), record.end(), now),
-                                                        history)))))
+        .thenCompose(connected -> allVersions(connected.transactions(), record))
         .thenApply(
             found -> TableOwners.publishes(found, staged) ? owners.published(staged) : owners);
+  }
+
+  /** Reads the changes of a range since the GC safe point, and then its current values. */
+  private static CompletableFuture<List<CommittedChange>> allVersions(
+      Transactions transactions, KeyRange range) {
+    return transactions
+        .safePoint()
+        .thenCompose(
+            safePoint ->
+                transactions
+                    .timestamp()
+                    .thenCompose(now -> versionsBetween(transactions, range, safePoint, now)));
+  }
+
+  private static CompletableFuture<List<CommittedChange>> versionsBetween(
+      Transactions transactions, KeyRange range, Timestamp safePoint, Timestamp now) {
+    ChangeRange current = ChangeRange.state(range.start(), range.end(), now);
+    return changes(transactions, between(range, safePoint, now), new ArrayList<>())
+        .thenCompose(history -> changes(transactions, current, history));
   }
 
   /** Reads the users, unless they are still those of {@code known}, which may be null. */
