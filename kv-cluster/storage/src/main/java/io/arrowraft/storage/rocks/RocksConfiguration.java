@@ -103,6 +103,10 @@ final class RocksConfiguration implements AutoCloseable {
                           : CompressionType.NO_COMPRESSION));
       if (family == ColumnFamily.LOCK) {
         familyOptions = tuneForLocks(familyOptions, options.writeBufferBytes());
+      } else if (options.compress()) {
+        // The last level holds most of the data and is rewritten least often. RocksDB also uses
+        // this setting for files that are written for ingestion.
+        familyOptions.setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION);
       }
       descriptors.add(
           new ColumnFamilyDescriptor(

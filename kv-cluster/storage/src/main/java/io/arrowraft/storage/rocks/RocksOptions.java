@@ -10,7 +10,8 @@ import java.util.Objects;
  * @param formatVersion SST format version to write; every RocksDB version that Arrowraft runs with
  *     can read 5 and 6
  * @param bloomBitsPerKey size of each SST file's Bloom filter; 0 for none
- * @param compress whether SST files are compressed with LZ4
+ * @param compress whether SST files are compressed: with Zstandard on the last level and for
+ *     ingestion, otherwise with LZ4
  * @param blockBytes target size of an uncompressed block
  * @param writeBufferBytes size at which a column family's memtable is flushed
  * @param tableBytes target size of an SST file at the first level below level 0

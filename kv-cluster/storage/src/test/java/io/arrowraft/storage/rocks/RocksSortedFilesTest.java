@@ -22,6 +22,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
 
 class RocksSortedFilesTest extends SortedFilesContract {
   private static RocksMemory memory;
@@ -54,6 +57,17 @@ class RocksSortedFilesTest extends SortedFilesContract {
 
   private static Engine open(Path path) {
     return RocksEngine.open(path, ColumnFamily.dataFamilies(), RocksOptions.dataDefaults(), memory);
+  }
+
+  @Test
+  void compressesStagedFileWithZstandard() throws RocksDBException {
+    stage(FILE, "a", "1");
+
+    try (Options options = new Options();
+        SstFileReader file = new SstFileReader(options)) {
+      file.open(staged("f1.sst").toString());
+      assertThat(file.getTableProperties().getCompressionName()).isEqualTo("ZSTD");
+    }
   }
 
   @Test
