@@ -92,6 +92,23 @@ class BulkImportIT {
   }
 
   @Test
+  void matchesColumnsByNameWhenTheirOrderChangesBetweenRows() {
+    TableHandle table = table("layouts", true);
+    List<String> reversed = Row.of(List.of("NAME", "id"), "", 0L).columns();
+    List<Row> rows =
+        List.of(
+            Row.of(reversed, "a", 1L),
+            Row.of(reversed, "b", 2L),
+            Row.of(List.of("id", "name"), 3L, "c"),
+            table.row(4L, "d"),
+            Row.of(reversed, "e", 5L));
+
+    client.await(table.importRows(rows.iterator(), SLICES.ofSortedPairs(), done -> {}));
+
+    assertThat(names(table)).containsExactly("a", "b", "c", "d", "e");
+  }
+
+  @Test
   void sortsUnsortedRowsBeforeImport() {
     TableHandle table = table("shuffled", true);
     List<Integer> numbers = numbers();

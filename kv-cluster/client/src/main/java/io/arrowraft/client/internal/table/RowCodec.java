@@ -51,6 +51,12 @@ final class RowCodec {
   /** Null if the codec does not write rows. */
   private final WriteContext context;
 
+  /** The layout that {@link #match} accepted last, or null. */
+  private RowColumnLayout matched;
+
+  /** For each column of the table, its position in {@link #matched}, or -1. */
+  private int[] matchedPositions;
+
   RowCodec(TableView view, WriteContext context) {
     this.rules = view.rules();
     this.identities = view.identities();
@@ -200,13 +206,24 @@ final class RowCodec {
     Object[] values = new Object[written.columns().size()];
     boolean sameShape = shape.isLayoutOf(row.columns());
     if (!sameShape) {
-      requireKnownColumns(row);
+      match(row);
     }
     int seen = schema.columns().size();
     for (int i = 0; i < values.length; i++) {
-      values[i] = given(row, i >= seen ? -1 : sameShape ? i : positionIn(row, i), i);
+      values[i] = given(row, i >= seen ? -1 : sameShape ? i : matchedPositions[i], i);
     }
     return values;
+  }
+
+  /** Matches a row's columns to the table's, once for consecutive rows that share a layout. */
+  private void match(Row row) {
+    if (matched != null && matched.isLayoutOf(row.columns())) {
+      return;
+    }
+    requireKnownColumns(row);
+    matchedPositions = new int[schema.columns().size()];
+    Arrays.setAll(matchedPositions, column -> positionIn(row, column));
+    matched = RowColumnLayout.of(row.columns());
   }
 
   /**
