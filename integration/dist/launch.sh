@@ -64,6 +64,8 @@ done
 # Options for every JVM that the launcher starts. Without PerfDisableSharedMem, each would write to /tmp/hsperfdata_USER.
 jvm="-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow $opens"
 jvm="$jvm -XX:+PerfDisableSharedMem"
+# Netty's allocator events would initialize the JDK Flight Recorder in every process, even without a recording.
+jvm="$jvm -Dio.netty.jfr.enabled=false -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false"
 
 # Sets `archive`, the path of the class archive in the directory $1, and the JVM options that use and create it. The
 # archive contains preloaded classes and, from JDK 25 on, method profiles. It is valid for one JVM build and one class
@@ -112,7 +114,9 @@ train() {
 # Tests whether a command does sustained work itself, as opposed to exiting quickly or only supervising other processes.
 is_long() {
   case "$*" in
-    quickstart*--scale?0*) false ;;
+    quickstart*--scale?0* | up*--demo?0*) false ;;
+    # `up` generates and encodes the demo's rows itself.
+    up*--demo?[1-9]*) true ;;
     quickstart*--scale* | pd* | store\ run* | sql-server* | import* | export* | backup* | restore*) true ;;
     *) false ;;
   esac

@@ -29,6 +29,15 @@ class LaunchScriptTest {
     assertThat(launch("", "backup")).contains("-XX:+ExitOnOutOfMemoryError");
   }
 
+  @Test
+  void upUsesOptimizingCompilerOnlyForLargeDemo() throws IOException {
+    String onlyC1 = "-XX:TieredStopAtLevel=1";
+    assertThat(launch("", "up --demo=1")).doesNotContain(onlyC1);
+    assertThat(launch("", "up --no-sql --demo 10")).doesNotContain(onlyC1);
+    assertThat(launch("", "up --demo=0.01")).contains(onlyC1);
+    assertThat(launch("", "up --demo --stores 3")).contains(onlyC1);
+  }
+
   private String launch(String before, String command) throws IOException {
     Path stamp = Files.writeString(cache.resolve("stamp"), "");
     assertThat(stamp.toFile().setLastModified(0)).isTrue();

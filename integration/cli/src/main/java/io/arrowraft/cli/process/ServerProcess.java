@@ -120,6 +120,9 @@ final class ServerProcess {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(jvmOptions);
     command.addAll(ScratchDirectory.prepare(dataDirectory));
+    // Netty's allocator events would initialize the JDK Flight Recorder, which delays the start.
+    command.add("-Dio.netty.jfr.enabled=false");
+    command.add("-Dio.grpc.netty.shaded.io.netty.jfr.enabled=false");
     String added = System.getenv().getOrDefault(USER_OPTIONS, "").strip();
     if (!added.isEmpty()) {
       command.addAll(List.of(added.split("\\s+")));
