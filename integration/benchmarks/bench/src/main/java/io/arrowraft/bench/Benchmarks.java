@@ -28,7 +28,16 @@ public final class Benchmarks {
    * at scale factor 10.
    */
   private static final Map<String, String> WITH_SPARK =
-      new TreeMap<>(Map.of("olap", "OlapBench", "htap", "HtapBench", "nested", "NestedBench", "sql-olap", "SqlOlapBench"));
+      new TreeMap<>(
+          Map.of(
+              "olap",
+              "OlapBench",
+              "htap",
+              "HtapBench",
+              "nested",
+              "NestedBench",
+              "sql-olap",
+              "SqlOlapBench"));
 
   private static final Duration OLAP_TIMEOUT = Duration.ofHours(12);
 
@@ -42,6 +51,7 @@ public final class Benchmarks {
     benchmarks.put("tpcc", TpccBench.class);
     benchmarks.put("region", RegionTimesBench.class);
     benchmarks.put("failover", FailoverBench.class);
+    benchmarks.put("restart", RestartBench.class);
     benchmarks.put("idle", IdleRegionsBench.class);
     benchmarks.put("overload", OverloadBench.class);
     benchmarks.put("load", LoadBench.class);

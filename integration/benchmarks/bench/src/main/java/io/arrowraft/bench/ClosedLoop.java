@@ -48,6 +48,23 @@ final class ClosedLoop {
       LongSupplier syncs,
       Operation operation)
       throws InterruptedException {
+    return run(name, clients, warmUpMillis, millis, syncs, List.of(), operation);
+  }
+
+  /**
+   * Runs a load on stores in other processes, and reports their CPU time.
+   *
+   * @param stores if empty, the CPU time of this process is reported
+   */
+  static LoadResult run(
+      String name,
+      int clients,
+      long warmUpMillis,
+      long millis,
+      LongSupplier syncs,
+      List<ProcessHandle> stores,
+      Operation operation)
+      throws InterruptedException {
     Shared shared = new Shared();
     List<Histogram> histograms = new ArrayList<>();
     List<Thread> threads = new ArrayList<>();
@@ -62,13 +79,13 @@ final class ClosedLoop {
     }
     warmUp(warmUpMillis, shared);
     long syncsBefore = syncs.getAsLong();
-    long cpu = processCpuNanos();
+    long cpu = cpuNanos(stores);
     long start = System.nanoTime();
     shared.measuring = true;
     Thread.sleep(millis);
     shared.measuring = false;
     double seconds = (System.nanoTime() - start) / 1e9;
-    double cpuMicros = (processCpuNanos() - cpu) / 1e3;
+    double cpuMicros = (cpuNanos(stores) - cpu) / 1e3;
     long syncsDone = syncs.getAsLong() - syncsBefore;
     shared.ended = true;
     for (Thread thread : threads) {
@@ -123,7 +140,13 @@ final class ClosedLoop {
     }
   }
 
-  private static long processCpuNanos() {
+  /** Returns the total CPU time of the processes, or of this process if there are none. */
+  static long cpuNanos(List<ProcessHandle> processes) {
+    if (!processes.isEmpty()) {
+      return processes.stream()
+          .mapToLong(process -> process.info().totalCpuDuration().orElseThrow().toNanos())
+          .sum();
+    }
     return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
         .getProcessCpuTime();
   }

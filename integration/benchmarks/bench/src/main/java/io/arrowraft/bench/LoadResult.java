@@ -10,7 +10,8 @@ import java.util.Locale;
  * @param perSecond operations per second
  * @param p50Micros the median latency
  * @param p99Micros the 99th percentile latency
- * @param cpuMicros CPU time of the whole process per operation, including the clients
+ * @param cpuMicros CPU time of the whole process per operation, including the clients; if the
+ *     stores are separate processes, only their CPU time
  * @param syncs log syncs of all replicas per operation; negative if unknown
  */
 record LoadResult(
@@ -36,6 +37,12 @@ record LoadResult(
         p99Micros,
         cpuMicros,
         syncs);
+  }
+
+  /** Returns a copy that is marked as measured before the JVMs were warm. */
+  LoadResult cold() {
+    return new LoadResult(
+        "cold-" + operation, clients, perSecond, p50Micros, p99Micros, cpuMicros, syncs);
   }
 
   static boolean isEncoded(String line) {

@@ -8,6 +8,9 @@ import java.util.List;
 
 /** The entry point of the child process that measures one target. */
 public final class Measurement {
+  /** By default, the two cold phases cover the first 64 seconds of the store processes. */
+  private static final int COLD_FACTOR = 4;
+
   private Measurement() {}
 
   /**
@@ -26,6 +29,11 @@ public final class Measurement {
       throws InterruptedException {
     try (KeyValueTarget target = factory.open(directory, settings.regions())) {
       RawKvWorkload load = new RawKvWorkload(target);
+      if (!target.storeProcesses().isEmpty()) {
+        int clients = settings.clients().get(0);
+        print(load.puts(clients, 0, COLD_FACTOR * settings.millis()).cold());
+        print(load.gets(clients, 0, COLD_FACTOR * settings.millis()).cold());
+      }
       for (int clients : settings.clients()) {
         print(load.puts(clients, settings.warmUpMillis(), settings.millis()));
         print(load.gets(clients, settings.warmUpMillis(), settings.millis()));

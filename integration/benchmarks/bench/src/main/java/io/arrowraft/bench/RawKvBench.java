@@ -3,6 +3,7 @@ package io.arrowraft.bench;
 import io.arrowraft.bench.targets.ArrowraftTarget;
 import io.arrowraft.bench.targets.OfficialClientTarget;
 import io.arrowraft.bench.targets.RocksTarget;
+import io.arrowraft.bench.targets.UpTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,17 +42,17 @@ public final class RawKvBench {
       throws IOException, InterruptedException {
     Path rheakv =
         BenchmarkProcesses.jarDirectory().resolve("../../bench-rheakv/target").normalize();
+    String rheaClassPath = rheakv + "/*:" + rheakv.resolve("lib/*");
     return switch (target) {
       case "arrowraft" ->
           fork(ArrowraftTarget.class.getName(), BenchmarkProcesses.classPath(), settings);
       case "tikv-client" ->
           fork(OfficialClientTarget.class.getName(), BenchmarkProcesses.classPath(), settings);
       case "rocksdb" -> fork(RocksTarget.class.getName(), BenchmarkProcesses.classPath(), settings);
-      case "rheakv" ->
-          fork(
-              "io.arrowraft.bench.rheakv.RheaTarget",
-              rheakv + "/*:" + rheakv.resolve("lib/*"),
-              settings);
+      case "up" -> fork(UpTarget.class.getName(), BenchmarkProcesses.classPath(), settings);
+      case "rheakv" -> fork("io.arrowraft.bench.rheakv.RheaTarget", rheaClassPath, settings);
+      case "rheakv-processes" ->
+          fork("io.arrowraft.bench.rheakv.RheaProcessesTarget", rheaClassPath, settings);
       default -> throw new IllegalArgumentException("Unknown target " + target);
     };
   }

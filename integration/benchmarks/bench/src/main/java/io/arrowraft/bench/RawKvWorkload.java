@@ -52,6 +52,7 @@ final class RawKvWorkload {
   private LoadResult run(
       String name, int clients, long warmUpMillis, long millis, ClosedLoop.Operation operation)
       throws InterruptedException {
-    return ClosedLoop.run(name, clients, warmUpMillis, millis, target::syncs, operation);
+    return ClosedLoop.run(
+        name, clients, warmUpMillis, millis, target::syncs, target.storeProcesses(), operation);
   }
 }

@@ -18,7 +18,7 @@ final class TargetComparisonTable {
   static List<String> lines(Map<String, List<LoadResult>> figures) {
     List<String> lines = new ArrayList<>();
     lines.add(
-        "%-10s %-4s %7s %10s %9s %9s %8s %10s %8s"
+        "%-16s %-8s %7s %10s %9s %9s %8s %10s %8s"
             .formatted(
                 "store",
                 "op",
@@ -42,7 +42,7 @@ final class TargetComparisonTable {
   private static String line(String store, LoadResult row, Map<String, List<LoadResult>> figures) {
     return String.format(
         Locale.ROOT,
-        "%-10s %-4s %7d %10.0f %9d %9d %8.1f %10s %8s",
+        "%-16s %-8s %7d %10.0f %9d %9d %8.1f %10s %8s",
         store,
         row.operation(),
         row.clients(),

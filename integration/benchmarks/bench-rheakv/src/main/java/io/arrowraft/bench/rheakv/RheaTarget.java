@@ -35,21 +35,31 @@ public final class RheaTarget implements TargetFactory {
   @Override
   public KeyValueTarget open(Path directory, int regions) {
     List<Integer> ports = freePorts();
-    List<String> servers = ports.stream().map(port -> "127.0.0.1:" + port).toList();
-    String serverList = String.join(",", servers);
-    List<RheaKVStore> stores = new ArrayList<>();
-    for (int port : ports) {
-      DefaultRheaKVStore store = new DefaultRheaKVStore();
-      if (!store.init(options(directory.resolve("store-" + port), port, serverList, regions))) {
-        throw new IllegalStateException("RheaKV failed to start on port " + port);
-      }
-      stores.add(store);
+    String serverList = serverList(ports);
+    List<RheaKVStore> stores =
+        ports.stream().map(port -> startStore(directory, port, serverList, regions)).toList();
+    return connect(serverList, regions, List.of(), () -> stores.forEach(RheaKVStore::shutdown));
+  }
+
+  static String serverList(List<Integer> ports) {
+    return String.join(",", ports.stream().map(port -> "127.0.0.1:" + port).toList());
+  }
+
+  static RheaKVStore startStore(Path directory, int port, String serverList, int regions) {
+    DefaultRheaKVStore store = new DefaultRheaKVStore();
+    if (!store.init(options(directory.resolve("store-" + port), port, serverList, regions))) {
+      throw new IllegalStateException("RheaKV failed to start on port " + port);
     }
+    return store;
+  }
+
+  static KeyValueTarget connect(
+      String serverList, int regions, List<ProcessHandle> storeProcesses, Runnable stop) {
     DefaultRheaKVStore client = new DefaultRheaKVStore();
     if (!client.init(clientOptions(serverList, regions))) {
       throw new IllegalStateException("The RheaKV client failed to start");
     }
-    KeyValueTarget target = new Running(stores, client);
+    KeyValueTarget target = new Running(client, storeProcesses, stop);
     awaitLeaders(target, regions);
     return target;
   }
@@ -137,7 +147,7 @@ public final class RheaTarget implements TargetFactory {
     }
   }
 
-  private static List<Integer> freePorts() {
+  static List<Integer> freePorts() {
     List<ServerSocket> sockets = new ArrayList<>();
     List<Integer> ports = new ArrayList<>();
     try {
@@ -155,7 +165,8 @@ public final class RheaTarget implements TargetFactory {
     return ports;
   }
 
-  private record Running(List<RheaKVStore> stores, RheaKVStore client) implements KeyValueTarget {
+  private record Running(RheaKVStore client, List<ProcessHandle> storeProcesses, Runnable stop)
+      implements KeyValueTarget {
     @Override
     public void put(byte[] key, byte[] value) {
       if (!client.bPut(key, value)) {
@@ -176,7 +187,7 @@ public final class RheaTarget implements TargetFactory {
     @Override
     public void close() {
       client.shutdown();
-      stores.forEach(RheaKVStore::shutdown);
+      stop.run();
     }
   }
 }

@@ -22,10 +22,14 @@ public final class ArrowraftTarget implements TargetFactory {
   /** Starts three stores and splits the key space into {@code regions} regions. */
   public static EmbeddedCluster cluster(Path directory, int regions) {
     EmbeddedCluster cluster = EmbeddedCluster.start(EmbeddedOptions.defaults(directory));
-    try (AsyncClient client = AsyncClient.connect(ClientOptions.of(cluster.pdAddress()))) {
+    split(ClientOptions.of(cluster.pdAddress()), regions);
+    return cluster;
+  }
+
+  static void split(ClientOptions cluster, int regions) {
+    try (AsyncClient client = AsyncClient.connect(cluster)) {
       client.await(client.split(KeySpace.RAW, splitKeys(regions)));
     }
-    return cluster;
   }
 
   /** Returns the split keys that divide the key space evenly. */

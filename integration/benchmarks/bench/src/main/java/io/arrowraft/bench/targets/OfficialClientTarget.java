@@ -2,6 +2,8 @@ package io.arrowraft.bench.targets;
 
 import io.arrowraft.embedded.EmbeddedCluster;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.LongSupplier;
 import org.tikv.common.TiConfiguration;
 import org.tikv.common.TiSession;
 import org.tikv.raw.RawKVClient;
@@ -17,16 +19,27 @@ public final class OfficialClientTarget implements TargetFactory {
   @Override
   public KeyValueTarget open(Path directory, int regions) {
     EmbeddedCluster cluster = ArrowraftTarget.cluster(directory, regions);
-    TiConfiguration configuration = TiConfiguration.createRawDefault(cluster.pdAddress());
+    return connect(cluster.pdAddress(), List.of(), cluster::logSyncs, cluster::close);
+  }
+
+  static KeyValueTarget connect(
+      String pdAddress, List<ProcessHandle> storeProcesses, LongSupplier logSyncs, Runnable stop) {
+    TiConfiguration configuration = TiConfiguration.createRawDefault(pdAddress);
     // Use the same timeout as the Arrowraft client. The default of two or three seconds is too
     // short for a cold start on a busy machine.
     configuration.setRawKVWriteTimeoutInMS(TIMEOUT_MILLIS);
     configuration.setRawKVReadTimeoutInMS(TIMEOUT_MILLIS);
+    configuration.setTimeout(TIMEOUT_MILLIS);
     TiSession session = TiSession.create(configuration);
-    return new Running(cluster, session, session.createRawClient());
+    return new Running(session, session.createRawClient(), storeProcesses, logSyncs, stop);
   }
 
-  private record Running(EmbeddedCluster cluster, TiSession session, RawKVClient client)
+  private record Running(
+      TiSession session,
+      RawKVClient client,
+      List<ProcessHandle> storeProcesses,
+      LongSupplier logSyncs,
+      Runnable stop)
       implements KeyValueTarget {
     @Override
     public void put(byte[] key, byte[] value) {
@@ -40,7 +53,7 @@ public final class OfficialClientTarget implements TargetFactory {
 
     @Override
     public long syncs() {
-      return cluster.logSyncs();
+      return logSyncs.getAsLong();
     }
 
     @Override
@@ -51,7 +64,7 @@ public final class OfficialClientTarget implements TargetFactory {
       } catch (Exception failed) {
         throw new IllegalStateException("Failed to close the TiKV client", failed);
       }
-      cluster.close();
+      stop.run();
     }
   }
 }
