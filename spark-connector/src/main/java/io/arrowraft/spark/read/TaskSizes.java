@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Assigns a scan's regions to tasks, based on the size of the columns that it reads. Scheduling a
@@ -52,8 +54,19 @@ final class TaskSizes {
     }
     return new RegionPlan(
         tasks.values().stream()
+            .flatMap(TaskSizes::limited)
             .flatMap(regions -> RegionPlan.of(regions, Long.MAX_VALUE).parts().stream())
             .toList());
+  }
+
+  /**
+   * Divides a task that has far more regions than planned. That happens if most regions appear
+   * tiny, for example before they have reported their sizes to a new placement driver leader.
+   */
+  private static Stream<List<RegionSlice>> limited(List<RegionSlice> regions) {
+    int max = 2 * REGIONS_PER_TASK;
+    return IntStream.iterate(0, from -> from < regions.size(), from -> from + max)
+        .mapToObj(from -> regions.subList(from, Math.min(regions.size(), from + max)));
   }
 
   /** Returns the fraction of the stored bytes that the scan has to process. */

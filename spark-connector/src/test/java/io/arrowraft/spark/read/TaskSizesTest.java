@@ -45,6 +45,24 @@ class TaskSizesTest {
   }
 
   @Test
+  void tinyRegionsNextToLargeOneDoNotShareOneTask() {
+    List<RegionSlice> shares =
+        LongStream.range(0, 1_000)
+            .mapToObj(
+                id ->
+                    new RegionSlice(
+                        id,
+                        List.of(TableKeys.handleRange(1, id, id)),
+                        "",
+                        id == 0 ? 96 << 20 : 1,
+                        0))
+            .toList();
+    RegionPlan plan = TaskSizes.divide(NARROW, shares, 2);
+    assertThat(plan.regions()).isEqualTo(1_000);
+    assertThat(plan.parts()).allMatch(part -> part.regions() <= 32);
+  }
+
+  @Test
   void regionsOfUnknownSizeGetSeparateTasks() {
     assertThat(regionsPerTask(NARROW, 3, 0)).containsExactly(1, 1, 1);
   }

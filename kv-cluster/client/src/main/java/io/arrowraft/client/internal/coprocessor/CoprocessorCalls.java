@@ -9,7 +9,6 @@ import io.arrowraft.client.internal.region.RegionCalls;
 import io.arrowraft.client.internal.retry.Backoff;
 import io.arrowraft.client.internal.retry.BackoffKind;
 import io.arrowraft.client.internal.txn.LockResolver;
-import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.proto.coprocessor.Response;
@@ -76,13 +75,8 @@ public final class CoprocessorCalls {
     if (ranges.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
-    Bytes start = RegionRangeSplitter.regionKey(ranges.get(0).start());
-    Bytes end = RegionRangeSplitter.regionKey(ranges.get(ranges.size() - 1).end());
     return calls.operation(
-        backoff ->
-            calls
-                .loadRegions(start, end, backoff)
-                .thenCompose(learned -> splitByRegion(ranges, routing, backoff)));
+        backoff -> new RegionRangeSplitter(calls, replicas, routing, backoff).splitCurrent(ranges));
   }
 
   /** Same as {@link #currentRegionsOf(List, ReplicaRouting)}, routing to the leaders. */

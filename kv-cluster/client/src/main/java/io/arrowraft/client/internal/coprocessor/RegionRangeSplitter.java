@@ -21,10 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * to the client's event loop.
  */
 final class RegionRangeSplitter {
-  /**
-   * Number of cache misses that are looked up individually before all regions of a range are
-   * fetched in bulk.
-   */
+  /** Number of cache misses that are looked up individually before regions are fetched in pages. */
   private static final int SINGLE_LOOKUPS = 4;
 
   private final RegionCalls calls;
@@ -33,7 +30,13 @@ final class RegionRangeSplitter {
   private final Backoff backoff;
   private final ArrayDeque<KeyRange> left = new ArrayDeque<>();
   private final List<RegionRanges> parts = new ArrayList<>();
+  private final CompletableFuture<List<RegionRanges>> result = new CompletableFuture<>();
   private int lookups;
+
+  /**
+   * The region key from which cached regions must be reloaded before use; null if there is none.
+   */
+  private Bytes reloadFrom;
 
   RegionRangeSplitter(
       RegionCalls calls, ReplicaSelector replicas, ReplicaRouting routing, Backoff backoff) {
@@ -43,33 +46,67 @@ final class RegionRangeSplitter {
     this.backoff = backoff;
   }
 
+  /** Like {@link #split}, but reloads each page of regions just before it is used. */
+  CompletableFuture<List<RegionRanges>> splitCurrent(List<KeyRange> ranges) {
+    reloadFrom = Bytes.EMPTY;
+    return split(ranges);
+  }
+
   CompletableFuture<List<RegionRanges>> split(List<KeyRange> ranges) {
     ranges.stream().filter(range -> !range.isEmpty()).forEach(left::add);
-    return splitRemaining();
+    splitRemaining();
+    return result;
   }
 
   /**
    * Processes the remaining ranges. Iterates while steps complete synchronously, because recursion
    * over many regions could overflow the stack.
    */
-  private CompletableFuture<List<RegionRanges>> splitRemaining() {
+  private void splitRemaining() {
     while (!left.isEmpty()) {
       CompletableFuture<Void> step = locate(left.element()).thenCompose(this::route);
       if (!step.isDone() || step.isCompletedExceptionally()) {
-        return step.thenCompose(done -> splitRemaining());
+        step.thenRun(this::splitRemaining)
+            .exceptionally(
+                failure -> {
+                  result.completeExceptionally(failure);
+                  return null;
+                });
+        return;
       }
     }
-    return CompletableFuture.completedFuture(parts);
+    result.complete(parts);
   }
 
   private CompletableFuture<Region> locate(KeyRange range) {
     Bytes start = regionKey(range.start());
+    if (reloadFrom != null && start.compareTo(reloadFrom) >= 0) {
+      return calls
+          .loadRegions(start, regionKey(left.getLast().end()), backoff)
+          .thenCompose(
+              next -> {
+                reloadFrom = next.isEmpty() ? null : next;
+                return calls.locate(start, backoff);
+              });
+    }
     if (calls.cachedRegion(start).isEmpty() && ++lookups > SINGLE_LOOKUPS) {
       return calls
-          .loadRegions(start, regionKey(range.end()), backoff)
+          .loadRegions(start, regionKey(endOfAdjacentRanges()), backoff)
           .thenCompose(learned -> calls.locate(start, backoff));
     }
     return calls.locate(start, backoff);
+  }
+
+  /** Returns the end of the leading ranges that have no gaps, such as the regions of a task. */
+  private Bytes endOfAdjacentRanges() {
+    Bytes end = left.element().start();
+    for (KeyRange range : left) {
+      if (!range.start().equals(end)) {
+        break;
+      }
+      end = range.end();
+    }
+    return end;
   }
 
   /**

@@ -309,18 +309,20 @@ public final class RegionCalls {
   }
 
   /**
-   * Loads the current regions between two region keys into the cache. An empty {@code end} means
-   * unbounded.
+   * Loads one page of the current regions between two region keys into the cache. Loading more
+   * could evict the first regions before the caller has used them.
+   *
+   * @param end empty for the end of the key space
+   * @return the region key at which the next page starts, or empty if this page was the last
    */
-  public CompletableFuture<Void> loadRegions(Bytes from, Bytes end, Backoff backoff) {
+  public CompletableFuture<Bytes> loadRegions(Bytes from, Bytes end, Backoff backoff) {
+    int limit = Math.min(REGIONS_PER_REQUEST, options.limits().regionsCachedMax());
     return placement
-        .call(() -> placement.pd().scanRegions(from, end, REGIONS_PER_REQUEST), backoff)
-        .thenCompose(
+        .call(() -> placement.pd().scanRegions(from, end, limit), backoff)
+        .thenApply(
             regions -> {
               regions.forEach(cache::renew);
-              return regions.size() < REGIONS_PER_REQUEST
-                  ? CompletableFuture.completedFuture(null)
-                  : loadRegions(regions.get(regions.size() - 1).startKey(), end, backoff);
+              return regions.size() < limit ? Bytes.EMPTY : regions.get(limit - 1).endKey();
             });
   }
 

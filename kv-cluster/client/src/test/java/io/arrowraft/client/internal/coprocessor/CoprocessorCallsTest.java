@@ -9,6 +9,7 @@ import io.arrowraft.client.fake.VirtualWorld;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.internal.txn.PassableLocks;
+import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.coprocessor.Response;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CoprocessorCallsTest {
@@ -47,6 +49,46 @@ class CoprocessorCallsTest {
     assertThat(cut.get(1).storeHost()).isEqualTo("store-2");
     assertThat(cut.get(2).ranges()).containsExactly(range("h", ""));
     assertThat(world.await(calls.regionsOf(List.of()))).isEmpty();
+  }
+
+  /** Splits the key space, and returns the ranges of 100 adjacent regions. */
+  private List<KeyRange> hundredRegions() {
+    cluster.split(
+        KeySpace.TRANSACTIONAL,
+        IntStream.rangeClosed(100, 200).mapToObj(i -> "k" + i).toArray(String[]::new));
+    return IntStream.range(100, 200).mapToObj(i -> range("k" + i, "k" + (i + 1))).toList();
+  }
+
+  @Test
+  void loadsEachRegionOnceWhenRegionsOutnumberTheCache() {
+    List<KeyRange> regions = hundredRegions();
+    ClientOptions options = client.options();
+    CoprocessorCalls small =
+        cluster.client(options.withLimits(options.limits().withRegionsCachedMax(10))).coprocessor();
+    assertThat(world.await(small.currentRegionsOf(List.of(range("k100", "k200")))))
+        .flatExtracting(RegionRanges::ranges)
+        .isEqualTo(regions);
+    assertThat(cluster.calls("ScanRegions")).isEqualTo(10);
+    assertThat(cluster.calls("GetRegion")).isZero();
+  }
+
+  @Test
+  void currentRegionsIncludeSplitsThatTheCacheHasMissed() {
+    List<KeyRange> all = List.of(range("k100", "k200"));
+    assertThat(world.await(calls.currentRegionsOf(all))).hasSize(1);
+    List<KeyRange> regions = hundredRegions();
+    assertThat(world.await(calls.currentRegionsOf(all)))
+        .flatExtracting(RegionRanges::ranges)
+        .isEqualTo(regions);
+  }
+
+  @Test
+  void loadsRegionsOfAdjacentRangesInOneRequest() {
+    List<KeyRange> regions = hundredRegions();
+    assertThat(world.await(calls.regionsOf(regions)))
+        .flatExtracting(RegionRanges::ranges)
+        .isEqualTo(regions);
+    assertThat(cluster.calls("ScanRegions")).isEqualTo(1);
   }
 
   @Test
