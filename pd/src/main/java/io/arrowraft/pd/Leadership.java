@@ -4,9 +4,11 @@ import io.arrowraft.keys.Timestamp;
 import io.arrowraft.pd.service.LeaderState;
 import io.arrowraft.pd.settings.PdConfig;
 import io.arrowraft.pd.state.PdCommand;
+import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.Timer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -19,6 +21,9 @@ import org.slf4j.LoggerFactory;
 final class Leadership {
   private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
   private static final Duration RETRY = Duration.ofMillis(100);
+  private static final Duration LOAD_PAUSE = Duration.ofMillis(1);
+
+  static final int REGIONS_PER_TASK = 5_000;
 
   private final LeaderState leader;
   private final PdConfig config;
@@ -87,12 +92,31 @@ final class Leadership {
           .log("Failed to initialise the leader state, retrying");
       timer = loop.schedule(RETRY, () -> takeOver(expected));
     } else {
+      leader.regions().reset(List.of());
+      loadRegions(expected, List.copyOf(leader.state().regions()));
+    }
+  }
+
+  /**
+   * Builds the region tree in several tasks. Raft runs on the same event loop, so one task that
+   * took longer than the election timeout would cost every new leader its leadership.
+   */
+  private void loadRegions(long expected, List<Region> regions) {
+    if (expected != generation) {
+      return;
+    }
+    int count = Math.min(REGIONS_PER_TASK, regions.size());
+    leader.regions().load(regions.subList(0, count));
+    if (count == regions.size()) {
       serve();
+    } else {
+      timer =
+          loop.schedule(
+              LOAD_PAUSE, () -> loadRegions(expected, regions.subList(count, regions.size())));
     }
   }
 
   private void serve() {
-    leader.regions().reset(leader.state().regions());
     leader.stores().reset();
     leader.scheduling().reset();
     leader.gc().reset();

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
@@ -22,6 +23,9 @@ import java.util.function.IntSupplier;
 public final class HotRegionStatistics implements HotView {
   private static final double HALF_LIFE_NANOS = Duration.ofSeconds(30).toNanos();
   private static final long FORGET_NANOS = Duration.ofMinutes(10).toNanos();
+
+  /** Minimum time between two sweeps, each of which visits all hot regions. */
+  private static final long SWEEP_NANOS = Duration.ofMinutes(1).toNanos();
 
   /**
    * Minimum write rates (bytes, keys and queries per second) for a region to count as hot, the same
@@ -57,6 +61,7 @@ public final class HotRegionStatistics implements HotView {
   private final Map<TrafficKind, Map<Long, Rates>> loads = new EnumMap<>(TrafficKind.class);
   private Rates allReads = Rates.NONE;
   private Rates allWrites = Rates.NONE;
+  private long sweptAtNanos;
 
   /**
    * Creates empty statistics.
@@ -66,6 +71,7 @@ public final class HotRegionStatistics implements HotView {
   public HotRegionStatistics(TimeSource time, IntSupplier hitsNeeded) {
     this.time = time;
     this.hitsNeeded = hitsNeeded;
+    this.sweptAtNanos = time.nanos();
     reset();
   }
 
@@ -247,6 +253,10 @@ public final class HotRegionStatistics implements HotView {
   /** Removes hot regions and follower read rates that have not been reported for a long time. */
   public void sweep() {
     long now = time.nanos();
+    if (now - sweptAtNanos < SWEEP_NANOS) {
+      return;
+    }
+    sweptAtNanos = now;
     for (TreeMap<Long, Region> hot : List.of(hotReads, hotWrites)) {
       List<Long> stale = new ArrayList<>();
       hot.forEach(
@@ -291,6 +301,26 @@ public final class HotRegionStatistics implements HotView {
       }
     }
     return found;
+  }
+
+  @Override
+  public Optional<HotRegion> hot(boolean writes, long regionId, long storeId) {
+    Region region = regions.get(regionId);
+    if (region == null) {
+      return Optional.empty();
+    }
+    FollowerReadLoads.ReplicaLoad share = writes ? null : shares.find(regionId, storeId);
+    HotRegion found =
+        share != null
+            ? new HotRegion(regionId, storeId, share.rates(), share.hits())
+            : new HotRegion(
+                regionId,
+                region.leaderStore,
+                writes ? region.write : region.read,
+                writes ? region.writeHits : region.readHits);
+    return found.hits() >= Math.max(1, hitsNeeded.getAsInt())
+        ? Optional.of(found)
+        : Optional.empty();
   }
 
   @Override

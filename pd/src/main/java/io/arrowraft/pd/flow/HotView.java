@@ -1,6 +1,7 @@
 package io.arrowraft.pd.flow;
 
 import java.util.List;
+import java.util.Optional;
 
 /** A read-only view of the current traffic statistics. */
 public interface HotView {
@@ -12,6 +13,12 @@ public interface HotView {
    * may appear once for each store that serves its reads.
    */
   List<HotRegion> hot(boolean writes);
+
+  /**
+   * Returns a region's traffic if it is hot: the reads of its follower on the store, if that serves
+   * any, and otherwise the leader's traffic.
+   */
+  Optional<HotRegion> hot(boolean writes, long regionId, long storeId);
 
   /** Returns a region's write rates, or its leader's read rates if {@code writes} is false. */
   Rates rates(long regionId, boolean writes);

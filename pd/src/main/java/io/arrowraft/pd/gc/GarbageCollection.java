@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +35,7 @@ public final class GarbageCollection {
   private final EffectiveSettings settings;
   private final TimeSource time;
   private final Supplier<CompletableFuture<Long>> timestamps;
-  private final ResolvedLockRanges coverage = new ResolvedLockRanges();
+  private final ResolvedLockRanges coverage;
 
   /**
    * Incremented each time this member becomes leader, so that callbacks from an earlier term can be
@@ -70,13 +71,16 @@ public final class GarbageCollection {
    * Creates the coordinator.
    *
    * @param timestamps allocates a current timestamp
+   * @param regions returns the number of regions in the cluster
    */
   public GarbageCollection(
       PdState state,
       StateLog log,
       EffectiveSettings settings,
       TimeSource time,
-      Supplier<CompletableFuture<Long>> timestamps) {
+      Supplier<CompletableFuture<Long>> timestamps,
+      IntSupplier regions) {
+    this.coverage = new ResolvedLockRanges(ResolvedLockRanges.SPARE_SPANS, regions);
     this.state = state;
     this.log = log;
     this.settings = settings;

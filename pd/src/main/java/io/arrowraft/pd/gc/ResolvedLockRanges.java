@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 
 /**
  * Maps each key range to the highest timestamp up to which its locks are reported as resolved. The
@@ -13,11 +14,17 @@ import java.util.TreeMap;
  */
 final class ResolvedLockRanges {
   /**
-   * Maximum number of tracked key ranges, larger than the region count of any expected cluster. At
-   * this limit all ranges are discarded and rebuilt from new reports, which only delays garbage
-   * collection.
+   * Number of key ranges that may be tracked in addition to two per region. At the limit all ranges
+   * are discarded and rebuilt from new reports. If the regions alone could reach it, the reports
+   * would never cover the key space and garbage collection would stop.
    */
-  static final int SPANS_MAX = 200_000;
+  static final int SPARE_SPANS = 200_000;
+
+  private final int spareSpans;
+  private final IntSupplier regions;
+
+  /** The number of spans with each timestamp. Every store's report needs the lowest. */
+  private final TreeMap<Long, Integer> counts = new TreeMap<>(Long::compareUnsigned);
 
   /**
    * Maps the start key of each range to the timestamp up to which its locks are resolved. Each
@@ -32,13 +39,17 @@ final class ResolvedLockRanges {
    */
   record Span(ByteString start, ByteString end, long resolved) {}
 
-  ResolvedLockRanges() {
-    spans.put(ByteString.EMPTY, 0L);
+  ResolvedLockRanges(int spareSpans, IntSupplier regions) {
+    this.spareSpans = spareSpans;
+    this.regions = regions;
+    reset();
   }
 
   /** Resets the whole key space to timestamp 0. */
   void reset() {
     spans.clear();
+    counts.clear();
+    count(0, 1);
     spans.put(ByteString.EMPTY, 0L);
   }
 
@@ -51,7 +62,7 @@ final class ResolvedLockRanges {
     if (!end.isEmpty() && RegionKeyOrder.compare(start, end) >= 0) {
       return;
     }
-    if (spans.size() >= SPANS_MAX) {
+    if (spans.size() >= spareSpans + 2L * regions.getAsInt()) {
       reset();
     }
     cutAt(start);
@@ -59,12 +70,25 @@ final class ResolvedLockRanges {
       cutAt(end);
     }
     var within = end.isEmpty() ? spans.tailMap(start, true) : spans.subMap(start, true, end, false);
-    within.replaceAll((at, known) -> max(known, resolved));
+    within.replaceAll(
+        (at, known) -> {
+          count(known, -1);
+          count(max(known, resolved), 1);
+          return max(known, resolved);
+        });
     join(start, end);
   }
 
   private void cutAt(ByteString key) {
-    spans.putIfAbsent(key, spans.floorEntry(key).getValue());
+    Map.Entry<ByteString, Long> span = spans.floorEntry(key);
+    if (!span.getKey().equals(key)) {
+      spans.put(key, span.getValue());
+      count(span.getValue(), 1);
+    }
+  }
+
+  private void count(long resolved, int added) {
+    counts.merge(resolved, added, (before, more) -> before + more == 0 ? null : before + more);
   }
 
   /**
@@ -76,7 +100,7 @@ final class ResolvedLockRanges {
     while (at != null && (end.isEmpty() || RegionKeyOrder.compare(at, end) <= 0)) {
       Map.Entry<ByteString, Long> before = spans.lowerEntry(at);
       if (before != null && before.getValue().equals(spans.get(at))) {
-        spans.remove(at);
+        count(spans.remove(at), -1);
       }
       at = spans.higherKey(at);
     }
@@ -84,11 +108,7 @@ final class ResolvedLockRanges {
 
   /** Returns the lowest timestamp across the whole key space. */
   long lowest() {
-    long lowest = -1L;
-    for (long resolved : spans.values()) {
-      lowest = Long.compareUnsigned(resolved, lowest) < 0 ? resolved : lowest;
-    }
-    return lowest;
+    return counts.firstKey();
   }
 
   /** Returns the spans whose timestamp is below {@code target}, in key order. */

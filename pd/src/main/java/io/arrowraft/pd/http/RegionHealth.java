@@ -2,7 +2,6 @@ package io.arrowraft.pd.http;
 
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.region.RegionTree;
-import io.arrowraft.pd.region.StorePeers;
 import io.arrowraft.pd.service.LeaderState;
 import io.arrowraft.pd.store.StoreStatus;
 import io.arrowraft.proto.metapb.Peer;
@@ -11,11 +10,10 @@ import io.arrowraft.proto.pdpb.PeerStats;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
  * Corrects a region's last heartbeat with the current state of its stores.
@@ -23,7 +21,7 @@ import java.util.stream.IntStream;
  * <p>Only a leader sends region heartbeats. When a region loses its majority the heartbeats stop,
  * and the last heartbeat still shows a leader and healthy peers. Every region shown to
  * administrators therefore passes through {@link #current}. Instances are created on the event loop
- * and are immutable.
+ * and {@link #current} is thread-safe.
  */
 final class RegionHealth {
   /** Time since the last heartbeat of each disconnected store. */
@@ -31,6 +29,9 @@ final class RegionHealth {
 
   /** Maps each store id to the ids of the regions that the store reports as having no leader. */
   private final Map<Long, Set<Long>> leaderless = new HashMap<>();
+
+  /** Computed on first use. Confined to the event loop. */
+  private Map<Long, Integer> lostLeaders;
 
   RegionHealth(LeaderState leader) {
     Duration timeout = leader.scheduling().settings().config().disconnectedAfter();
@@ -66,18 +67,32 @@ final class RegionHealth {
         region.traffic());
   }
 
+  /**
+   * Counts, by store, the reported leaders that {@link #current} clears. Visits only the regions of
+   * disconnected stores and the regions reported as leaderless. Runs on the loop.
+   */
+  private Map<Long, Integer> lostLeaders(RegionTree regions) {
+    Set<Long> suspects = new HashSet<>();
+    disconnected
+        .keySet()
+        .forEach(store -> regions.storePeers(store).regionIds().forEach(suspects::add));
+    leaderless.values().forEach(suspects::addAll);
+    Map<Long, Integer> lost = new HashMap<>();
+    for (long id : suspects) {
+      regions
+          .find(id)
+          .filter(region -> !canLead(region, region.leaderStore()))
+          .ifPresent(region -> lost.merge(region.leaderStore(), 1, Integer::sum));
+    }
+    return lost;
+  }
+
   /** Counts the regions that a store leads according to {@link #current}. Runs on the loop. */
   int leadersOn(long store, RegionTree regions) {
-    StorePeers peers = regions.storePeers(store);
-    if (disconnected.isEmpty() && leaderless.getOrDefault(store, Set.of()).isEmpty()) {
-      return peers.leaders();
+    if (lostLeaders == null) {
+      lostLeaders = lostLeaders(regions);
     }
-    return (int)
-        IntStream.range(0, peers.leaders())
-            .mapToObj(place -> regions.find(peers.at(StorePeers.Kind.LEADER, place)))
-            .flatMap(Optional::stream)
-            .filter(region -> canLead(region, store))
-            .count();
+    return regions.storePeers(store).leaders() - lostLeaders.getOrDefault(store, 0);
   }
 
   private boolean canLead(RegionInfo region, long store) {

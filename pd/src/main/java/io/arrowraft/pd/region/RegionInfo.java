@@ -174,6 +174,24 @@ public record RegionInfo(
         && pending.equals(other.pending);
   }
 
+  /**
+   * Returns an equal report that refers to the metadata of {@code known} if that is unchanged. The
+   * tree then shares one copy with the replicated state, and retains little of each heartbeat.
+   */
+  RegionInfo sharingMetaWith(RegionInfo known) {
+    return meta.equals(known.meta)
+        ? new RegionInfo(
+            known.meta,
+            leader.equals(known.leader) ? known.leader : leader,
+            term,
+            down,
+            pending,
+            approximateBytes,
+            approximateKeys,
+            traffic)
+        : this;
+  }
+
   RegionInfo withShape(Region newer) {
     Optional<Peer> stillLeads =
         leader.filter(l -> newer.getPeersList().stream().anyMatch(p -> p.getId() == l.getId()));

@@ -30,9 +30,12 @@ public final class RegionTree {
     byStart.clear();
     byId.clear();
     peersByStore.clear();
-    while (ids.size() > 0) {
-      ids.remove(ids.at(ids.size() - 1));
-    }
+    ids.clear();
+    load(recorded);
+  }
+
+  /** Adds further persisted regions after a {@link #reset}. */
+  public void load(Collection<Region> recorded) {
     recorded.forEach(region -> report(RegionInfo.shape(region, Optional.empty())));
   }
 
@@ -57,7 +60,7 @@ public final class RegionTree {
                 + known.id());
       }
     }
-    return place(reported, known);
+    return place(known == null ? reported : reported.sharingMetaWith(known), known);
   }
 
   /**
@@ -83,7 +86,11 @@ public final class RegionTree {
   }
 
   private ReportOutcome place(RegionInfo reported, RegionInfo known) {
-    List<RegionInfo> overlaps = overlapping(reported.startKey(), reported.endKey());
+    // A heartbeat usually leaves the range unchanged, so the region overlaps only itself.
+    List<RegionInfo> overlaps =
+        known != null && known.meta().equals(reported.meta())
+            ? List.of()
+            : scan(reported.startKey(), reported.endKey(), Integer.MAX_VALUE);
     for (RegionInfo other : overlaps) {
       if (other.id() != reported.id()
           && Long.compareUnsigned(reported.epoch().getVersion(), other.epoch().getVersion()) < 0) {
@@ -251,16 +258,6 @@ public final class RegionTree {
       reached = region.endKey();
     }
     return !byStart.isEmpty() && reached.isEmpty();
-  }
-
-  private List<RegionInfo> overlapping(ByteString start, ByteString end) {
-    Map.Entry<ByteString, RegionInfo> first = byStart.floorEntry(start);
-    // Fast path: a heartbeat usually leaves the range unchanged, so the region overlaps only
-    // itself.
-    if (first != null && first.getKey().equals(start) && first.getValue().endKey().equals(end)) {
-      return List.of(first.getValue());
-    }
-    return scan(start, end, Integer.MAX_VALUE);
   }
 
   private Iterable<RegionInfo> from(ByteString start) {

@@ -4,6 +4,9 @@ import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** The peers on one store: region ids grouped by peer role, and their total sizes. */
 public final class StorePeers {
@@ -79,6 +82,12 @@ public final class StorePeers {
    */
   public long at(Kind kind, int place) {
     return set(kind).at(place);
+  }
+
+  /** Returns the ids of all regions that have a peer on the store. */
+  public LongStream regionIds() {
+    return Stream.of(leaders, followers, learners)
+        .flatMapToLong(ids -> IntStream.range(0, ids.size()).mapToLong(ids::at));
   }
 
   /** Returns a random region whose peer on this store has the given role. */

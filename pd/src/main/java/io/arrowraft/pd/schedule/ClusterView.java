@@ -31,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -66,6 +67,9 @@ public final class ClusterView {
       Supplier<OptionalLong> peerIds,
       RandomGenerator random) {}
 
+  /** Number of candidate stores that one search may examine in a round. */
+  public static final int CANDIDATES_MAX = 10_000;
+
   private final Sources sources;
   private final ScheduleConfig config;
   private final PlacementRules rules;
@@ -74,6 +78,7 @@ public final class ClusterView {
   private final Set<Long> taken = new HashSet<>();
   private final Set<Long> barred = new TreeSet<>();
   private final Set<Long> keeping = new TreeSet<>();
+  private long candidates;
 
   /** Creates a view of the current cluster state. */
   public ClusterView(Sources sources, List<StoreStatus> stores) {
@@ -194,8 +199,20 @@ public final class ClusterView {
     step.addInfluence(region, influence);
   }
 
+  /** Returns how many candidate stores have been examined, which is the main cost of a round. */
+  public long candidatesExamined() {
+    return candidates;
+  }
+
+  /** Starts a search. The result tests whether the search may examine further candidates. */
+  public BooleanSupplier searchBudget() {
+    long limit = candidates + CANDIDATES_MAX;
+    return () -> candidates < limit;
+  }
+
   /** Returns whether the store can currently accept a peer of the region. */
   public boolean takesPeer(StoreView store, RegionInfo region) {
+    candidates++;
     return store.takesPeers()
         && region.peerOn(store.id()).isEmpty()
         && sources.limiter().allows(store.id(), StoreLimiter.Type.ADD_PEER, region.mib());

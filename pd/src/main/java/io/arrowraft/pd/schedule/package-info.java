@@ -11,7 +11,8 @@
  * <ol>
  *   <li>A decision depends only on the view, which also supplies all random numbers.
  *   <li>No decision scans all regions: stores have indexes, regions are sampled at random, and
- *       patrols proceed in batches.
+ *       patrols proceed in batches. A search that examines every store for each region stops when
+ *       its budget is used up, and resumes in the next round.
  *   <li>The effects of running operators are counted as already applied, so that successive rounds
  *       do not overshoot.
  * </ol>

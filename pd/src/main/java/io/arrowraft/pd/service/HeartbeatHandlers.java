@@ -118,12 +118,7 @@ final class HeartbeatHandlers {
         storeId = region.leaderStore();
         leader.heartbeatStreams().open(storeId, commands);
       }
-      ReportOutcome outcome = leader.regions().report(region);
-      if (outcome instanceof ReportOutcome.Accepted accepted) {
-        leader.recorder().record(region.meta(), accepted);
-        leader.scheduling().onHeartbeat(region, accepted);
-        leader.advance(region.id());
-      } else if (outcome instanceof ReportOutcome.Stale stale) {
+      if (leader.onHeartbeat(region) instanceof ReportOutcome.Stale stale) {
         LOG.debug(
             "Ignored a stale region heartbeat: region={}, reason={}", region.id(), stale.reason());
       }

@@ -8,6 +8,7 @@ import io.arrowraft.pd.quota.QuotaLog;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.region.RegionRecorder;
 import io.arrowraft.pd.region.RegionTree;
+import io.arrowraft.pd.region.ReportOutcome;
 import io.arrowraft.pd.schedule.balance.Scatterer;
 import io.arrowraft.pd.schedule.round.Scheduling;
 import io.arrowraft.pd.schema.SchemaLeaseRegistry;
@@ -70,7 +71,7 @@ public record LeaderState(
         new RegionRecorder(log),
         stores,
         new Scheduling(regions, stores, settings, ids::tryNext, time, random),
-        new GarbageCollection(state, log, settings, time, () -> timestamps.next(1)),
+        new GarbageCollection(state, log, settings, time, () -> timestamps.next(1), regions::size),
         new HeartbeatStreams(),
         new Keyspaces(state, log, time),
         new SchemaLeaseRegistry(SchemaLeaseRegistry.TABLES_MAX),
@@ -125,6 +126,17 @@ public record LeaderState(
     boolean begun = controller().begin(result.get().operator());
     advance(region.id());
     return begun;
+  }
+
+  /** Applies a region heartbeat, and sends the next command of the region's operator. */
+  public ReportOutcome onHeartbeat(RegionInfo region) {
+    ReportOutcome outcome = regions.report(region);
+    if (outcome instanceof ReportOutcome.Accepted accepted) {
+      recorder.record(region.meta(), accepted);
+      scheduling.onHeartbeat(region, accepted);
+      advance(region.id());
+    }
+    return outcome;
   }
 
   /** Sends the next command of the region's running operator to the region leader. */

@@ -3,12 +3,15 @@ package io.arrowraft.pd.gc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class ResolvedLockRangesTest {
-  private final ResolvedLockRanges coverage = new ResolvedLockRanges();
+  private static final int SPARE_SPANS = 1_000;
+
+  private final ResolvedLockRanges coverage = new ResolvedLockRanges(SPARE_SPANS, () -> 0);
 
   private static ByteString key(int number) {
     return number == 0 ? ByteString.EMPTY : ByteString.copyFrom(new byte[] {(byte) number});
@@ -41,11 +44,27 @@ class ResolvedLockRangesTest {
 
   @Test
   void numberOfTrackedRangesStaysWithinLimit() {
-    for (int i = 0; i < ResolvedLockRanges.SPANS_MAX; i++) {
+    for (int i = 0; i < SPARE_SPANS; i++) {
       ByteString start = ByteString.copyFromUtf8("%07d".formatted(2 * i));
       coverage.add(start, ByteString.copyFromUtf8("%07d".formatted(2 * i + 1)), 9);
     }
-    assertThat(coverage.size()).isBetween(2, ResolvedLockRanges.SPANS_MAX + 1);
+    assertThat(coverage.size()).isBetween(2, SPARE_SPANS + 1);
+  }
+
+  @Test
+  void reportsCoverTheKeySpaceWhenRegionsOutnumberTheSpareSpans() {
+    int regions = SPARE_SPANS + 100;
+    ResolvedLockRanges large = new ResolvedLockRanges(SPARE_SPANS, () -> regions);
+    ByteString start = ByteString.EMPTY;
+    for (int i = 1; i <= regions; i++) {
+      ByteString end =
+          i == regions
+              ? ByteString.EMPTY
+              : ByteString.copyFrom(ByteBuffer.allocate(4).putInt(i).array());
+      large.add(start, end, 7 + i % 2);
+      start = end;
+    }
+    assertThat(large.lowest()).isEqualTo(7);
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,7 +83,9 @@ final class HeatHistory {
 
   private CompletableFuture<Void> collect(
       DashboardSources sources, List<ClusterStatus.StoreEntry> stores, long end) {
-    nextMillis.keySet().retainAll(stores.stream().map(ClusterStatus.StoreEntry::id).toList());
+    nextMillis
+        .keySet()
+        .retainAll(stores.stream().map(ClusterStatus.StoreEntry::id).collect(Collectors.toSet()));
     List<TrafficInterval> received = new ArrayList<>();
     SortedSet<Long> silent = new TreeSet<>();
     List<CompletableFuture<?>> calls = new ArrayList<>();

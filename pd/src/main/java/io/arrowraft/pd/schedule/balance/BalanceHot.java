@@ -73,16 +73,12 @@ public final class BalanceHot implements Scheduler {
   public List<Operator> propose(ClusterView view, int maxOperators) {
     List<Operator> operators = new ArrayList<>();
     for (TrafficKind aspect : TrafficKind.values()) {
-      List<HotRegion> hot = view.hot().hot(aspect.writes());
-      if (hot.isEmpty()) {
-        continue;
-      }
       StoreLoads loads = new StoreLoads(view, aspect);
       for (Rates.Measure measure : MEASURES.get(aspect)) {
         if (operators.size() >= maxOperators) {
           return operators;
         }
-        Optional<Operator> operator = rebalance(view, aspect, measure, loads, hot);
+        Optional<Operator> operator = rebalance(view, aspect, measure, loads);
         if (operator.isPresent()) {
           view.assume(operator.get());
           operators.add(operator.get());
@@ -94,11 +90,7 @@ public final class BalanceHot implements Scheduler {
   }
 
   private Optional<Operator> rebalance(
-      ClusterView view,
-      TrafficKind aspect,
-      Rates.Measure measure,
-      StoreLoads loads,
-      List<HotRegion> hot) {
+      ClusterView view, TrafficKind aspect, Rates.Measure measure, StoreLoads loads) {
     Optional<Long> source =
         loads.stores().stream().max(Comparator.comparingDouble(id -> loads.of(id, measure)));
     if (source.isEmpty() || loads.of(source.get(), measure) <= OVERLOADED * loads.mean(measure)) {
@@ -106,7 +98,11 @@ public final class BalanceHot implements Scheduler {
     }
     long from = source.get();
     List<HotRegion> candidates =
-        hot.stream()
+        view.storeOrNull(from)
+            .storePeers()
+            .regionIds()
+            .mapToObj(id -> view.hot().hot(aspect.writes(), id, from))
+            .flatMap(Optional::stream)
             .filter(region -> loadsStore(view, aspect, region, from))
             .sorted(
                 Comparator.comparingDouble((HotRegion region) -> -region.rates().of(measure))

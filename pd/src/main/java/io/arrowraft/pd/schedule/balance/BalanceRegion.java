@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 
 /** Balances the amount of data per store, taking store weights and free disk space into account. */
 public final class BalanceRegion implements Scheduler {
@@ -23,6 +24,14 @@ public final class BalanceRegion implements Scheduler {
    * stores.
    */
   private static final double TOLERANCE = 0.005;
+
+  /**
+   * Number of the fullest stores to skip, because the previous round used up its budget on them.
+   * Placement rules can forbid every move from a large group of stores.
+   */
+  private int skipped;
+
+  private record Scored(StoreView store, double score) {}
 
   @Override
   public String name() {
@@ -38,8 +47,11 @@ public final class BalanceRegion implements Scheduler {
   public List<Operator> propose(ClusterView view, int maxOperators) {
     List<Operator> operators = new ArrayList<>();
     double tolerance = tolerance(view);
-    while (operators.size() < maxOperators) {
-      Optional<Operator> operator = best(view, tolerance);
+    BooleanSupplier budget = view.searchBudget();
+    int first = skipped;
+    skipped = 0;
+    while (operators.size() < maxOperators && budget.getAsBoolean()) {
+      Optional<Operator> operator = best(view, tolerance, first, budget);
       if (operator.isEmpty()) {
         break;
       }
@@ -49,13 +61,14 @@ public final class BalanceRegion implements Scheduler {
     return operators;
   }
 
-  private Optional<Operator> best(ClusterView view, double tolerance) {
+  private Optional<Operator> best(
+      ClusterView view, double tolerance, int first, BooleanSupplier budget) {
     List<StoreView> byScore =
         view.stores().stream()
             .filter(store -> store.isUp() && !store.isDown())
-            .sorted(
-                Comparator.comparingDouble((StoreView store) -> store.regionScore(0))
-                    .thenComparing(StoreView::id))
+            .map(store -> new Scored(store, store.regionScore(0)))
+            .sorted(Comparator.comparingDouble(Scored::score))
+            .map(Scored::store)
             .toList();
     long typicalMib = meanMib(view);
     // Exclude stores that cannot accept peers now, to avoid a futile search for regions to move.
@@ -64,7 +77,11 @@ public final class BalanceRegion implements Scheduler {
     if (targets.isEmpty()) {
       return Optional.empty();
     }
-    for (int i = byScore.size() - 1; i >= 0; i--) {
+    for (int i = byScore.size() - 1 - first; i >= 0; i--) {
+      if (!budget.getAsBoolean()) {
+        skipped = byScore.size() - 1 - i;
+        break;
+      }
       StoreView source = byScore.get(i);
       if (!reducesImbalance(source, targets.get(0), 1, tolerance)) {
         break;

@@ -30,8 +30,29 @@ final class PeerMove {
         && rules.get(0).locationLabels().isEmpty()) {
       return !to.isColumnar(); // Every non-columnar store satisfies this rule equally.
     }
+    if (rules.size() == 1 && lowersIsolation(view, region, rules.get(0), from, to)) {
+      return false; // This rejects most stores, and is much cheaper than computing the fit.
+    }
     RegionFit after = view.fit(ClusterView.moved(region, from, to.id()));
     return after.compareTo(view.fit(region)) >= 0 && isolatedAfter(view, region, from, to);
+  }
+
+  /** Returns whether a region that satisfies its only rule would become less isolated. */
+  private static boolean lowersIsolation(
+      ClusterView view, RegionInfo region, Rule rule, long from, StoreView to) {
+    List<StoreView> others = new ArrayList<>();
+    for (Peer peer : region.peers()) {
+      StoreView store = view.storeOrNull(peer.getStoreId());
+      if (store == null || !rule.matches(store)) {
+        return false;
+      }
+      if (store.id() != from) {
+        others.add(store);
+      }
+    }
+    return others.size() == rule.count() - 1
+        && Isolation.score(rule.locationLabels(), to, others)
+            < Isolation.score(rule.locationLabels(), view.storeOrNull(from), others);
   }
 
   private static boolean isolatedAfter(

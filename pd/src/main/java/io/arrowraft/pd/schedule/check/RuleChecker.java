@@ -200,12 +200,21 @@ public final class RuleChecker implements Checker {
       return Optional.empty();
     }
     Optional<Peer> replaced = Optional.of(worst);
+    StoreView current = view.storeOrNull(worst.getStoreId());
     List<StoreView> others = StoreChoice.others(view, fit, replaced);
+    if (others.stream().allMatch(other -> isInOtherZone(labels, current, other))) {
+      return Optional.empty(); // No store can be better isolated, so none needs to be examined.
+    }
     double now = worstScore;
     Optional<StoreView> better =
         StoreChoice.of(view, region, fit, replaced)
             .filter(store -> Isolation.score(labels, store, others) > now);
     return replace(view, region, fit, worst, better, "move-to-better-location");
+  }
+
+  /** Returns whether two stores differ in the first location label. */
+  private static boolean isInOtherZone(List<String> labels, StoreView store, StoreView other) {
+    return Isolation.score(labels.subList(0, 1), store, List.of(other)) > 0;
   }
 
   /** Removes one peer that no placement rule requires, but only if all rules are satisfied. */

@@ -15,6 +15,7 @@ import io.arrowraft.proto.metapb.PeerRole;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs the checkers over all regions in batches. Regions whose heartbeat showed a change or a
@@ -35,6 +36,7 @@ final class Patrol {
   private ByteString cursor = ByteString.EMPTY;
   private boolean atStart = true;
   private long passes;
+  private long lastLeavingStore;
 
   /**
    * Creates a patrol.
@@ -82,14 +84,8 @@ final class Patrol {
 
   void run(ClusterView view, OperatorController controller) {
     int batch = view.config().get(ClusterSettings.PATROL_REGION_BATCH);
-    for (long id : takeSuspects(batch)) {
-      view.regions().find(id).ifPresent(region -> check(view, controller, region));
-    }
-    for (StoreView store : view.stores()) {
-      if (store.mustLeave()) {
-        checkStore(view, controller, store);
-      }
-    }
+    checkSuspects(view, controller, batch);
+    checkLeavingStores(view, controller);
     if (isBelowLimit(view, controller)) {
       visitNext(view, controller, batch);
     }
@@ -98,8 +94,9 @@ final class Patrol {
   /** Checks the next batch of regions after the cursor, stopping at the end of the key space. */
   private void visitNext(ClusterView view, OperatorController controller, int batch) {
     List<RegionInfo> next = view.regions().startingAfter(cursor, atStart, batch);
+    BooleanSupplier budget = view.searchBudget();
     for (RegionInfo region : next) {
-      if (!isBelowLimit(view, controller)) {
+      if (!isBelowLimit(view, controller) || !budget.getAsBoolean()) {
         return;
       }
       atStart = false;
@@ -113,13 +110,32 @@ final class Patrol {
     }
   }
 
-  private List<Long> takeSuspects(int batch) {
-    List<Long> taken = suspects.stream().limit(batch).toList();
-    taken.forEach(suspects::remove);
-    return taken;
+  private void checkSuspects(ClusterView view, OperatorController controller, int batch) {
+    BooleanSupplier budget = view.searchBudget();
+    for (int i = 0; i < batch && !suspects.isEmpty() && budget.getAsBoolean(); i++) {
+      Long id = suspects.iterator().next();
+      suspects.remove(id);
+      view.regions().find(id).ifPresent(region -> check(view, controller, region));
+    }
   }
 
-  private void checkStore(ClusterView view, OperatorController controller, StoreView store) {
+  /** Checks the stores that are down or being drained, resuming where the budget last ran out. */
+  private void checkLeavingStores(ClusterView view, OperatorController controller) {
+    BooleanSupplier budget = view.searchBudget();
+    for (StoreView store : view.stores()) {
+      if (store.id() > lastLeavingStore && store.mustLeave()) {
+        checkStore(view, controller, store, budget);
+        if (!budget.getAsBoolean()) {
+          lastLeavingStore = store.id();
+          return;
+        }
+      }
+    }
+    lastLeavingStore = 0;
+  }
+
+  private void checkStore(
+      ClusterView view, OperatorController controller, StoreView store, BooleanSupplier budget) {
     List<Long> ids = new ArrayList<>();
     for (StorePeers.Kind kind : StorePeers.Kind.values()) {
       int count = store.storePeers().count(kind);
@@ -129,7 +145,7 @@ final class Patrol {
       }
     }
     for (long id : ids) {
-      if (!isBelowLimit(view, controller)) {
+      if (!isBelowLimit(view, controller) || !budget.getAsBoolean()) {
         return;
       }
       view.regions().find(id).ifPresent(region -> check(view, controller, region));

@@ -6,6 +6,7 @@ import io.arrowraft.proto.metapb.StoreState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,7 @@ final class StoreStateLogger {
           .addKeyValue("state", change.now())
           .log("Store state changed");
     }
-    states.keySet().retainAll(stores.stream().map(StoreStatus::id).toList());
+    states.keySet().retainAll(stores.stream().map(StoreStatus::id).collect(Collectors.toSet()));
     return changes;
   }
 
