@@ -37,7 +37,13 @@ public final class Benchmarks {
               "nested",
               "NestedBench",
               "sql-olap",
-              "SqlOlapBench"));
+              "SqlOlapBench",
+              "scale-pd",
+              "scale.PlacementBench",
+              "scale-planning",
+              "scale.PlanningBench",
+              "scale-executors",
+              "scale.ExecutorsBench"));
 
   private static final Duration OLAP_TIMEOUT = Duration.ofHours(12);
 
