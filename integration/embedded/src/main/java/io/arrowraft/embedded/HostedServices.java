@@ -36,6 +36,9 @@ public final class HostedServices implements StoreExtension {
                 .withPriority(Priority.LOW),
             host.environment().loops().newPool("client-connect", 1, 1));
     GrantEnforcement.install(host, client);
+    host.node()
+        .followCatalog(
+            () -> client.get().thenCompose(cluster -> cluster.tables().withColumnarPolicy()));
     components.forEach(component -> component.install(host, client));
     return client;
   }

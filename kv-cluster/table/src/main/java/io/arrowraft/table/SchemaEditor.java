@@ -49,6 +49,9 @@ final class SchemaEditor {
       int at = position(rename.column());
       columns.set(at, columns.get(at).renamed(rename.to()));
       ColumnProperties.move(properties, rename.column(), Optional.of(rename.to()));
+      properties.computeIfPresent(
+          ColumnarPolicy.PROPERTY,
+          (name, value) -> ColumnarPolicy.withColumnRenamed(value, rename.column(), rename.to()));
       Partitioning.of(properties)
           .map(clause -> clause.withColumnRenamed(rename.column(), rename.to()))
           .ifPresent(clause -> properties.put(clause.kind().property(), clause.value()));
@@ -76,6 +79,10 @@ final class SchemaEditor {
     } else if (edit instanceof SchemaEdit.OfField field) {
       editField(field);
     } else if (edit instanceof SchemaEdit.Property property) {
+      if (property.name().equals(ColumnarPolicy.PROPERTY)) {
+        List<String> names = columns.stream().map(Column::name).toList();
+        property.value().ifPresent(value -> ColumnarPolicy.check(value, names));
+      }
       property
           .value()
           .ifPresentOrElse(

@@ -27,6 +27,11 @@ public enum TableProperty {
       true,
       "Comma-separated columns of the unique index with this name. Spark displays it as a"
           + " constraint."),
+  COLUMNAR(
+      "columnar",
+      false,
+      "When stores build column chunks: `auto` (after a large scan; the default), `eager` (on every"
+          + " replica, without a query), `eager(a, b)` (only these columns) or `off`."),
   PRIMARY_KEY_NAME(
       "primary-key.name",
       false,

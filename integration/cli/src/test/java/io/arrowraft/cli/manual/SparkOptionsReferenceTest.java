@@ -49,7 +49,9 @@ class SparkOptionsReferenceTest {
                         "`" + property.displayName() + "`",
                         property.definesTable()
                             ? "`TBLPROPERTIES` or write option"
-                            : "The connector",
+                            : property == TableProperty.COLUMNAR
+                                ? "`TBLPROPERTIES`"
+                                : "The connector",
                         property.description()))
             .toList();
     Manual.assertGenerated(

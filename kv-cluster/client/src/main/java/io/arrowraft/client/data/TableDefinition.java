@@ -5,6 +5,7 @@ import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.table.AutoId;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
+import io.arrowraft.table.ColumnarPolicy;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.Partitioning;
 import io.arrowraft.table.RowExpression;
@@ -286,9 +287,15 @@ public record TableDefinition(
       return this;
     }
 
-    /** Returns the definition. It is validated when the table is created. */
+    /**
+     * Returns the definition. Except for the property {@code columnar}, it is validated when the
+     * table is created.
+     */
     public TableDefinition build() {
       Map<String, String> all = new TreeMap<>(properties);
+      ColumnarPolicy.check(
+          all.getOrDefault(ColumnarPolicy.PROPERTY, "auto"),
+          columns.stream().map(ColumnDefinition::name).toList());
       if (!clusterColumns.isEmpty()) {
         all.put(Partitioning.Kind.CLUSTERED.property(), String.join(",", clusterColumns));
       }

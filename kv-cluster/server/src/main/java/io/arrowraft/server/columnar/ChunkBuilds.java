@@ -37,7 +37,7 @@ final class ChunkBuilds {
   /** A chunk that was read within this period is not evicted to free space for another. */
   static final Duration IN_USE = Duration.ofMinutes(10);
 
-  private static final Subscriber SUBSCRIBER =
+  static final Subscriber SUBSCRIBER =
       new Subscriber("columnar-build", FollowedRegions.BUFFER_BYTES_MAX, () -> {});
 
   private record Job(FollowedRegion region, BuildRequest demand, long readTs) {}
@@ -101,7 +101,7 @@ final class ChunkBuilds {
           .map(
               region -> {
                 BuildRequest oldest = region.buildRequests.values().iterator().next();
-                return new Job(region, oldest, oldest.readTs);
+                return new Job(region, oldest, oldest.forQuery ? oldest.readTs : Long.MAX_VALUE);
               });
     }
   }
@@ -109,15 +109,18 @@ final class ChunkBuilds {
   private void endPass(Job job) {
     synchronized (regions) {
       BuildRequest ended = job.region().buildRequests.remove(job.demand().tableId);
-      if (ended.needsAnotherPass) {
+      if (ended.needsAnotherPass && ended.forQuery) {
         job.region().requestBuild(ended.tableId, ended.readTs);
+      } else if (ended.needsAnotherPass) {
+        job.region().requestBackgroundBuild(ended.tableId);
       }
     }
   }
 
   private Optional<BuildStep> choose(Job job, StreamEvent.Snapshot view) {
     synchronized (regions) {
-      return regions.catchUp(job.region(), view.region(), view.index())
+      return !regions.isDisabled(job.demand().tableId)
+              && regions.catchUp(job.region(), view.region(), view.index())
           ? job.region().nextStep(job.demand().tableId, job.demand().rest, view.region())
           : Optional.empty();
     }
@@ -128,7 +131,7 @@ final class ChunkBuilds {
    * the next query then starts a new pass.
    */
   private boolean run(Job job, BuildStep step, StreamEvent.Snapshot view, ChangeStream since) {
-    if (!hasSpaceFor(step)) {
+    if (!hasSpaceFor(job, step)) {
       meters.rejected.increment();
       advance(job, step.range().end()); // Later steps may rebuild chunks, which is still allowed.
       return true;
@@ -143,8 +146,12 @@ final class ChunkBuilds {
     return done;
   }
 
-  private boolean hasSpaceFor(BuildStep step) {
+  private boolean hasSpaceFor(Job job, BuildStep step) {
     synchronized (regions) {
+      // Tables that exceed the disk limit together would otherwise evict each other forever.
+      if (!job.demand().forQuery && regions.sum(Chunk::storedBytes) >= config.diskBytesMax()) {
+        return false;
+      }
       return wiring.acceptsWrites().getAsBoolean()
           && ((step instanceof BuildStep.NewChunk wanted && wanted.fold())
               || ChunkEviction.freeDiskSpace(

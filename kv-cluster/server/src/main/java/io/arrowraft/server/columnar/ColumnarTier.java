@@ -19,6 +19,7 @@ import io.arrowraft.server.stream.StreamPosition;
 import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.mvcc.ReadView;
 import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableSchema;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,16 @@ public final class ColumnarTier {
   /** Stops background work and writes checkpoints for the next start. May block on disk I/O. */
   public void stop() {
     worker.stop();
+  }
+
+  /**
+   * Applies the tables' {@link io.arrowraft.table.ColumnarPolicy} in the background.
+   *
+   * @param tables the tables that have a policy; all others are {@code auto}
+   * @param replicas the regions of this store
+   */
+  public void applyPolicies(List<TableSchema> tables, List<Region> replicas) {
+    worker.apply(new ChunkPolicies(tables, replicas));
   }
 
   /**
@@ -159,6 +170,9 @@ public final class ColumnarTier {
   void requestBuild(Region viewed, long appliedIndex, TableScan scan, long readTs) {
     long tableId = scan.tableId();
     synchronized (regions) {
+      if (regions.isDisabled(tableId)) {
+        return;
+      }
       FollowedRegion region =
           regions
               .find(viewed.getId())

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ final class ColumnarWorker {
   private final NavigableSet<Long> woken = new ConcurrentSkipListSet<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicBoolean checkpointDue = new AtomicBoolean();
+  private final AtomicReference<ChunkPolicies> policies = new AtomicReference<>();
   private volatile boolean running;
 
   // Regions that need a checkpoint. Guarded by this; the monitor is held for a whole iteration of
@@ -92,6 +94,12 @@ final class ColumnarWorker {
     schedule(BATCHING_DELAY);
   }
 
+  /** Schedules policies to be applied, replacing any that are still waiting. Does not block. */
+  void apply(ChunkPolicies latest) {
+    policies.set(latest);
+    schedule(Duration.ZERO);
+  }
+
   private void schedule(Duration delay) {
     if (running && scheduled.compareAndSet(false, true)) {
       wiring.timers().schedule(delay, this::submit);
@@ -117,7 +125,7 @@ final class ColumnarWorker {
         submit();
       } else {
         scheduled.set(false);
-        if (!woken.isEmpty() || checkpointDue.get()) {
+        if (!woken.isEmpty() || checkpointDue.get() || policies.get() != null) {
           schedule(BATCHING_DELAY);
         }
       }
@@ -134,6 +142,10 @@ final class ColumnarWorker {
       recovered = true;
     }
     boolean behind = feedWoken();
+    ChunkPolicies latest = policies.getAndSet(null);
+    if (latest != null) {
+      latest.apply(regions, wiring, regions.sum(Chunk::storedBytes) < config.diskBytesMax());
+    }
     OptionalLong built = builds.step();
     built.ifPresent(woken::add);
     store.sweep();

@@ -1,6 +1,7 @@
 package io.arrowraft.server.columnar;
 
 import io.arrowraft.coprocessor.columnar.directory.BuildStep;
+import io.arrowraft.coprocessor.columnar.directory.Chunk;
 import io.arrowraft.coprocessor.columnar.directory.ChunkDirectory;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamps;
@@ -37,6 +38,9 @@ final class FollowedRegion {
 
     /** The earliest read timestamp that newly built chunks should serve. */
     long readTs;
+
+    /** Whether a query needs the build. Only such a build may evict other chunks. */
+    boolean forQuery;
 
     /** The key range that the pass has yet to process. */
     KeyRange rest;
@@ -83,6 +87,20 @@ final class FollowedRegion {
     BuildRequest requestBuild = buildRequests.computeIfAbsent(tableId, BuildRequest::new);
     requestBuild.readTs = Timestamps.max(requestBuild.readTs, readTs);
     requestBuild.needsAnotherPass = inProgress;
+    requestBuild.forQuery = true;
+  }
+
+  /** Requests a build that no query has triggered. */
+  void requestBackgroundBuild(long tableId) {
+    boolean inProgress = buildRequests.containsKey(tableId);
+    buildRequests.computeIfAbsent(tableId, BuildRequest::new).needsAnotherPass = inProgress;
+  }
+
+  /** Requests a build of the keys of a dropped chunk that are in this region. */
+  void requestReplacement(Chunk dropped) {
+    long tableId = dropped.header().tableId();
+    directory.requestColumns(tableId, dropped.columns().keySet(), dropped.usedAt());
+    requestBackgroundBuild(tableId);
   }
 
   /** Returns the next build step for the part of a table's row range that is in the region. */

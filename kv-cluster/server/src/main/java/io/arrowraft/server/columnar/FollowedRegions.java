@@ -13,6 +13,7 @@ import io.arrowraft.storage.engine.CorruptDataException;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
@@ -45,6 +46,7 @@ final class FollowedRegions {
   private final ChunkStore store;
   private final LongConsumer wakeUp;
   private long uncountedBytes;
+  private Set<Long> disabledTables = Set.of();
 
   /**
    * Creates an empty set of regions.
@@ -82,6 +84,18 @@ final class FollowedRegions {
 
   synchronized long sum(ToLongFunction<Chunk> measure) {
     return ChunkEviction.sum(directories(), measure);
+  }
+
+  /** Sets the tables that must have no chunks, and drops those that they have. */
+  synchronized void disable(Set<Long> tableIds) {
+    disabledTables = tableIds;
+    if (!tableIds.isEmpty()) {
+      directories().forEach(each -> each.dropIf(chunk -> isDisabled(chunk.header().tableId())));
+    }
+  }
+
+  synchronized boolean isDisabled(long tableId) {
+    return disabledTables.contains(tableId);
   }
 
   synchronized int pendingBuilds() {
@@ -193,11 +207,12 @@ final class FollowedRegions {
   private void applyRegionEvent(FollowedRegion region, StreamEvent event) {
     if (event instanceof StreamEvent.Snapshot snapshot) {
       snapshot.data().close();
-      region.directory.clear();
+      rebuild(region);
     } else if (event instanceof StreamEvent.Ingested) {
-      region.directory.clear();
+      rebuild(region);
     } else if (event instanceof StreamEvent.Split split) {
       split.children().forEach(child -> moveChunksToChild(region, child));
+      replaceOverlapping(region, region, split.region());
       region.directory.narrowTo(RegionBounds.of(split.region()).range());
     } else if (event instanceof StreamEvent.Merged merged) {
       find(merged.source().getId()).ifPresent(source -> mergeChunks(region, source, merged));
@@ -209,9 +224,24 @@ final class FollowedRegions {
 
   private void moveChunksToChild(FollowedRegion parent, Region child) {
     if (find(child.getId()).filter(known -> !known.directory.isEmpty()).isEmpty()) {
-      parent.directory.moveTo(
-          follow(StreamPosition.startOf(child)).directory, RegionBounds.of(child).range());
+      FollowedRegion followed = follow(StreamPosition.startOf(child));
+      parent.directory.moveTo(followed.directory, RegionBounds.of(child).range());
+      replaceOverlapping(parent, followed, child);
     }
+  }
+
+  /** Requests builds in one part of a split for the parent's chunks that span a split key. */
+  private static void replaceOverlapping(FollowedRegion parent, FollowedRegion part, Region range) {
+    for (Chunk chunk : parent.directory.chunks()) {
+      ChunkDirectory.plainPart(chunk.range(), RegionBounds.of(range).range())
+          .filter(inPart -> !inPart.equals(chunk.range()))
+          .ifPresent(inPart -> part.requestReplacement(chunk));
+    }
+  }
+
+  private static void rebuild(FollowedRegion region) {
+    region.directory.chunks().forEach(region::requestReplacement);
+    region.directory.clear();
   }
 
   private void mergeChunks(

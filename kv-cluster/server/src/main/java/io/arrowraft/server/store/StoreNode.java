@@ -29,6 +29,7 @@ import io.arrowraft.runtime.rpc.RpcServer;
 import io.arrowraft.runtime.rpc.RpcServers;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.security.GrantAuthority;
+import io.arrowraft.server.columnar.PolicyRefresh;
 import io.arrowraft.server.gc.GcWorker;
 import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.ingest.ImportServices;
@@ -37,18 +38,21 @@ import io.arrowraft.server.lockwait.DeadlockDetectorService;
 import io.arrowraft.server.peer.StoreRegions;
 import io.arrowraft.server.region.RegionObserver;
 import io.arrowraft.server.region.RegionStore;
+import io.arrowraft.server.region.RegionView;
 import io.arrowraft.server.service.LimitErrors;
 import io.arrowraft.server.service.StoreServices;
 import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.server.stream.ChangeStreams;
 import io.arrowraft.server.txn.MemoryLocks;
 import io.arrowraft.server.txn.ReplicaReads;
+import io.arrowraft.table.TableSchema;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,6 +98,7 @@ public final class StoreNode implements AutoCloseable {
   private final List<RegionObserver> observers = new ArrayList<>();
   private final List<RpcService> hosted = new ArrayList<>();
   private volatile GrantGuard grants = GrantGuard.NONE;
+  private volatile Optional<PolicyRefresh> policies = Optional.empty();
 
   // Initialized in sequence by start(), on the worker.
   private volatile long storeId;
@@ -166,6 +171,27 @@ public final class StoreNode implements AutoCloseable {
   /** Restricts clients to the grants of their users. Must be called before {@link #start}. */
   public void enforceGrants(GrantAuthority authority) {
     grants = new GrantGuard(authority, transportLoop);
+  }
+
+  /**
+   * Applies the columnar policies of the tables; without this call, every table is treated as
+   * {@code auto}. Must be called before {@link #start}.
+   *
+   * @param catalog reads the schemas of the tables that have a policy, within a deadline and
+   *     without blocking
+   */
+  public void followCatalog(Supplier<CompletableFuture<List<TableSchema>>> catalog) {
+    PolicyRefresh refresh =
+        new PolicyRefresh(
+            catalog,
+            tables ->
+                services
+                    .columnar()
+                    .applyPolicies(
+                        tables, regions().regions().stream().map(RegionView::region).toList()),
+            transportLoop);
+    observe(refresh);
+    policies = Optional.of(refresh);
   }
 
   /**
@@ -351,6 +377,7 @@ public final class StoreNode implements AutoCloseable {
               pressure.start();
               gc.start();
               services.columnar().start();
+              policies.ifPresent(PolicyRefresh::start);
               LOG.atInfo()
                   .addKeyValue("store", storeId)
                   .addKeyValue("address", address())
@@ -422,6 +449,7 @@ public final class StoreNode implements AutoCloseable {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     worker.execute(
         () -> {
+          policies.ifPresent(PolicyRefresh::stop);
           if (heartbeats != null) {
             heartbeats.stop();
           }

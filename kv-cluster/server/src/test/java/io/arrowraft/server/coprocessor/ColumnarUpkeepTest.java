@@ -131,12 +131,13 @@ class ColumnarUpkeepTest {
   }
 
   @Test
-  void splitDropsOnlyChunkContainingSplitKeyAndMergeDropsNoChunks() {
+  void splitRebuildsOnlyChunkContainingSplitKeyAndMergeDropsNoChunks() {
     table.put(10, 11, 40);
     table.split(1500);
     table.put(20, 21, 50);
     table.finishBuilds();
-    assertThat(table.readAndVerify(60).fromChunks()).isEqualTo(200);
+    assertThat(table.readAndVerify(60).fromChunks()).isEqualTo(300);
+    assertThat(table.meter("builds_total", "result", "chunk")).isEqualTo(3 + 2);
 
     table.finishBuilds();
     table.put(30, 31, 70);
@@ -227,17 +228,19 @@ class ColumnarUpkeepTest {
   }
 
   @Test
-  void keepsChunksAfterLogLossOnlyIfShutdownWasClean() {
+  void rebuildsChunksAfterLogLossUnlessShutdownWasClean() {
     table.put(10, 11, 40);
     table.tier.stop();
     table.store.dropLogs();
     table.restart();
     assertThat(table.readAndVerify(60).fromChunks()).isEqualTo(300);
+    assertThat(table.meter("builds_total", "result", "chunk")).isZero();
 
     table.put(20, 21, 70);
     table.store.dropLogs();
     table.restart();
-    assertThat(table.readAndVerify(80).fromChunks()).isZero();
+    assertThat(table.readAndVerify(80).fromChunks()).isEqualTo(300);
+    assertThat(table.meter("builds_total", "result", "chunk")).isEqualTo(3);
   }
 
   @ParameterizedTest

@@ -5,8 +5,10 @@ import io.arrowraft.spark.options.TableProperty;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.table.AutoId;
 import io.arrowraft.table.Column;
+import io.arrowraft.table.ColumnarPolicy;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.Partitioning;
+import io.arrowraft.table.SchemaException;
 import io.arrowraft.table.TableSchema;
 import java.util.Arrays;
 import java.util.List;
@@ -186,6 +188,14 @@ public final class TableProperties {
     }
     if (name.matches("(?i)primary.?keys?")) {
       throw invalid("Unknown table property '" + name + "'. Did you mean '" + PRIMARY_KEY + "'?");
+    }
+  }
+
+  static void checkColumnar(Map<String, String> properties, List<String> columns) {
+    try {
+      ColumnarPolicy.check(properties.getOrDefault(ColumnarPolicy.PROPERTY, "auto"), columns);
+    } catch (SchemaException rejected) {
+      throw invalid(rejected.getMessage());
     }
   }
 

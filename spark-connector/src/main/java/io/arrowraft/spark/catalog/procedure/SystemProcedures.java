@@ -24,6 +24,7 @@ public final class SystemProcedures {
   public SystemProcedures(Function<String, TikvTable> tables, TikvCluster cluster) {
     all.addAll(IndexProcedure.all(tables::apply));
     all.addAll(StatisticsProcedure.all(tables::apply));
+    all.add(new WarmProcedure(tables::apply));
     all.add(new RestoreTableProcedure(cluster));
   }
 

@@ -43,6 +43,7 @@ final class MaintenanceStatements {
           "indexes", List.of("table"),
           "analyze", List.of("table", "columns"),
           "statistics", List.of("table"),
+          "warm", List.of("table", "columns", "timeout_seconds"),
           "restore_table", List.of("table", "timestamp", "new_name"));
 
   private MaintenanceStatements() {}
@@ -172,8 +173,25 @@ final class MaintenanceStatements {
                                   .resolve(table, Privilege.SELECT, Privilege.INSERT)
                                   .toString()),
                           SqlQuoting.string(arguments.getOrDefault("columns", "*"))));
+      case "warm" -> warm(table, arguments);
       default -> schemas -> list(schemas, procedure, schemas.resolve(table, Privilege.SELECT));
     };
+  }
+
+  private static SchemaStatement warm(List<String> table, Map<String, String> arguments) {
+    Optional<String> timeout = Optional.ofNullable(arguments.get("timeout_seconds"));
+    if (timeout.isPresent() && !timeout.get().matches("[0-9]{1,9}")) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "The argument 'timeout_seconds' must be a whole number, not %s.", timeout.get());
+    }
+    return schemas ->
+        schemas.executeOnSpark(
+            "CALL %s.system.warm(%s, %s%s)"
+                .formatted(
+                    SessionlessSpark.CATALOG,
+                    SqlQuoting.string(schemas.resolve(table, Privilege.SELECT).toString()),
+                    SqlQuoting.string(arguments.getOrDefault("columns", "*")),
+                    timeout.map(seconds -> ", " + seconds).orElse("")));
   }
 
   private static boolean isUnique(Map<String, String> arguments) {

@@ -253,6 +253,19 @@ class AlterTableIT {
   }
 
   @Test
+  void setsColumnarPropertyAndWarmsTable() {
+    sql.run(
+        "CREATE TABLE w (id INT PRIMARY KEY, n INT) TBLPROPERTIES ('columnar' = 'off')",
+        "INSERT INTO w VALUES (1, 2)",
+        "ALTER TABLE w SET TBLPROPERTIES ('columnar' = 'eager(n)')");
+
+    assertThat(sql.rows("SHOW TBLPROPERTIES w")).contains("columnar|eager(n)");
+    assertThat(sql.rows("CALL system.warm('w', 'n', timeout_seconds => 60)").get(0))
+        .matches("[0-9]+[|]1[|][01]");
+    sql.fails(SqlError.INVALID_ARGUMENT, "CALL system.warm('w', 'n', 'soon')");
+  }
+
+  @Test
   void revertsEarlierRenamesIfALaterOneFails() {
     try (TestSession session = SqlFixture.session()) {
       session.run("CREATE TABLE live (id INT)", "INSERT INTO live VALUES (1)");

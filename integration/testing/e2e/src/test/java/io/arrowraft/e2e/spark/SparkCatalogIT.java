@@ -1,6 +1,7 @@
 package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.arrowraft.table.SchemaStep;
@@ -8,6 +9,9 @@ import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
@@ -32,6 +36,8 @@ class SparkCatalogIT extends ConcurrentCasesTestBase {
             "drop an index with a procedure",
             () -> dropIndex("dp", "CALL c.system.drop_index('ddl.dp', 'u')")),
         dynamicTest("create an index with a procedure", this::createIndexByCall),
+        dynamicTest("build column chunks with a procedure", this::warm),
+        dynamicTest("validates the property columnar", this::columnarProperty),
         dynamicTest("restore a table with a procedure", this::restoreTable),
         dynamicTest("rejects a constraint that existing rows violate", this::violatedConstraint));
   }
@@ -39,6 +45,47 @@ class SparkCatalogIT extends ConcurrentCasesTestBase {
   private void table(String table) {
     sql("CREATE TABLE c.ddl." + table + " (id INT PRIMARY KEY, n INT NOT NULL, s STRING)");
     sql("INSERT INTO c.ddl." + table + " VALUES (1, 10, 'a'), (2, 20, 'a')");
+  }
+
+  private void warm() {
+    sql("CREATE TABLE c.ddl.warm (id BIGINT PRIMARY KEY, n BIGINT, a ARRAY<BIGINT>)");
+    String fill = "INSERT INTO c.ddl.warm (id, n, a) SELECT id, 2, array(id) FROM range(5000)";
+    sql(fill);
+    assertThat(texts("CALL c.system.warm('ddl.warm', 'n')").get(0)).endsWith(" 5000 5000");
+    assertSumOfChunks("n", 10_000);
+
+    sql("ALTER TABLE c.ddl.warm ADD COLUMN m BIGINT DEFAULT 3");
+    sql("TRUNCATE TABLE c.ddl.warm");
+    sql(fill);
+    sql("ALTER TABLE c.ddl.warm DROP COLUMN n");
+    assertThat(texts("CALL c.system.warm('ddl.warm')").get(0)).endsWith(" 5000 5000");
+    assertSumOfChunks("m", 15_000);
+    assertSumOfChunks("size(a)", 5000);
+    assertThatThrownBy(() -> sql("CALL c.system.warm('ddl.warm', 'n')"))
+        .hasMessageContaining("has no column 'n'");
+  }
+
+  private void assertSumOfChunks(String value, long expected) {
+    Dataset<Row> sum = spark().sql("SELECT sum(" + value + ") FROM c.ddl.warm");
+    assertThat(sum.collectAsList().get(0).getLong(0)).isEqualTo(expected);
+    BatchScanExec scan = SparkClusterTestBase.scansOf(sum).get(0);
+    assertThat(SparkClusterTestBase.metric(scan, "rowsFromChunks")).isEqualTo(5000);
+  }
+
+  private void columnarProperty() {
+    String create = "CREATE TABLE c.ddl.policy (id INT PRIMARY KEY, n INT) TBLPROPERTIES ";
+    String alter = "ALTER TABLE c.ddl.policy SET TBLPROPERTIES ";
+    assertThatThrownBy(() -> sql(create + "('columnar' = 'on')"))
+        .hasMessageContaining("must be auto, off, eager");
+    sql(create + "('columnar' = 'eager(n)')");
+    assertThatThrownBy(() -> sql(alter + "('columnar' = 'eager(x)')"))
+        .hasMessageContaining("names column 'x'");
+
+    sql("ALTER TABLE c.ddl.policy RENAME COLUMN n TO m");
+    assertThat(texts("SHOW TBLPROPERTIES c.ddl.policy")).contains("columnar eager(m)");
+    sql(alter + "('columnar' = 'off')");
+    assertThatThrownBy(() -> sql("CALL c.system.warm('ddl.policy')"))
+        .hasMessageContaining("columnar = 'off'");
   }
 
   private void restoreTable() {

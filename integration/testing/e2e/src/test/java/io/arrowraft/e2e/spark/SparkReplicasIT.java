@@ -12,8 +12,10 @@ import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.TableSchema;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -87,6 +89,48 @@ class SparkReplicasIT extends SparkClusterTestBase {
     BatchScanExec scan = scansOf(sum).get(0);
     assertThat(metric(scan, "replicaRegions")).isEqualTo(replicaRead ? metric(scan, "regions") : 0);
     assertThat(metric(scan, "freshnessMicros")).isPositive();
+  }
+
+  @Test
+  void everyReplicaBuildsChunksOfEagerTableAfterImport() {
+    TableDefinition definition =
+        TableDefinition.named("replicas.eager")
+            .required("id", DataType.BIGINT)
+            .required("price", DataType.BIGINT)
+            .primaryKey("id")
+            .properties(Map.of("columnar", "eager"))
+            .build();
+    TableSchema schema = client.await(client.tables().createTable(definition));
+    TableHandle eager = client.tables().handle(schema);
+    // Too few rows for a scan to start a build, so the scans that wait below cannot cause one.
+    long rows = 1000;
+    client.await(
+        eager.importRows(
+            LongStream.range(0, rows).mapToObj(id -> eager.row(id, 2L)).iterator(),
+            ImportOptions.defaults(),
+            done -> {}),
+        TIMEOUT);
+
+    for (String replica : List.of("leader", "follower", "learner")) {
+      Map<String, String> options =
+          Map.of(
+              "pd.addresses",
+              stores.pdAddress(),
+              "replica.read",
+              replica,
+              "freshness.millis",
+              "30000");
+      ConditionPoller.awaitCondition(
+          "chunks on the " + replica,
+          TIMEOUT,
+          () -> {
+            Dataset<Row> sum = read("replicas.eager", options).selectExpr("sum(price)");
+            assertThat(sum.collectAsList().get(0).getLong(0)).isEqualTo(2 * rows);
+            return Optional.of(metric(scansOf(sum).get(0), "rowsFromChunks"))
+                .filter(fromChunks -> fromChunks != rows)
+                .map(fromChunks -> fromChunks + " rows were read from chunks");
+          });
+    }
   }
 
   @Test

@@ -28,6 +28,7 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.table.Column;
+import io.arrowraft.table.ColumnarPolicy;
 import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.SchemaException;
 import io.arrowraft.table.SchemaStep;
@@ -483,6 +484,15 @@ public final class Tables {
             snapshot ->
                 Namespaces.require(snapshot, checked)
                     .thenCompose(found -> CatalogNames.tables(snapshot, checked)));
+  }
+
+  /** Reads the schemas of the tables that set the property {@link ColumnarPolicy#PROPERTY}. */
+  public CompletableFuture<List<TableSchema>> withColumnarPolicy() {
+    return now()
+        .thenCompose(
+            snapshot ->
+                CatalogNames.schemas(
+                    snapshot, table -> table.properties().containsKey(ColumnarPolicy.PROPERTY)));
   }
 
   /** Returns the API for views, which share the namespaces and names of tables. */

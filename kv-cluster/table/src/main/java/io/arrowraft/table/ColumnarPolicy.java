@@ -1,0 +1,113 @@
+package io.arrowraft.table;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The value of the table property {@code columnar}, which determines when stores build column
+ * chunks: {@code auto}, {@code off}, {@code eager} or {@code eager(price, quantity)}.
+ *
+ * @param columnNames the columns to build eagerly; empty for all columns
+ */
+public record ColumnarPolicy(Mode mode, List<String> columnNames) {
+  public static final String PROPERTY = "columnar";
+
+  private static final ColumnarPolicy DEFAULT = new ColumnarPolicy(Mode.AUTO, List.of());
+  private static final Pattern SYNTAX =
+      Pattern.compile("(?i)auto|off|eager(?:\\s*\\(([^()]+)\\))?");
+
+  /** When chunks are built. */
+  public enum Mode {
+    /** On every replica, without a query. */
+    EAGER,
+    /** On the replica that serves a large scan, after that scan. */
+    AUTO,
+    /** Never. */
+    OFF
+  }
+
+  public ColumnarPolicy {
+    columnNames = List.copyOf(columnNames);
+  }
+
+  /**
+   * Returns a table's policy. Earlier releases stored any value for the property, so a value that
+   * is not a policy means {@code auto}.
+   */
+  public static ColumnarPolicy of(TableSchema table) {
+    return Optional.ofNullable(table.properties().get(PROPERTY))
+        .flatMap(ColumnarPolicy::parse)
+        .orElse(DEFAULT);
+  }
+
+  /**
+   * Checks a new value of the property.
+   *
+   * @throws SchemaException if it is not a policy, or names a column that does not exist
+   */
+  public static void check(String value, List<String> tableColumns) {
+    ColumnarPolicy policy =
+        parse(value)
+            .orElseThrow(
+                () ->
+                    new SchemaException(
+                        "Table property 'columnar' must be auto, off, eager or eager(column, ...),"
+                            + " not '"
+                            + value
+                            + "'."));
+    for (String name : policy.columnNames) {
+      if (tableColumns.stream().noneMatch(name::equalsIgnoreCase)) {
+        throw new SchemaException(
+            "Table property 'columnar' names column '%s', but the table's columns are %s."
+                .formatted(name, tableColumns));
+      }
+    }
+  }
+
+  /** Returns the value of the property after a column is renamed. */
+  static String withColumnRenamed(String value, String from, String to) {
+    List<String> names = parse(value).orElse(DEFAULT).columnNames;
+    return names.stream().noneMatch(from::equalsIgnoreCase)
+        ? value
+        : names.stream()
+            .map(name -> name.equalsIgnoreCase(from) ? to : name)
+            .collect(Collectors.joining(", ", "eager(", ")"));
+  }
+
+  private static Optional<ColumnarPolicy> parse(String value) {
+    String text = value.strip();
+    Matcher matcher = SYNTAX.matcher(text);
+    if (!matcher.matches()) {
+      return Optional.empty();
+    }
+    String names = matcher.group(1);
+    return Optional.of(
+        names == null
+            ? new ColumnarPolicy(Mode.valueOf(text.toUpperCase(Locale.ROOT)), List.of())
+            : new ColumnarPolicy(Mode.EAGER, List.of(names.strip().split("\\s*,\\s*", -1))));
+  }
+
+  /**
+   * Returns whether a column's chunks can be built before a query. Chunks store the fields of a
+   * struct and the paths of a variant separately, and only a query determines which are needed.
+   */
+  public static boolean canPrebuild(Column column) {
+    DataType.Kind kind = column.type().kind();
+    return kind != DataType.Kind.STRUCT && kind != DataType.Kind.VARIANT;
+  }
+
+  /** Returns the columns to build without a query. Names that no longer exist are skipped. */
+  public List<Column> eagerColumns(TableSchema table) {
+    return table.columns().stream()
+        .filter(column -> mode == Mode.EAGER && canPrebuild(column))
+        .filter(
+            column ->
+                columnNames.isEmpty()
+                    || columnNames.stream().anyMatch(column.name()::equalsIgnoreCase))
+        .toList();
+  }
+}
