@@ -32,6 +32,8 @@ public final class Benchmarks {
           Map.of(
               "olap",
               "OlapBench",
+              "first-query",
+              "FirstQueryBench",
               "htap",
               "HtapBench",
               "nested",
