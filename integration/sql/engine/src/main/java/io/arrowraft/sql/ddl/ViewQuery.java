@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeReference;
@@ -38,9 +39,9 @@ import org.apache.spark.sql.types.TimestampType;
  * The query of a view as Spark SQL, which is how Spark and the SQL server both read it.
  *
  * <p>A query in MySQL's dialect is stored as written if that has the same plan in Spark's dialect.
- * Otherwise its select list and its {@code WHERE} clause are replaced with the SQL of their
- * resolved expressions, so that {@code length(s)} becomes {@code octet_length(s)}. If the plans
- * still differ, the query is rejected.
+ * Otherwise its select list, {@code WHERE} and, if needed, {@code GROUP BY} are replaced with the
+ * SQL of their resolved expressions, so that {@code length(s)} becomes {@code octet_length(s)}. If
+ * the plans still differ, the query is rejected.
  *
  * @param columns the result columns in the session's dialect
  * @param sparkNames the names that Spark gives to the same columns
@@ -70,7 +71,8 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
       return new ViewQuery(query.source(), plan.columns(), names(plan));
     }
     return equivalent(schemas, plan, withSparkLiterals(query))
-        .or(() -> equivalent(schemas, plan, withResolvedExpressions(query, plan)))
+        .or(() -> equivalent(schemas, plan, withResolvedExpressions(query, plan, false)))
+        .or(() -> equivalent(schemas, plan, withResolvedExpressions(query, plan, true)))
         .orElseThrow(
             () ->
                 SqlError.UNSUPPORTED.exception(
@@ -140,12 +142,14 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
   }
 
   /** The result need not be correct, because the caller compares its plan with the original. */
-  private static String withResolvedExpressions(SqlText query, QueryPlan plan) {
+  private static String withResolvedExpressions(SqlText query, QueryPlan plan, boolean grouping) {
     TokenCursor tokens = query.cursor();
+    boolean parenthesized = tokens.accept("(");
     if (!tokens.accept("SELECT")) {
       return withSparkLiterals(query);
     }
-    String start = "SELECT " + (tokens.accept("DISTINCT") ? "DISTINCT " : "");
+    String start =
+        (parenthesized ? "(SELECT " : "SELECT ") + (tokens.accept("DISTINCT") ? "DISTINCT " : "");
     List<LogicalPlan> nodes = Trees.nodes(plan.analyzed(), LogicalPlan.class);
     StringJoiner columns = new StringJoiner(", ");
     for (Attribute column : Trees.list(plan.analyzed().output())) {
@@ -159,7 +163,7 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
       columns.add(sql(value) + " AS " + SqlQuoting.identifier(column.name()));
     }
     tokens.until("FROM");
-    String from = SqlText.join(tokens.until("WHERE"));
+    String from = SqlText.join(tokens.until("WHERE", "GROUP"));
     if (tokens.accept("WHERE")) {
       String written = SqlText.join(tokens.until("GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT"));
       // A filter above an aggregate is the HAVING clause.
@@ -174,6 +178,15 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
                   .filter(condition -> !SubqueryExpression.hasSubquery(condition))
                   .map(ViewQuery::sql)
                   .orElse(written);
+    }
+    if (grouping && tokens.accept("GROUP")) {
+      tokens.until("HAVING", "WINDOW", "ORDER", "LIMIT");
+      from +=
+          Trees.nodes(plan.analyzed(), Aggregate.class).stream()
+              .limit(1)
+              .flatMap(node -> Trees.list(node.groupingExpressions()).stream())
+              .map(ViewQuery::sql)
+              .collect(Collectors.joining(", ", " GROUP BY ", ""));
     }
     return (start + columns + " " + from + " " + SqlText.join(tokens.rest())).strip();
   }

@@ -43,6 +43,20 @@ class ViewsIT {
   }
 
   @Test
+  void storesAParenthesizedQueryThatGroupsByAnExpressionAsSparkSql() {
+    sql.run(
+        "CREATE TABLE sale (item INT PRIMARY KEY, amount DECIMAL(6, 2), sold DATETIME)",
+        "INSERT INTO sale VALUES (100000, 1.5, '2020-01-01'), (2, 4, '2000-01-01')",
+        """
+        CREATE VIEW v (bucket, total) AS (
+          SELECT mod((id * item), 7) AS bucket, sum(amount) AS total FROM t, sale
+          WHERE id = item AND sold >= '2007-01-02 00:00:00.000000'
+          GROUP BY mod((id * item), 7))""");
+
+    assertThat(sql.rows("SELECT * FROM v")).containsExactly("4|1.50");
+  }
+
+  @Test
   void rejectsAQueryThatSparkCannotRead() {
     for (String query :
         List.of(
