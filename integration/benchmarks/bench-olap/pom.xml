@@ -24,6 +24,7 @@
     <!-- Brings in Spark, the connector and TPC-H, in the versions that the launcher uses. -->
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-cli</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
+    <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 

@@ -34,6 +34,8 @@ public final class Benchmarks {
               "OlapBench",
               "first-query",
               "FirstQueryBench",
+              "ch",
+              "ChBench",
               "htap",
               "HtapBench",
               "nested",
@@ -56,7 +58,6 @@ public final class Benchmarks {
     benchmarks.put("raw", RawKvBench.class);
     benchmarks.put("txn", TransactionsBench.class);
     benchmarks.put("ycsb", YcsbBench.class);
-    benchmarks.put("tpcc", TpccBench.class);
     benchmarks.put("region", RegionTimesBench.class);
     benchmarks.put("failover", FailoverBench.class);
     benchmarks.put("restart", RestartBench.class);

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -117,9 +119,33 @@ final class PostgresServer implements AutoCloseable {
     }
   }
 
+  /** Replaces the rows of a table with those of the same table in another database. */
+  void replaceRows(String table, Connection source) throws SQLException, IOException {
+    List<Object[]> rows = new ArrayList<>();
+    try (Statement query = source.createStatement();
+        ResultSet result = query.executeQuery("SELECT * FROM " + table)) {
+      while (result.next()) {
+        Object[] row = new Object[result.getMetaData().getColumnCount()];
+        for (int i = 0; i < row.length; i++) {
+          String value = result.getString(i + 1);
+          row[i] = value == null ? null : value.replace("\\", "\\\\");
+        }
+        rows.add(row);
+      }
+    }
+    try (Connection connection = DriverManager.getConnection(url());
+        Statement statement = connection.createStatement()) {
+      connection.setAutoCommit(false);
+      statement.execute("TRUNCATE " + table);
+      copy(connection.unwrap(PGConnection.class), table, rows.iterator());
+      statement.execute("ANALYZE " + table);
+      connection.commit();
+    }
+  }
+
   /**
-   * Loads rows with COPY. The generated strings contain no tabs or backslashes, so no escaping is
-   * needed.
+   * Loads rows with COPY. The strings must contain no tabs or line breaks, and their backslashes
+   * must be escaped.
    */
   private static void copy(PGConnection connection, String table, Iterator<Object[]> rows)
       throws SQLException, IOException {
@@ -130,7 +156,7 @@ final class PostgresServer implements AutoCloseable {
       while (rows.hasNext()) {
         lines.write(
             Arrays.stream(rows.next())
-                .map(String::valueOf)
+                .map(value -> Objects.toString(value, "\\N"))
                 .collect(Collectors.joining("\t", "", "\n")));
       }
     }
@@ -142,10 +168,7 @@ final class PostgresServer implements AutoCloseable {
    * filters.
    */
   Dataset<Row> read(SparkSession session, TpchTable<?> table, int parts) {
-    session.conf().set("spark.sql.catalog.pg", JDBCTableCatalog.class.getName());
-    session.conf().set("spark.sql.catalog.pg.url", url());
-    session.conf().set("spark.sql.catalog.pg.fetchsize", 10_000);
-    String name = "pg.public." + TpchTables.name(table);
+    String name = catalog(session) + "." + TpchTables.name(table);
     String first = table.getColumns().get(0).getColumnName();
     long last = session.sql("SELECT max(%s) FROM %s".formatted(first, name)).head().getLong(0);
     return session
@@ -157,7 +180,16 @@ final class PostgresServer implements AutoCloseable {
         .table(name);
   }
 
-  private String url() {
+  /** Adds this server to a session as a JDBC catalog, and returns the namespace of its tables. */
+  String catalog(SparkSession session) {
+    session.conf().set("spark.sql.catalog.pg", JDBCTableCatalog.class.getName());
+    session.conf().set("spark.sql.catalog.pg.url", url());
+    session.conf().set("spark.sql.catalog.pg.fetchsize", 10_000);
+    session.conf().set("spark.sql.catalog.pg.preferTimestampNTZ", true);
+    return "pg.public";
+  }
+
+  String url() {
     return "jdbc:postgresql://127.0.0.1:"
         + port
         + "/postgres?user="

@@ -3,14 +3,18 @@ package io.arrowraft.bench.olap;
 import io.arrowraft.cli.process.ClusterLayout;
 import io.arrowraft.cli.process.ClusterSupervisor;
 import io.arrowraft.cli.process.LocalPorts;
+import io.arrowraft.cli.process.LocalSqlServer;
 import io.arrowraft.cli.process.LogFormat;
 import io.arrowraft.cli.quickstart.DemoTables;
 import io.arrowraft.cli.security.LocalTls;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.config.MachineResources;
 import io.arrowraft.embedded.ClusterConfig;
+import io.arrowraft.sql.config.SqlSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -20,7 +24,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Three stores and a placement driver, as {@code arrowraft up --demo} runs them. */
@@ -29,6 +35,7 @@ final class StoreProcesses implements AutoCloseable {
 
   private static final Duration METRICS_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(20);
+  private static final Duration SQL_START_TIMEOUT = Duration.ofMinutes(5);
   private static final long POLL_INTERVAL_MILLIS = 200;
 
   /** The number of rows that the stores have read for queries, from column chunks and in total. */
@@ -75,6 +82,23 @@ final class StoreProcesses implements AutoCloseable {
     stores = STORES + 1;
   }
 
+  /** Starts the SQL server, and returns its port for the MySQL protocol once it is listening. */
+  int startSqlServer() throws InterruptedException {
+    LocalSqlServer server = LocalSqlServer.of(layout.pdPort(1), null, Map.of());
+    int port = server.settings().get(SqlSettings.MYSQL_PORT);
+    supervisor.startSqlServer(server);
+    for (long start = System.nanoTime(); ; Thread.sleep(POLL_INTERVAL_MILLIS)) {
+      try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        return socket.getPort();
+      } catch (IOException notListening) {
+        if (System.nanoTime() - start > SQL_START_TIMEOUT.toNanos()) {
+          throw new IllegalStateException(
+              "The SQL server did not start. See its log in " + layout.data(), notListening);
+        }
+      }
+    }
+  }
+
   /** Returns the samples of a metric from the store that was started last. */
   List<String> samplesOfLastStore(String metric) throws IOException, InterruptedException {
     return samples(metric, stores);
@@ -99,6 +123,18 @@ final class StoreProcesses implements AutoCloseable {
         .children()
         .flatMap(child -> child.info().totalCpuDuration().stream())
         .reduce(Duration.ZERO, Duration::plus);
+  }
+
+  /** Returns what the servers have used since they started, by the name of the resource. */
+  Map<String, Double> usage() throws IOException, InterruptedException {
+    return new TreeMap<>(
+        Map.of(
+            "CPU milliseconds",
+            (double) cpuTime().toMillis(),
+            "Raft entries",
+            sum(samples("arrowraft_store_proposals_total").stream()),
+            "Timestamps",
+            sum(samples("arrowraft_pd_timestamps_total", pdAddress()).stream())));
   }
 
   RowsRead rowsRead() throws IOException, InterruptedException {
@@ -132,7 +168,12 @@ final class StoreProcesses implements AutoCloseable {
   }
 
   private List<String> samples(String metric, int store) throws IOException, InterruptedException {
-    URI page = URI.create("http://" + layout.statusAddress(store) + "/metrics");
+    return samples(metric, layout.statusAddress(store));
+  }
+
+  private List<String> samples(String metric, String address)
+      throws IOException, InterruptedException {
+    URI page = URI.create("http://" + address + "/metrics");
     HttpRequest request = HttpRequest.newBuilder(page).timeout(METRICS_TIMEOUT).build();
     return http.send(request, HttpResponse.BodyHandlers.ofString())
         .body()

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,7 +18,7 @@ import org.apache.spark.sql.SparkSession;
 /** Starts and loads all systems of a benchmark run. */
 final class Testbed implements AutoCloseable {
   /** The number of threads for Spark and for DuckDB. */
-  private static final int THREADS = 2;
+  static final int THREADS = 2;
 
   /**
    * The directory of the freshly loaded cluster. Each run uses a copy, so it starts without column
@@ -47,6 +48,15 @@ final class Testbed implements AutoCloseable {
 
   /** Creates an in-process Spark session with the cluster as the catalog {@code tikv}. */
   static SparkSession session(Path warehouse, StoreProcesses stores, Map<String, String> settings) {
+    Map<String, String> all = new HashMap<>();
+    all.put("spark.sql.catalog.tikv", "io.arrowraft.spark.TikvCatalog");
+    all.put("spark.sql.catalog.tikv.pd.addresses", stores.pdAddress());
+    all.putAll(settings);
+    return session(warehouse, all);
+  }
+
+  /** Creates an in-process Spark session. */
+  static SparkSession session(Path warehouse, Map<String, String> settings) {
     SparkSession.Builder builder =
         SparkSession.builder()
             .master("local[" + THREADS + "]")
@@ -56,9 +66,7 @@ final class Testbed implements AutoCloseable {
             .config("spark.driver.bindAddress", "127.0.0.1")
             .config("spark.sql.shuffle.partitions", 2L * THREADS)
             .config("spark.sql.datetime.java8API.enabled", true)
-            .config("spark.sql.warehouse.dir", warehouse.toString())
-            .config("spark.sql.catalog.tikv", "io.arrowraft.spark.TikvCatalog")
-            .config("spark.sql.catalog.tikv.pd.addresses", stores.pdAddress());
+            .config("spark.sql.warehouse.dir", warehouse.toString());
     settings.forEach(builder::config);
     return builder.getOrCreate();
   }

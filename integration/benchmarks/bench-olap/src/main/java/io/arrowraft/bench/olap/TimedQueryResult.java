@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** The rows that a query returned, and the time from submitting it to receiving the last row. */
@@ -32,6 +33,13 @@ record TimedQueryResult(List<List<Object>> rows, Duration elapsed) {
       }
     }
     return Optional.empty();
+  }
+
+  /** Removes trailing spaces, which PostgreSQL adds to {@code CHAR} values and MySQL does not. */
+  TimedQueryResult withoutPadding() {
+    UnaryOperator<Object> strip = value -> value instanceof String s ? s.stripTrailing() : value;
+    return new TimedQueryResult(
+        rows.stream().map(row -> row.stream().map(strip).toList()).toList(), elapsed);
   }
 
   private List<List<Object>> sorted() {
