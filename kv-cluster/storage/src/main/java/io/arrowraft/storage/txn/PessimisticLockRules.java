@@ -138,7 +138,8 @@ final class PessimisticLockRules {
     if (!request.allowLockWithConflict()) {
       throw conflict(key, newest);
     }
-    observedTs = Timestamps.max(observedTs, newest.commitTs());
+    // This does not count as a read at the commit timestamp, which the placement driver may not
+    // have issued yet. The next one-phase commit would then be invisible to its own client.
     return newest.commitTs();
   }
 

@@ -89,6 +89,13 @@ class PessimisticRulesTest {
   }
 
   @Test
+  void lockWithConflictDoesNotRaiseMaxTsToTheCommitTimestamp() {
+    store.write("k", "newer", 11, 12);
+    assertThat(store.evaluate(new Acquire("k", 10, 11).throughConflict().command()).observedTs())
+        .isLessThanOrEqualTo(11);
+  }
+
+  @Test
   void rejectsLockAfterRollback() {
     store.succeed(new Cleanup(bytes("k"), 10, 0));
     assertThat(store.fail(new Acquire("k", 10, 20).command()))
