@@ -1,5 +1,7 @@
 package io.arrowraft.table;
 
+import java.util.stream.Stream;
+import java.util.Map;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -62,20 +64,35 @@ public record ColumnarPolicy(Mode mode, List<String> columnNames) {
     for (String name : policy.columnNames) {
       if (tableColumns.stream().noneMatch(name::equalsIgnoreCase)) {
         throw new SchemaException(
-            "Table property 'columnar' names column '%s', but the table's columns are %s."
+            "Table property 'columnar' names column '%s', but the table's top-level columns are %s."
                 .formatted(name, tableColumns));
       }
     }
   }
 
-  /** Returns the value of the property after a column is renamed. */
-  static String withColumnRenamed(String value, String from, String to) {
-    List<String> names = parse(value).orElse(DEFAULT).columnNames;
-    return names.stream().noneMatch(from::equalsIgnoreCase)
-        ? value
-        : names.stream()
-            .map(name -> name.equalsIgnoreCase(from) ? to : name)
-            .collect(Collectors.joining(", ", "eager(", ")"));
+  /**
+   * Updates the property after a column is renamed or dropped. A table becomes {@code auto} when
+   * its last eager column is dropped.
+   *
+   * @param to the new name, or empty if the column is dropped
+   * @throws SchemaException if the property cannot express the new name
+   */
+  static void moveColumn(Map<String, String> properties, String from, Optional<String> to) {
+    List<String> names = parse(properties.getOrDefault(PROPERTY, "")).orElse(DEFAULT).columnNames;
+    if (names.stream().noneMatch(from::equalsIgnoreCase)) {
+      return;
+    }
+    List<String> moved =
+        names.stream()
+            .flatMap(name -> name.equalsIgnoreCase(from) ? to.stream() : Stream.of(name))
+            .toList();
+    String value = moved.isEmpty() ? "auto" : "eager(" + String.join(", ", moved) + ")";
+    if (parse(value).filter(policy -> policy.columnNames.equals(moved)).isEmpty()) {
+      throw new SchemaException(
+          "Table property 'columnar' cannot list the name '%s'. Remove column '%s' from it first."
+              .formatted(to.orElse(""), from));
+    }
+    properties.put(PROPERTY, value);
   }
 
   private static Optional<ColumnarPolicy> parse(String value) {
@@ -91,19 +108,9 @@ public record ColumnarPolicy(Mode mode, List<String> columnNames) {
             : new ColumnarPolicy(Mode.EAGER, List.of(names.strip().split("\\s*,\\s*", -1))));
   }
 
-  /**
-   * Returns whether a column's chunks can be built before a query. Chunks store the fields of a
-   * struct and the paths of a variant separately, and only a query determines which are needed.
-   */
-  public static boolean canPrebuild(Column column) {
-    DataType.Kind kind = column.type().kind();
-    return kind != DataType.Kind.STRUCT && kind != DataType.Kind.VARIANT;
-  }
-
-  /** Returns the columns to build without a query. Names that no longer exist are skipped. */
-  public List<Column> eagerColumns(TableSchema table) {
+  /** Returns the columns to build without a query: the listed ones, or else all. */
+  public List<Column> columnsOf(TableSchema table) {
     return table.columns().stream()
-        .filter(column -> mode == Mode.EAGER && canPrebuild(column))
         .filter(
             column ->
                 columnNames.isEmpty()

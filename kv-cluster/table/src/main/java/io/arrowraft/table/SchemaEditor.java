@@ -49,9 +49,7 @@ final class SchemaEditor {
       int at = position(rename.column());
       columns.set(at, columns.get(at).renamed(rename.to()));
       ColumnProperties.move(properties, rename.column(), Optional.of(rename.to()));
-      properties.computeIfPresent(
-          ColumnarPolicy.PROPERTY,
-          (name, value) -> ColumnarPolicy.withColumnRenamed(value, rename.column(), rename.to()));
+      ColumnarPolicy.moveColumn(properties, rename.column(), Optional.of(rename.to()));
       Partitioning.of(properties)
           .map(clause -> clause.withColumnRenamed(rename.column(), rename.to()))
           .ifPresent(clause -> properties.put(clause.kind().property(), clause.value()));

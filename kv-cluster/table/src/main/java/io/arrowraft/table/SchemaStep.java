@@ -146,6 +146,7 @@ public final class SchemaStep {
     Map<String, String> properties = new TreeMap<>(schema.properties());
     if (state == SchemaState.ABSENT) {
       names.forEach(name -> ColumnProperties.move(properties, name, Optional.empty()));
+      names.forEach(name -> ColumnarPolicy.moveColumn(properties, name, Optional.empty()));
     }
     return new TableSchema(
         schema.tableId(),

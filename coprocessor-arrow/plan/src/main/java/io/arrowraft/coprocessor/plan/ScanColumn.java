@@ -1,5 +1,7 @@
 package io.arrowraft.coprocessor.plan;
 
+import java.util.stream.Stream;
+import java.util.List;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnSource;
@@ -90,6 +92,27 @@ public record ScanColumn(
         column.originDefault().map(value -> defaultOf(column, value)),
         declared instanceof DataType.Unsigned,
         path);
+  }
+
+  /**
+   * Returns the scan columns into which a query splits a table column: each field of a struct,
+   * recursively, and a null flag for each nested value.
+   */
+  public static List<ScanColumn> partsOf(TableSchema schema, Column column) {
+    return partsOf(schema, column, ColumnPath.WHOLE, column.declared()).toList();
+  }
+
+  private static Stream<ScanColumn> partsOf(
+      TableSchema schema, Column column, ColumnPath path, DataType declared) {
+    if (declared.isScalar()) {
+      return Stream.of(of(schema, column, path, declared));
+    }
+    return Stream.concat(
+        Stream.of(of(schema, column, path.extracting(new ColumnPath.Presence()), DataType.BOOLEAN)),
+        declared instanceof DataType.StructType struct
+            ? struct.fields().stream()
+                .flatMap(field -> partsOf(schema, column, path.field(field.id()), field.type()))
+            : Stream.of(of(schema, column, path, declared)));
   }
 
   private static Expression.Literal defaultOf(Column column, Object value) {

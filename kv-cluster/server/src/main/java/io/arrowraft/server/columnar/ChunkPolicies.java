@@ -31,12 +31,13 @@ record ChunkPolicies(List<TableSchema> tables, List<Region> replicas) {
     for (TableSchema table : tables) {
       ColumnarPolicy policy = ColumnarPolicy.of(table);
       List<ScanColumn> columns =
-          policy.eagerColumns(table).stream()
-              .map(column -> ScanColumn.of(table, column).inChunk())
+          policy.columnsOf(table).stream()
+              .flatMap(column -> ScanColumn.partsOf(table, column).stream())
+              .map(ScanColumn::inChunk)
               .toList();
       if (policy.mode() == ColumnarPolicy.Mode.OFF) {
         disabled.add(table.tableId());
-      } else if (mayBuild && !columns.isEmpty()) {
+      } else if (mayBuild && policy.mode() == ColumnarPolicy.Mode.EAGER) {
         eager.put(table.tableId(), columns);
       }
     }

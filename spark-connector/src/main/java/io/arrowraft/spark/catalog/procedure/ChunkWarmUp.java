@@ -64,10 +64,10 @@ final class ChunkWarmUp {
     }
     List<Column> chosen =
         columns.strip().equals("*")
-            ? table.columns().stream().filter(ColumnarPolicy::canPrebuild).toList()
+            ? table.columns()
             : Arrays.stream(columns.split(",", -1)).map(name -> column(name.strip())).toList();
     List<ScanColumn> scanned =
-        chosen.stream().distinct().map(column -> ScanColumn.of(table, column)).toList();
+        chosen.stream().distinct().flatMap(column -> ScanColumn.partsOf(table, column).stream()).toList();
     this.plan =
         PlanCodec.encode(
             PlanRequest.of(
@@ -78,17 +78,10 @@ final class ChunkWarmUp {
   }
 
   private Column column(String name) {
-    Column column =
-        table
-            .column(name)
-            .orElseThrow(
-                () -> invalid("Table %s has no column '%s'.".formatted(table.tableName(), name)));
-    if (!ColumnarPolicy.canPrebuild(column)) {
-      throw invalid(
-          "Column '%s' is a struct or a variant. Run a query on the fields that you need instead."
-              .formatted(name));
-    }
-    return column;
+    return table
+        .column(name)
+        .orElseThrow(
+            () -> invalid("Table %s has no column '%s'.".formatted(table.tableName(), name)));
   }
 
   /** Starts the builds in all regions, and then waits for each region in turn. */

@@ -255,14 +255,18 @@ class AlterTableIT {
   @Test
   void setsColumnarPropertyAndWarmsTable() {
     sql.run(
-        "CREATE TABLE w (id INT PRIMARY KEY, n INT) TBLPROPERTIES ('columnar' = 'off')",
-        "INSERT INTO w VALUES (1, 2)",
-        "ALTER TABLE w SET TBLPROPERTIES ('columnar' = 'eager(n)')");
+        "CREATE TABLE w (id INT PRIMARY KEY, n INT, m INT) TBLPROPERTIES ('columnar' = 'off')",
+        "INSERT INTO w VALUES (1, 2, 3)",
+        "ALTER TABLE w SET TBLPROPERTIES ('columnar' = 'eager(m, n)')",
+        "ALTER TABLE w DROP COLUMN m");
 
     assertThat(sql.rows("SHOW TBLPROPERTIES w")).contains("columnar|eager(n)");
     assertThat(sql.rows("CALL system.warm('w', 'n', timeout_seconds => 60)").get(0))
         .matches("[0-9]+[|]1[|][01]");
     sql.fails(SqlError.INVALID_ARGUMENT, "CALL system.warm('w', 'n', 'soon')");
+    sql.fails(SqlError.INVALID_ARGUMENT, "ALTER TABLE w RENAME COLUMN n TO `a,b`");
+    sql.fails(SqlError.INVALID_DEFINITION, "ALTER TABLE w SET TBLPROPERTIES ('columnar' = 'eager(n.x)')");
+    sql.fails(SqlError.INVALID_ARGUMENT, "CREATE TABLE w2 (id INT) TBLPROPERTIES ('columnar' = 'on')");
   }
 
   @Test

@@ -48,8 +48,8 @@ class SparkCatalogIT extends ConcurrentCasesTestBase {
   }
 
   private void warm() {
-    sql("CREATE TABLE c.ddl.warm (id BIGINT PRIMARY KEY, n BIGINT, a ARRAY<BIGINT>)");
-    String fill = "INSERT INTO c.ddl.warm (id, n, a) SELECT id, 2, array(id) FROM range(5000)";
+    sql("CREATE TABLE c.ddl.warm (id BIGINT PRIMARY KEY, n BIGINT, a ARRAY<BIGINT>, s STRUCT<t: STRUCT<x: INT>>)");
+    String fill = "INSERT INTO c.ddl.warm (id, n, a, s) SELECT id, 2, array(id), struct(struct(4)) FROM range(5000)";
     sql(fill);
     assertThat(texts("CALL c.system.warm('ddl.warm', 'n')").get(0)).endsWith(" 5000 5000");
     assertSumOfChunks("n", 10_000);
@@ -61,6 +61,8 @@ class SparkCatalogIT extends ConcurrentCasesTestBase {
     assertThat(texts("CALL c.system.warm('ddl.warm')").get(0)).endsWith(" 5000 5000");
     assertSumOfChunks("m", 15_000);
     assertSumOfChunks("size(a)", 5000);
+    assertSumOfChunks("s.t.x", 20_000);
+    assertSumOfChunks("if(s.t IS NULL, 0, 1)", 5000);
     assertThatThrownBy(() -> sql("CALL c.system.warm('ddl.warm', 'n')"))
         .hasMessageContaining("has no column 'n'");
   }
@@ -83,6 +85,8 @@ class SparkCatalogIT extends ConcurrentCasesTestBase {
 
     sql("ALTER TABLE c.ddl.policy RENAME COLUMN n TO m");
     assertThat(texts("SHOW TBLPROPERTIES c.ddl.policy")).contains("columnar eager(m)");
+    sql("ALTER TABLE c.ddl.policy DROP COLUMN m");
+    assertThat(texts("SHOW TBLPROPERTIES c.ddl.policy")).contains("columnar auto");
     sql(alter + "('columnar' = 'off')");
     assertThatThrownBy(() -> sql("CALL c.system.warm('ddl.policy')"))
         .hasMessageContaining("columnar = 'off'");
