@@ -1,12 +1,16 @@
 package io.arrowraft.embedded;
 
 import io.arrowraft.client.internal.LazyClient;
+import io.arrowraft.client.internal.table.Tables;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.runtime.Priority;
+import io.arrowraft.server.columnar.TableCatalog;
 import io.arrowraft.server.main.StoreExtension;
 import io.arrowraft.server.settings.ServerSettings;
 import io.arrowraft.server.store.StoreConfig;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Installs the components of a store process that need a client of the cluster. They share one
@@ -37,9 +41,14 @@ public final class HostedServices implements StoreExtension {
             host.environment().loops().newPool("client-connect", 1, 1));
     GrantEnforcement.install(host, client);
     host.node()
-        .followCatalog(
-            () -> client.get().thenCompose(cluster -> cluster.tables().withColumnarPolicy()));
+        .followCatalog(ids -> client.get().thenCompose(cluster -> schemas(cluster.tables(), ids)));
     components.forEach(component -> component.install(host, client));
     return client;
+  }
+
+  private static CompletableFuture<TableCatalog.Schemas> schemas(Tables tables, Set<Long> ids) {
+    return tables
+        .withColumnarPolicyOrId(ids)
+        .thenCombine(tables.staged(ids), TableCatalog.Schemas::new);
   }
 }

@@ -1,13 +1,12 @@
 package io.arrowraft.table;
 
-import java.util.stream.Stream;
-import java.util.Map;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The value of the table property {@code columnar}, which determines when stores build column
@@ -26,7 +25,7 @@ public record ColumnarPolicy(Mode mode, List<String> columnNames) {
   public enum Mode {
     /** On every replica, without a query. */
     EAGER,
-    /** On the replica that serves a large scan, after that scan. */
+    /** On one replica, after an import or a large scan. */
     AUTO,
     /** Never. */
     OFF

@@ -155,8 +155,8 @@ public enum ConnectorOption {
       oneOf("auto", "leader", "follower", "learner"),
       "auto",
       "Which replicas serve scans. `auto` reads from a columnar learner, or from the"
-          + " leader if no learner is available. `learner` fails instead of falling back to the"
-          + " leader."),
+          + " leader if no learner is available, or from a follower that has the column chunks"
+          + " that the leader lacks. `learner` fails instead of falling back to the leader."),
   FRESHNESS_MILLIS(
       "freshness.millis",
       Group.READ,

@@ -30,7 +30,7 @@ public enum TableProperty {
   COLUMNAR(
       "columnar",
       false,
-      "When stores build column chunks: `auto` (after a large scan; the default), `eager` (on every"
+      "When stores build column chunks: `auto` (after an import or a large scan; the default), `eager` (on every"
           + " replica, without a query), `eager(a, b)` (only these columns) or `off`."),
   PRIMARY_KEY_NAME(
       "primary-key.name",

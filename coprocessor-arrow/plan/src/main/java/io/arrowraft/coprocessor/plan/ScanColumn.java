@@ -1,7 +1,5 @@
 package io.arrowraft.coprocessor.plan;
 
-import java.util.stream.Stream;
-import java.util.List;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnSource;
@@ -13,8 +11,10 @@ import io.arrowraft.table.TableSchema;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An output column of a scan.

@@ -20,6 +20,7 @@ final class RegionRead implements AutoCloseable {
   private long bufferedBytes;
   private boolean deliveredUnconfirmed;
   private RegionStream stream;
+  private boolean acceptsRedirect = true;
   private PassableLocks passed = PassableLocks.NONE;
 
   RegionRead(RegionRanges target) {
@@ -106,6 +107,17 @@ final class RegionRead implements AutoCloseable {
   RegionRead restart() {
     close();
     return new RegionRead(target.withRanges(remaining));
+  }
+
+  boolean acceptsRedirect() {
+    return acceptsRedirect;
+  }
+
+  /** Same as {@link #restart}, but the leader must run the plan itself. */
+  RegionRead restartWithoutRedirect() {
+    RegionRead again = restart();
+    again.acceptsRedirect = false;
+    return again;
   }
 
   /** Cancels the stream and frees the unconfirmed batches. Idempotent. */

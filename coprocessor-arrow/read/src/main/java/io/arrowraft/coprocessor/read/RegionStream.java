@@ -2,6 +2,7 @@ package io.arrowraft.coprocessor.read;
 
 import io.arrowraft.coprocessor.read.grpc.BatchFrame;
 import io.arrowraft.proto.coprocessor.Request;
+import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
@@ -25,11 +26,24 @@ final class RegionStream implements RpcReceiver<BatchFrame>, AutoCloseable {
     record Completed() implements Event {}
 
     record Failed(RpcException failure) implements Event {}
+
+    /** This stream or another one of the reader has been redirected. */
+    record Woken() implements Event {}
   }
 
   private final ArrayDeque<Event> events = new ArrayDeque<>();
+  private final Runnable onRedirect;
   private RpcStream<Request> stream;
   private boolean closed;
+  private boolean woken;
+  private Optional<Peer> redirect = Optional.empty();
+
+  /**
+   * @param onRedirect called on a transport thread once {@link #redirect} is present
+   */
+  RegionStream(Runnable onRedirect) {
+    this.onRedirect = onRedirect;
+  }
 
   /** Starts receiving by requesting the first {@code credit} frames. */
   void start(RpcStream<Request> opened, int credit) {
@@ -41,7 +55,26 @@ final class RegionStream implements RpcReceiver<BatchFrame>, AutoCloseable {
 
   @Override
   public void onMessage(BatchFrame frame) {
-    add(new Event.Received(frame));
+    if (!frame.envelope().hasChunkPeer()) {
+      add(new Event.Received(frame));
+      return;
+    }
+    synchronized (this) {
+      redirect = Optional.of(frame.envelope().getChunkPeer());
+    }
+    frame.close();
+    onRedirect.run();
+  }
+
+  /** Returns the follower that the leader has named instead of running the plan. */
+  synchronized Optional<Peer> redirect() {
+    return redirect;
+  }
+
+  /** Makes the current or next call of {@link #take} return without waiting. */
+  synchronized void wake() {
+    woken = true;
+    notifyAll();
   }
 
   @Override
@@ -55,7 +88,8 @@ final class RegionStream implements RpcReceiver<BatchFrame>, AutoCloseable {
   }
 
   private synchronized void add(Event event) {
-    if (closed) {
+    // The end of a redirected stream must not be taken for the end of its rows.
+    if (closed || redirect.isPresent()) {
       release(event);
       return;
     }
@@ -77,8 +111,9 @@ final class RegionStream implements RpcReceiver<BatchFrame>, AutoCloseable {
     Event event;
     RpcStream<Request> source;
     synchronized (this) {
-      waiting.until(() -> !events.isEmpty(), this, timeout);
-      event = events.poll();
+      waiting.until(() -> woken || !events.isEmpty(), this, timeout);
+      event = woken ? new Event.Woken() : events.poll();
+      woken = false;
       source = stream;
     }
     if (event instanceof Event.Received) {

@@ -15,6 +15,7 @@ import io.arrowraft.coprocessor.read.grpc.BatchFrame;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.proto.coprocessor.Response;
+import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcMethod;
@@ -26,6 +27,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.memory.BufferAllocator;
 import org.slf4j.Logger;
@@ -58,6 +60,11 @@ final class RegionTableReader implements TableReader {
 
   private final TableReadCounters counters = new TableReadCounters();
   private boolean closed;
+
+  // Shared with the transport threads. A redirect of any open stream wakes the reader, so that
+  // regions are still read concurrently.
+  private final AtomicBoolean redirected = new AtomicBoolean();
+  private volatile RegionStream awaited;
 
   RegionTableReader(
       CoprocessorCalls calls,
@@ -101,7 +108,12 @@ final class RegionTableReader implements TableReader {
     decoder.clear();
     while (deliverable.isEmpty() && !regions.isEmpty()) {
       openStreams();
-      advance(regions.element());
+      awaited = regions.element().stream();
+      if (redirected.getAndSet(false)) {
+        followRedirects();
+      } else {
+        advance(regions.element());
+      }
     }
     ArrowBuf batch = deliverable.poll();
     return batch == null ? Optional.empty() : Optional.of(decoder.decode(batch));
@@ -112,13 +124,41 @@ final class RegionTableReader implements TableReader {
     for (int i = 0; i < streams && upcoming.hasNext(); i++) {
       RegionRead region = upcoming.next();
       if (!region.isOpen()) {
-        RegionStream stream = new RegionStream();
+        RegionStream stream = new RegionStream(this::onRedirect);
         region.opened(stream, request.passable());
+        CoprocessorRequest sent =
+            region.acceptsRedirect() ? request : request.withRouting(ReplicaRouting.LEADER);
         stream.start(
-            calls.stream(method, region.target(), request, limits.streamTimeout(), stream),
+            calls.stream(method, region.target(), sent, limits.streamTimeout(), stream),
             limits.prefetchBatches());
       }
     }
+  }
+
+  private void onRedirect() {
+    redirected.set(true);
+    RegionStream current = awaited;
+    if (current != null) {
+      current.wake();
+    }
+  }
+
+  private void followRedirects() {
+    List<RegionRead> routed = new ArrayList<>();
+    for (RegionRead region : regions) {
+      Optional<Peer> follower = region.isOpen() ? region.stream().redirect() : Optional.empty();
+      if (follower.isPresent()) {
+        region.close();
+        routed.add(
+            await(calls.redirect(region.target(), follower.get()))
+                .map(RegionRead::new)
+                .orElseGet(region::restartWithoutRedirect));
+      } else {
+        routed.add(region);
+      }
+    }
+    regions.clear();
+    regions.addAll(routed);
   }
 
   private void advance(RegionRead region) {
@@ -127,7 +167,7 @@ final class RegionTableReader implements TableReader {
       arrived(region, arrived.frame());
     } else if (event instanceof RegionStream.Event.Failed broken) {
       interrupted(region, new Interruption.StreamBroken(broken.failure()));
-    } else {
+    } else if (event instanceof RegionStream.Event.Completed) {
       region.covered(Bytes.EMPTY, deliverable);
       finished(region);
     }

@@ -70,6 +70,40 @@ class ReplicaRoutingTest {
   }
 
   @Test
+  void followsRedirectToFollowerWithChunksUnlessLeaderIsRequired() {
+    stores.addPeers(3, PeerRole.Voter);
+    stores.chunkStore = 3;
+    assertThat(queriedStores(Replica.AUTO)).containsExactly(LEADER, 3L);
+    assertThat(stores.requests.get(1).getContext().getReplicaRead()).isTrue();
+    assertThat(queriedStores(Replica.LEADER)).containsExactly(LEADER);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BROKEN", "BEHIND", "PENDING", "SILENT", "SPLIT"})
+  void resumesAtLeaderWhenFollowerWithChunksFails(ScriptedFailure.Kind kind) {
+    if (kind == ScriptedFailure.Kind.SILENT) {
+      limits = limits.withTimeout(Duration.ofMillis(500));
+    }
+    stores.addPeers(3, PeerRole.Voter);
+    stores.chunkStore = 3;
+    stores.script.add(new ScriptedFailure(3, kind));
+    assertThat(queriedStores(Replica.AUTO)).startsWith(LEADER, 3L).containsOnlyOnce(3L);
+  }
+
+  @Test
+  void followsRedirectsOfPrefetchedRegionsBeforeDeliveringFirstOne() {
+    tenRegions();
+    stores.addPeers(3, PeerRole.Voter);
+    stores.chunkStore = 3;
+    limits = limits.withStreamsMax(4).withStreamsFirst(4);
+    try (TableReader reader = open(Replica.AUTO)) {
+      assertThat(reader.next()).isPresent();
+      assertThat(stores.requests).filteredOn(sent -> !sent.getAcceptRedirect()).hasSize(4);
+    }
+    assertThat(queriedStores(Replica.AUTO)).filteredOn(store -> store == 3).hasSize(10);
+  }
+
+  @Test
   void doesNotRetryFailedStoreForEveryRegion() {
     tenRegions();
     stores.addPeers(COLUMNAR, PeerRole.Learner);

@@ -108,6 +108,9 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
 
   volatile boolean hasColumnarStore = true;
 
+  /** The store to which leaders redirect the requests that accept it, or 0. */
+  volatile long chunkStore;
+
   ScriptedStores() {
     regions.add(region(Bytes.EMPTY, Bytes.EMPTY, 1));
     Environment environment =
@@ -275,6 +278,12 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
       Optional<ScriptedFailure> scriptedFailure;
       synchronized (ScriptedStores.this) {
         requests.add(request);
+        if (chunkStore != 0 && request.getAcceptRedirect()) {
+          long peerId = 1_000 * chunkStore + request.getContext().getRegionId();
+          Peer follower = Peer.newBuilder().setId(peerId).setStoreId(chunkStore).build();
+          prepared.add(Response.newBuilder().setChunkPeer(follower).build());
+          return;
+        }
         scriptedFailure = Optional.ofNullable(script.poll());
         if (isStale(request)) {
           prepared.add(

@@ -1,5 +1,7 @@
 package io.arrowraft.server.apply;
 
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.store.IngestCommand;
 import io.arrowraft.proto.store.RegionCommand;
@@ -13,7 +15,9 @@ import io.arrowraft.storage.engine.SortedFiles;
 import io.arrowraft.storage.engine.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * Ingests staged files into a region. The files' contents cannot be written in the same batch as
@@ -116,5 +120,15 @@ final class IngestApply {
 
   private static SortedFiles.Name name(StagedFile file) {
     return new SortedFiles.Name(file.getName(), Mutations.familyOf(file.getFamily()));
+  }
+
+  /** Returns the smallest range that contains the keys of all files of a command. */
+  static KeyRange span(IngestCommand ingest) {
+    NavigableSet<Bytes> bounds = new TreeSet<>();
+    for (StagedFile file : ingest.getFilesList()) {
+      bounds.add(Bytes.wrap(file.getFirstKey().toByteArray()));
+      bounds.add(Bytes.wrap(file.getLastKey().toByteArray()));
+    }
+    return bounds.isEmpty() ? KeyRange.ALL : new KeyRange(bounds.first(), bounds.last().next());
   }
 }

@@ -337,7 +337,9 @@ public final class RegionApplier {
     }
     IngestApply.deleteRecords(context.batch(), command.getIngest());
     context.finish(entry, List.of());
-    context.announce(new RegionEvent.Ingested(context.region(), entry.index()));
+    context.announce(
+        new RegionEvent.Ingested(
+            context.region(), entry.index(), IngestApply.span(command.getIngest())));
     context.flush(true);
     ingest.deleteFiles(command.getIngest());
   }

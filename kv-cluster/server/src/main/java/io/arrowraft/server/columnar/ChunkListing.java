@@ -5,9 +5,11 @@ import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.proto.store.ChunkSummary;
 import io.arrowraft.proto.store.ListChunksRequest;
 import io.arrowraft.proto.store.ListChunksResponse;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Summarizes a store's column chunks by table and by region. */
 final class ChunkListing {
@@ -18,7 +20,11 @@ final class ChunkListing {
     Set<Long> listed = Set.copyOf(request.getRegionIdsList());
     Map<Long, ChunkSummary.Builder> tables = new TreeMap<>();
     ListChunksResponse.Builder response = ListChunksResponse.newBuilder();
-    for (FollowedRegion region : regions.all()) {
+    List<FollowedRegion> summarized =
+        request.getListedOnly()
+            ? new TreeSet<>(listed).stream().flatMap(id -> regions.find(id).stream()).toList()
+            : regions.all();
+    for (FollowedRegion region : summarized) {
       ChunkSummary.Builder inRegion = ChunkSummary.newBuilder();
       // Lock for one region at a time, because reads need the same monitor.
       synchronized (regions) {

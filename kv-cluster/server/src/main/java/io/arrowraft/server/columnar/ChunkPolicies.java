@@ -4,6 +4,7 @@ import io.arrowraft.coprocessor.columnar.directory.ChunkDirectory;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.metapb.Region;
+import io.arrowraft.server.columnar.RecentImports.ImportedRows;
 import io.arrowraft.server.stream.ChangeStream;
 import io.arrowraft.server.stream.StreamEvent;
 import io.arrowraft.server.stream.StreamPosition;
@@ -11,49 +12,76 @@ import io.arrowraft.server.txn.RegionBounds;
 import io.arrowraft.table.ColumnarPolicy;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 
 /**
  * The {@link ColumnarPolicy} of each table, and the replicas to apply them to. Applying is
- * idempotent: it requests only the builds that are missing.
+ * idempotent: it requests only the builds that are missing. An import stays pending until none is
+ * missing, so a build that a split has interrupted is requested again.
+ *
+ * @param imported the imports that were pending when the catalog was read, by table id
+ * @param completed receives the imports that need no more builds
  */
-record ChunkPolicies(List<TableSchema> tables, List<Region> replicas) {
+record ChunkPolicies(
+    TableCatalog.Schemas tables,
+    List<Region> replicas,
+    Map<Long, ImportedRows> imported,
+    BiConsumer<Long, ImportedRows> completed) {
 
-  /** Requests the builds of eager tables and drops the chunks of disabled tables. */
+  /** Requests the builds of eager and imported tables and drops the chunks of disabled tables. */
   void apply(FollowedRegions regions, ColumnarTier.Wiring wiring, boolean mayBuild) {
     Set<Long> disabled = new TreeSet<>();
-    Map<Long, List<ScanColumn>> eager = new LinkedHashMap<>();
-    for (TableSchema table : tables) {
-      ColumnarPolicy policy = ColumnarPolicy.of(table);
-      List<ScanColumn> columns =
-          policy.columnsOf(table).stream()
-              .flatMap(column -> ScanColumn.partsOf(table, column).stream())
-              .map(ScanColumn::inChunk)
-              .toList();
-      if (policy.mode() == ColumnarPolicy.Mode.OFF) {
+    for (TableSchema table : tables.published()) {
+      ColumnarPolicy.Mode mode = ColumnarPolicy.of(table).mode();
+      if (mode == ColumnarPolicy.Mode.OFF) {
         disabled.add(table.tableId());
-      } else if (mayBuild && policy.mode() == ColumnarPolicy.Mode.EAGER) {
-        eager.put(table.tableId(), columns);
+      }
+      boolean pending =
+          mayBuild && request(regions, wiring, table, mode == ColumnarPolicy.Mode.EAGER);
+      if (!pending && imported.containsKey(table.tableId())) {
+        completed.accept(table.tableId(), imported.get(table.tableId()));
       }
     }
     regions.disable(disabled);
-    for (Region replica : replicas) {
-      KeyRange bounds = RegionBounds.of(replica).range();
-      eager.forEach(
-          (tableId, columns) -> {
-            if (ChunkDirectory.plainPart(TableKeys.tableRange(tableId), bounds).isPresent()) {
-              request(regions, wiring, replica, tableId, columns);
-            }
-          });
+    for (TableSchema table : tables.staged()) {
+      // Each run of unsorted input invalidates the chunks of earlier runs, so wait for the last.
+      if (mayBuild && !imported.get(table.tableId()).overlapping()) {
+        request(regions, wiring, table, false);
+      }
     }
   }
 
-  private static void request(
+  /** Requests a table's missing builds, and returns whether there may be any. */
+  private boolean request(
+      FollowedRegions regions, ColumnarTier.Wiring wiring, TableSchema table, boolean everywhere) {
+    ColumnarPolicy policy = ColumnarPolicy.of(table);
+    ImportedRows rows = imported.get(table.tableId());
+    if (policy.mode() == ColumnarPolicy.Mode.OFF || (!everywhere && rows == null)) {
+      return false;
+    }
+    List<ScanColumn> columns =
+        policy.columnsOf(table).stream()
+            .flatMap(column -> ScanColumn.partsOf(table, column).stream())
+            .map(ScanColumn::inChunk)
+            .toList();
+    KeyRange all = TableKeys.tableRange(table.tableId());
+    boolean pending = false;
+    for (Region replica : replicas) {
+      if (ChunkDirectory.plainPart(all, RegionBounds.of(replica).range())
+          .filter(part -> everywhere || rows.overlaps(part))
+          .isPresent()) {
+        pending |= request(regions, wiring, replica, table.tableId(), columns);
+      }
+    }
+    return pending;
+  }
+
+  private static boolean request(
       FollowedRegions regions,
       ColumnarTier.Wiring wiring,
       Region replica,
@@ -63,13 +91,17 @@ record ChunkPolicies(List<TableSchema> tables, List<Region> replicas) {
       Optional<FollowedRegion> found =
           regions.find(replica.getId()).or(() -> position(wiring, replica).map(regions::follow));
       if (found.isEmpty()) {
-        return;
+        return false;
       }
       FollowedRegion region = found.get();
+      boolean behind = regions.feed(region, Long.MAX_VALUE);
       region.directory.requestColumns(tableId, columns, wiring.time().nanos());
-      if (region.nextStep(tableId, TableKeys.tableRange(tableId), replica).isPresent()) {
+      boolean missing =
+          region.nextStep(tableId, TableKeys.tableRange(tableId), replica).isPresent();
+      if (missing) {
         region.requestBackgroundBuild(tableId);
       }
+      return missing || behind;
     }
   }
 

@@ -112,7 +112,7 @@ public final class ColumnarRead {
         : upToLock(part);
   }
 
-  private static boolean isPoint(KeyRange range) {
+  static boolean isPoint(KeyRange range) {
     int last = TableKeys.INT_HANDLE_KEY_LENGTH - 1;
     Bytes start = range.start();
     Bytes end = range.end();

@@ -19,7 +19,6 @@ import io.arrowraft.server.stream.StreamPosition;
 import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.mvcc.ReadView;
 import io.arrowraft.table.TableKeys;
-import io.arrowraft.table.TableSchema;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +27,8 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * The interface between plans and a store's columnar tier. The first scan of a table reads rows and
- * starts a background build of its column chunks; later scans read the chunks. Thread-safe.
+ * The interface between plans and a store's columnar tier. An import, a policy or a scan of rows
+ * starts a background build of a table's column chunks; later scans read the chunks. Thread-safe.
  */
 public final class ColumnarTier {
   /**
@@ -81,14 +80,33 @@ public final class ColumnarTier {
     worker.stop();
   }
 
+  /** Applies policies in the background. */
+  void apply(ChunkPolicies policies) {
+    worker.apply(policies);
+  }
+
   /**
-   * Applies the tables' {@link io.arrowraft.table.ColumnarPolicy} in the background.
+   * Returns whether a plan would benefit from chunks, but this replica has none with rows of its
+   * table.
    *
-   * @param tables the tables that have a policy; all others are {@code auto}
-   * @param replicas the regions of this store
+   * @param range the plan's first range of unencoded keys
+   * @param regionKeys the approximate number of keys in the region
    */
-  public void applyPolicies(List<TableSchema> tables, List<Region> replicas) {
-    worker.apply(new ChunkPolicies(tables, replicas));
+  boolean lacksChunks(
+      PlanRequest request, ReadView view, long regionId, long regionKeys, KeyRange range) {
+    long tableId = request.plan().scan().tableId();
+    if (regionKeys < config.scanRowsMin()
+        || ColumnarRead.isPoint(range)
+        || !ColumnarPlans.mayUseChunks(request, view)
+        || TableKeys.tableRange(tableId).intersection(range).isEmpty()) {
+      return false;
+    }
+    synchronized (regions) {
+      return !regions.isDisabled(tableId)
+          && regions.find(regionId).stream()
+              .flatMap(region -> region.directory.chunks().stream())
+              .noneMatch(chunk -> chunk.header().tableId() == tableId && chunk.header().rows() > 0);
+    }
   }
 
   /**

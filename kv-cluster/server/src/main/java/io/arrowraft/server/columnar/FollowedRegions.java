@@ -3,6 +3,8 @@ package io.arrowraft.server.columnar;
 import io.arrowraft.coprocessor.columnar.directory.Chunk;
 import io.arrowraft.coprocessor.columnar.directory.ChunkDirectory;
 import io.arrowraft.coprocessor.columnar.directory.ChunkEviction;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.server.stream.ChangeStreams;
 import io.arrowraft.server.stream.StreamEvent;
@@ -208,8 +210,8 @@ final class FollowedRegions {
     if (event instanceof StreamEvent.Snapshot snapshot) {
       snapshot.data().close();
       rebuild(region);
-    } else if (event instanceof StreamEvent.Ingested) {
-      rebuild(region);
+    } else if (event instanceof StreamEvent.Ingested ingested) {
+      dropImported(region, ingested.keys());
     } else if (event instanceof StreamEvent.Split split) {
       split.children().forEach(child -> moveChunksToChild(region, child));
       replaceOverlapping(region, region, split.region());
@@ -242,6 +244,21 @@ final class FollowedRegions {
   private static void rebuild(FollowedRegion region) {
     region.directory.chunks().forEach(region::requestReplacement);
     region.directory.clear();
+  }
+
+  /**
+   * Drops the chunks that an import has changed. Those that were never read are left to {@link
+   * ChunkPolicies}, because the load that is still running may overwrite them repeatedly.
+   */
+  private static void dropImported(FollowedRegion region, KeyRange encoded) {
+    for (Chunk chunk : region.directory.chunks()) {
+      if (Memcomparable.encode(chunk.range()).intersection(encoded).isPresent()) {
+        if (chunk.lastReadTs() != 0) {
+          region.requestReplacement(chunk);
+        }
+        region.directory.drop(chunk);
+      }
+    }
   }
 
   private void mergeChunks(

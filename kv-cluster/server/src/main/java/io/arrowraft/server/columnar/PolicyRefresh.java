@@ -1,23 +1,31 @@
 package io.arrowraft.server.columnar;
 
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.runtime.EventLoop;
+import io.arrowraft.server.columnar.RecentImports.ImportedRows;
 import io.arrowraft.server.region.RegionEvent;
 import io.arrowraft.server.region.RegionObserver;
-import io.arrowraft.table.TableSchema;
+import io.arrowraft.server.region.RegionStore;
+import io.arrowraft.server.region.RegionView;
+import io.arrowraft.server.txn.RegionBounds;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the catalog for the columnar policies of the tables: once a minute, and soon after an
- * import or the arrival of a replica with table data. After such an event the interval doubles from
- * half a second, because a load may publish its table only after the last import. Thread-safe.
+ * Reads the columnar policies and the schemas of imported tables from the catalog: once a minute,
+ * and soon after an import or the arrival of a replica with table data. After such an event the
+ * interval doubles from half a second, because a load may publish its table only after the last
+ * import. Thread-safe.
  */
 public final class PolicyRefresh implements RegionObserver {
   private static final Logger LOG = LoggerFactory.getLogger(PolicyRefresh.class);
@@ -25,8 +33,11 @@ public final class PolicyRefresh implements RegionObserver {
   private static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
   private static final byte TABLE_PREFIX = 't';
 
-  private final Supplier<CompletableFuture<List<TableSchema>>> catalog;
-  private final Consumer<List<TableSchema>> tables;
+  private final TableCatalog catalog;
+  private final ColumnarTier tier;
+  private final Supplier<List<Region>> replicas;
+  private final LongFunction<Optional<RegionView>> views;
+  private final RecentImports imports = new RecentImports();
   private final EventLoop loop;
   private final AtomicBoolean eventPending = new AtomicBoolean();
   private volatile boolean running;
@@ -39,17 +50,30 @@ public final class PolicyRefresh implements RegionObserver {
   /**
    * Creates a refresh that does nothing until {@link #start}.
    *
-   * @param catalog reads the schemas of the tables that have a policy, within a deadline and
-   *     without blocking
-   * @param tables receives each result; must not block
+   * @param replicas lists the regions of this store
+   * @param views looks up a region of this store by id, without blocking
    */
   public PolicyRefresh(
-      Supplier<CompletableFuture<List<TableSchema>>> catalog,
-      Consumer<List<TableSchema>> tables,
+      TableCatalog catalog,
+      ColumnarTier tier,
+      Supplier<List<Region>> replicas,
+      LongFunction<Optional<RegionView>> views,
       EventLoop loop) {
     this.catalog = catalog;
-    this.tables = tables;
+    this.tier = tier;
+    this.replicas = replicas;
+    this.views = views;
     this.loop = loop;
+  }
+
+  /** Creates a refresh and registers it as an observer of a store's regions. */
+  public static PolicyRefresh observing(
+      RegionStore regions, TableCatalog catalog, ColumnarTier tier, EventLoop loop) {
+    Supplier<List<Region>> replicas =
+        () -> regions.regions().stream().map(RegionView::region).toList();
+    PolicyRefresh refresh = new PolicyRefresh(catalog, tier, replicas, regions::region, loop);
+    regions.observers().register(refresh);
+    return refresh;
   }
 
   public void start() {
@@ -63,8 +87,11 @@ public final class PolicyRefresh implements RegionObserver {
 
   @Override
   public void onEvent(RegionEvent event) {
+    if (event instanceof RegionEvent.Ingested ingested) {
+      views.apply(event.regionId()).ifPresent(replica -> imports.add(ingested, replica));
+    }
     boolean newRows =
-        event instanceof RegionEvent.Ingested
+        (event instanceof RegionEvent.Ingested ingested && isTableKey(ingested.keys().start()))
             || (event instanceof RegionEvent.Created created && bordersOnTable(created.region()))
             || (event instanceof RegionEvent.SnapshotInstalled installed
                 && bordersOnTable(installed.region()));
@@ -75,8 +102,12 @@ public final class PolicyRefresh implements RegionObserver {
 
   /** Excludes raw data, and the only region of a small cluster, which the periodic read covers. */
   private static boolean bordersOnTable(Region region) {
-    return List.of(region.getStartKey(), region.getEndKey()).stream()
-        .anyMatch(key -> !key.isEmpty() && key.byteAt(0) == TABLE_PREFIX);
+    KeyRange range = RegionBounds.of(region).range();
+    return isTableKey(range.start()) || isTableKey(range.end());
+  }
+
+  private static boolean isTableKey(Bytes key) {
+    return !key.isEmpty() && key.at(0) == TABLE_PREFIX;
   }
 
   private void refresh() {
@@ -95,14 +126,19 @@ public final class PolicyRefresh implements RegionObserver {
         });
     if (!reading) {
       reading = true;
-      CompletableFuture<Void> unused = catalog.get().handleAsync(this::onRead, loop);
+      Map<Long, ImportedRows> imported = imports.forCatalogRead();
+      CompletableFuture<Void> unused =
+          catalog
+              .read(imported.keySet())
+              .handleAsync((schemas, failure) -> onRead(imported, schemas, failure), loop);
     }
   }
 
-  private Void onRead(List<TableSchema> schemas, Throwable failure) {
+  private Void onRead(
+      Map<Long, ImportedRows> imported, TableCatalog.Schemas schemas, Throwable failure) {
     reading = false;
     if (failure == null) {
-      tables.accept(schemas);
+      tier.apply(new ChunkPolicies(schemas, replicas.get(), imported, imports::complete));
     } else if (running) {
       LOG.atInfo()
           .addKeyValue("problem", failure.toString())

@@ -12,6 +12,7 @@
  *   <li>A chunk file failure never stops the store or fails a query.
  *   <li>A region without chunks or builds has no stream, and the apply loop never waits for the
  *       tier.
+ *   <li>Policies, imports and redirects determine only where and when chunks are built and read.
  * </ol>
  *
  * <p>The monitor of {@link io.arrowraft.server.columnar.FollowedRegions} guards all directories,

@@ -8,6 +8,7 @@ import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.proto.coprocessor.Response;
+import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.Timer;
@@ -19,6 +20,7 @@ import io.arrowraft.runtime.rpc.RpcStream;
 import io.arrowraft.server.activity.QueryCancelledException;
 import io.arrowraft.server.activity.QueryRegistry;
 import io.arrowraft.server.activity.QueryTask;
+import io.arrowraft.server.columnar.ChunkLocator;
 import io.arrowraft.server.columnar.ColumnarTier;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.flow.MeteredCall;
@@ -27,6 +29,7 @@ import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.region.RegionStore;
+import io.arrowraft.server.region.RegionView;
 import io.arrowraft.server.txn.LockInfos;
 import io.arrowraft.server.txn.MemoryLocks;
 import io.arrowraft.server.txn.ReadViews;
@@ -72,6 +75,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
       MemoryLocks memoryLocks,
       CoprocessorCounters counters,
       ColumnarTier columnar,
+      ChunkLocator chunks,
       FlowController flow) {}
 
   /**
@@ -143,7 +147,11 @@ public final class CoprocessorEndpoint implements AutoCloseable {
    */
   public CompletionStage<Response> unary(Work work, long bytesMax) {
     UnaryCollector collector = new UnaryCollector(bytesMax, MeteredCall.memoryOf(work.call()));
-    begin(work, collector, execution -> {});
+    try {
+      beginHere(work, parse(work.request()), collector, execution -> {});
+    } catch (RuntimeException failure) {
+      reject(work, collector, failure);
+    }
     return collector.result();
   }
 
@@ -157,6 +165,36 @@ public final class CoprocessorEndpoint implements AutoCloseable {
   private void begin(Work work, ResponseSink sink, Consumer<PlanExecution> started) {
     try {
       Job job = parse(work.request());
+      Optional<RegionView> replica =
+          work.request().getAcceptRedirect()
+              ? wiring.regions().region(work.region().regionId())
+              : Optional.empty();
+      if (replica.isEmpty()) {
+        beginHere(work, job, sink, started);
+        return;
+      }
+      CompletableFuture<Void> unused =
+          wiring
+              .chunks()
+              .locate(replica.get(), job.plan(), job.view(), job.ranges().ranges().get(0))
+              .thenAccept(
+                  found ->
+                      found.ifPresentOrElse(
+                          peer -> redirect(job, peer, sink),
+                          () -> beginHere(work, job, sink, started)));
+    } catch (RuntimeException failure) {
+      reject(work, sink, failure);
+    }
+  }
+
+  private static void redirect(Job job, Peer peer, ResponseSink sink) {
+    job.memory().close();
+    sink.send(Response.newBuilder().setChunkPeer(peer).build());
+    sink.complete();
+  }
+
+  private void beginHere(Work work, Job job, ResponseSink sink, Consumer<PlanExecution> started) {
+    try {
       wiring.memoryLocks().observeRead(job.view().readTs());
       Optional<LockedKey> blocking = memoryLock(job);
       if (blocking.isPresent()) {

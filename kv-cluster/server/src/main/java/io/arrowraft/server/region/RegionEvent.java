@@ -1,5 +1,6 @@
 package io.arrowraft.server.region;
 
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.storage.engine.WriteBatch;
@@ -100,8 +101,10 @@ public sealed interface RegionEvent {
   /**
    * Files were ingested by the entry at {@code index}, so the data changed without corresponding
    * mutations. Follows the entry's {@link Applied} event.
+   *
+   * @param keys spans the keys of the files, encoded like region boundaries
    */
-  record Ingested(Region region, long index) implements RegionEvent {
+  record Ingested(Region region, long index, KeyRange keys) implements RegionEvent {
     @Override
     public long regionId() {
       return region.getId();

@@ -12,6 +12,7 @@ import io.arrowraft.server.activity.StoreActivity;
 import io.arrowraft.server.batch.BatchStreams;
 import io.arrowraft.server.changes.RecentChanges;
 import io.arrowraft.server.columnar.ChunkFiles;
+import io.arrowraft.server.columnar.ChunkLocator;
 import io.arrowraft.server.columnar.ColumnarConfig;
 import io.arrowraft.server.columnar.ColumnarTier;
 import io.arrowraft.server.coprocessor.CoprocessorConfig;
@@ -71,7 +72,8 @@ public final class StoreServices implements AutoCloseable {
       Engine engine,
       ChunkFiles chunks,
       MemoryLocks memoryLocks,
-      GrantGuard grants) {}
+      GrantGuard grants,
+      ChunkLocator.OtherStores otherStores) {}
 
   /**
    * Creates the services.
@@ -126,7 +128,7 @@ public final class StoreServices implements AutoCloseable {
     this.counters = new CoprocessorCounters(environment.meters());
     this.columnar = newColumnarTier(environment, served, config.columnar(), schedulerLoop);
     this.activity = StoreActivity.of(environment, regions, config.slowRequest());
-    this.coprocessor = coprocessor(environment, regions, config.coprocessor(), schedulerLoop);
+    this.coprocessor = coprocessor(environment, served, config.coprocessor(), schedulerLoop);
     this.maxTsLimit = new MaxTsLimit(time, timestamps);
     maxTsLimit.reconfigure(config.maxTsDrift());
     RequestGate gate = new RequestGate(config, time, maxTsLimit);
@@ -175,12 +177,20 @@ public final class StoreServices implements AutoCloseable {
   }
 
   private CoprocessorEndpoint coprocessor(
-      Environment environment, RegionStore regions, CoprocessorConfig config, EventLoop timers) {
+      Environment environment, Served served, CoprocessorConfig config, EventLoop timers) {
     WorkerPool workers =
         environment.loops().newPool("coprocessor", config.threads(), config.requestsMax());
     return new CoprocessorEndpoint(
         new CoprocessorEndpoint.Wiring(
-            regions, workers, timers, environment.time(), memoryLocks, counters, columnar, flow),
+            served.regions(),
+            workers,
+            timers,
+            environment.time(),
+            memoryLocks,
+            counters,
+            columnar,
+            new ChunkLocator(columnar, served.otherStores(), timers, environment.time()),
+            flow),
         activity.queries(),
         config);
   }

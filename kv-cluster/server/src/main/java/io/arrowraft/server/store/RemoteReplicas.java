@@ -6,6 +6,8 @@ import io.arrowraft.proto.store.HandOverRegionRequest;
 import io.arrowraft.proto.store.HandOverRegionResponse;
 import io.arrowraft.proto.store.HasMergedRequest;
 import io.arrowraft.proto.store.HasMergedResponse;
+import io.arrowraft.proto.store.ListChunksRequest;
+import io.arrowraft.proto.store.ListChunksResponse;
 import io.arrowraft.proto.store.RegionHashAtRequest;
 import io.arrowraft.proto.store.RegionHashAtResponse;
 import io.arrowraft.raft.grpc.RaftAddressResolver;
@@ -74,6 +76,13 @@ final class RemoteReplicas implements OtherReplicas {
         .addressOf(storeId)
         .thenCompose(address -> client.call(address, StoreAdminService.HAND_OVER, request, TIMEOUT))
         .thenApply(HandOverRegionResponse::getBegun);
+  }
+
+  CompletionStage<ListChunksResponse> listChunks(long storeId, ListChunksRequest request) {
+    return addresses
+        .addressOf(storeId)
+        .thenCompose(
+            address -> client.call(address, StoreReportService.LIST_CHUNKS, request, TIMEOUT));
   }
 
   private static ReplicaHash hash(RegionHashAtResponse response) {

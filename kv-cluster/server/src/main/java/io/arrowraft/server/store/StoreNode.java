@@ -30,6 +30,7 @@ import io.arrowraft.runtime.rpc.RpcServers;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.security.GrantAuthority;
 import io.arrowraft.server.columnar.PolicyRefresh;
+import io.arrowraft.server.columnar.TableCatalog;
 import io.arrowraft.server.gc.GcWorker;
 import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.ingest.ImportServices;
@@ -38,21 +39,18 @@ import io.arrowraft.server.lockwait.DeadlockDetectorService;
 import io.arrowraft.server.peer.StoreRegions;
 import io.arrowraft.server.region.RegionObserver;
 import io.arrowraft.server.region.RegionStore;
-import io.arrowraft.server.region.RegionView;
 import io.arrowraft.server.service.LimitErrors;
 import io.arrowraft.server.service.StoreServices;
 import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.server.stream.ChangeStreams;
 import io.arrowraft.server.txn.MemoryLocks;
 import io.arrowraft.server.txn.ReplicaReads;
-import io.arrowraft.table.TableSchema;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,6 +96,7 @@ public final class StoreNode implements AutoCloseable {
   private final List<RegionObserver> observers = new ArrayList<>();
   private final List<RpcService> hosted = new ArrayList<>();
   private volatile GrantGuard grants = GrantGuard.NONE;
+  private volatile Optional<TableCatalog> catalog = Optional.empty();
   private volatile Optional<PolicyRefresh> policies = Optional.empty();
 
   // Initialized in sequence by start(), on the worker.
@@ -174,24 +173,11 @@ public final class StoreNode implements AutoCloseable {
   }
 
   /**
-   * Applies the columnar policies of the tables; without this call, every table is treated as
-   * {@code auto}. Must be called before {@link #start}.
-   *
-   * @param catalog reads the schemas of the tables that have a policy, within a deadline and
-   *     without blocking
+   * Builds column chunks after imports and applies the columnar policies of the tables. Without
+   * this call, only scans start builds. Must be called before {@link #start}.
    */
-  public void followCatalog(Supplier<CompletableFuture<List<TableSchema>>> catalog) {
-    PolicyRefresh refresh =
-        new PolicyRefresh(
-            catalog,
-            tables ->
-                services
-                    .columnar()
-                    .applyPolicies(
-                        tables, regions().regions().stream().map(RegionView::region).toList()),
-            transportLoop);
-    observe(refresh);
-    policies = Optional.of(refresh);
+  public void followCatalog(TableCatalog tables) {
+    catalog = Optional.of(tables);
   }
 
   /**
@@ -223,6 +209,7 @@ public final class StoreNode implements AutoCloseable {
   private CompletableFuture<Store> assemble(StoreIdent ident) {
     storeId = ident.getStoreId();
     StoreAddressBook addresses = new StoreAddressBook(pd, environment.time());
+    RemoteReplicas remote = new RemoteReplicas(client, addresses);
     MemoryLocks memoryLocks = new MemoryLocks();
     regions =
         new StoreRegions(
@@ -243,7 +230,7 @@ public final class StoreNode implements AutoCloseable {
                             client,
                             new StoreAddressBook(pd, environment.time()),
                             unreachable),
-                new RemoteReplicas(client, addresses),
+                remote,
                 () -> Optional.of(services.flow().memory().open()),
                 new ReplicaReads(memoryLocks)));
     observers.forEach(regions.regions().observers()::register);
@@ -255,7 +242,13 @@ public final class StoreNode implements AutoCloseable {
         new StoreServices(
             environment,
             new StoreServices.Served(
-                regions.regions(), streams, storage.data(), storage.chunks(), memoryLocks, grants),
+                regions.regions(),
+                streams,
+                storage.data(),
+                storage.chunks(),
+                memoryLocks,
+                grants,
+                remote::listChunks),
             config.services(),
             () -> pd.timestamp().thenApply(Timestamp::value),
             () -> pd.gcSafePoint().thenApply(Timestamp::value),
@@ -266,6 +259,11 @@ public final class StoreNode implements AutoCloseable {
                     .addressOf(store)
                     .thenCompose(
                         address -> client.call(address, DESTROY_RANGE, request, DESTROY_TIMEOUT)));
+    policies =
+        catalog.map(
+            tables ->
+                PolicyRefresh.observing(
+                    regions.regions(), tables, services.columnar(), transportLoop));
     gc =
         new GcWorker(
             config.gc(),

@@ -9,6 +9,7 @@ import io.arrowraft.proto.store.StoreReportsGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.rpc.RpcException;
+import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.region.RegionStore;
@@ -24,9 +25,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Serves the statistics that the dashboard shows. */
+/** Serves the statistics that the dashboard shows, and reports its chunks to other stores. */
 final class StoreReportService {
-  private static final int QUEUE_MAX = 32;
+  static final RpcMethod<ListChunksRequest, ListChunksResponse> LIST_CHUNKS =
+      RpcMethods.of(StoreReportsGrpc.getListChunksMethod());
+
+  private static final int QUEUE_MAX = 1024;
 
   private final Environment environment;
   private final StoreServices services;
@@ -45,9 +49,7 @@ final class StoreReportService {
         .unary(
             RpcMethods.of(StoreReportsGrpc.getReadLoadMethod()),
             (request, call) -> onPool(() -> load(request)))
-        .unary(
-            RpcMethods.of(StoreReportsGrpc.getListChunksMethod()),
-            (request, call) -> onPool(() -> chunks(request)))
+        .unary(LIST_CHUNKS, (request, call) -> onPool(() -> chunks(request)))
         .build();
   }
 
@@ -84,7 +86,9 @@ final class StoreReportService {
 
   private ListChunksResponse chunks(ListChunksRequest request) {
     Map<Long, Long> applied = new HashMap<>();
-    regions.regions().forEach(view -> applied.put(view.region().getId(), view.appliedIndex()));
+    if (!request.getListedOnly()) {
+      regions.regions().forEach(view -> applied.put(view.region().getId(), view.appliedIndex()));
+    }
     return services.columnar().list(request, applied);
   }
 }

@@ -176,7 +176,7 @@ public final class ChangeStreams implements RegionObserver {
             new StreamEvent.MergeStateChanged(
                 changed.index(), changed.region(), changed.mergeIndex() != 0));
       } else if (event instanceof RegionEvent.Ingested ingested) {
-        translated.set(last, new StreamEvent.Ingested(ingested.index()));
+        translated.set(last, new StreamEvent.Ingested(ingested.index(), ingested.keys()));
       } else if (event instanceof RegionEvent.LeaderGained gained) {
         translated.add(new StreamEvent.LeaderChanged(true, gained.term()));
       } else if (event instanceof RegionEvent.LeaderLost lost) {

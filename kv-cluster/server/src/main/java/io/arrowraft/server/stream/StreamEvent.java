@@ -1,5 +1,6 @@
 package io.arrowraft.server.stream;
 
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.storage.engine.EngineSnapshot;
 import io.arrowraft.storage.engine.WriteBatch;
@@ -53,8 +54,10 @@ public sealed interface StreamEvent {
   /**
    * A file import, whose versions may be below the resolved timestamp. A consumer that needs them
    * must call {@link ChangeStream#restart}.
+   *
+   * @param keys spans the keys of the files, encoded like region boundaries
    */
-  record Ingested(long index) implements Logged {}
+  record Ingested(long index, KeyRange keys) implements Logged {}
 
   /**
    * This replica gained or lost leadership. The stream continues in both cases. A consumer that is

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.store.Family;
 import io.arrowraft.proto.store.StagedFile;
@@ -57,7 +58,8 @@ class IngestApplyTest {
     assertThat(engine.sortedFiles().names()).isEmpty();
     assertThat(events)
         .containsExactly(
-            new RegionEvent.Applied(1, 6, 6, List.of()), new RegionEvent.Ingested(region, 6));
+            new RegionEvent.Applied(1, 6, 6, List.of()),
+            new RegionEvent.Ingested(region, 6, KeyRange.of(bytes("a"), bytes("c\0"))));
   }
 
   /**

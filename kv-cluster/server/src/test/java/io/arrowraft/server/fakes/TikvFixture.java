@@ -75,7 +75,10 @@ public final class TikvFixture implements AutoCloseable {
                 regions.engine(),
                 new MemoryChunkFiles(),
                 new MemoryLocks(),
-                GrantGuard.NONE),
+                GrantGuard.NONE,
+                (store, request) ->
+                    CompletableFuture.failedFuture(
+                        new IllegalStateException("the fixture has only one store"))),
             config,
             () ->
                 placementStopped

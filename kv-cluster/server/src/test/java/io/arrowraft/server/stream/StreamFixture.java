@@ -1,14 +1,17 @@
 package io.arrowraft.server.stream;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.proto.metapb.RegionEpoch;
 import io.arrowraft.proto.store.ApplyState;
 import io.arrowraft.proto.store.CommitMergeCommand;
+import io.arrowraft.proto.store.Family;
 import io.arrowraft.proto.store.LoggedEntry;
 import io.arrowraft.proto.store.NewRegion;
 import io.arrowraft.proto.store.PrepareMergeCommand;
 import io.arrowraft.proto.store.RegionPhase;
 import io.arrowraft.proto.store.SplitCommand;
+import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.raft.core.Entry;
 import io.arrowraft.raft.core.HardState;
 import io.arrowraft.raft.log.GroupLogState;
@@ -21,7 +24,9 @@ import io.arrowraft.server.region.RegionObservers;
 import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.replica.CommandCodec;
 import io.arrowraft.server.state.RegionRecords;
+import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.CorruptDataException;
+import io.arrowraft.storage.engine.SortedFiles;
 import io.arrowraft.storage.engine.WriteBatch;
 import io.arrowraft.storage.memory.MemoryEngine;
 import java.util.List;
@@ -157,6 +162,32 @@ public final class StreamFixture implements LogStore {
   public void ingest(WriteBatch.Put record) {
     engine.write(new WriteBatch().put(record.family(), record.key(), record.value()), false);
     apply(1, CommandCodec.ingest(epoch(1), List.of()));
+  }
+
+  /** Ingests a file of commit records, which must be in key order, into region 1. */
+  public void ingestFile(List<WriteBatch.Put> records) {
+    SortedFiles.Name name = new SortedFiles.Name("file", ColumnFamily.WRITE);
+    try (SortedFiles.Writer writer = engine.sortedFiles().create(name)) {
+      records.forEach(record -> writer.put(record.key(), record.value()));
+      writer.finish();
+    }
+    StagedFile file =
+        StagedFile.newBuilder()
+            .setName("file")
+            .setFamily(Family.WRITE)
+            .setRegionId(1)
+            .setEpoch(epoch(1))
+            .setFirstKey(unversioned(records.get(0)))
+            .setLastKey(unversioned(records.get(records.size() - 1)))
+            .build();
+    WriteBatch batch = new WriteBatch();
+    RegionRecords.putStagedFile(batch, file);
+    engine.write(batch, true);
+    apply(1, CommandCodec.ingest(epoch(1), List.of(file)));
+  }
+
+  private static ByteString unversioned(WriteBatch.Put record) {
+    return ByteString.copyFrom(Memcomparable.withoutSuffix(record.key()));
   }
 
   /** Adds a record to region 1 by simulating a snapshot that is five entries ahead. */

@@ -67,7 +67,10 @@ final class ChunkWarmUp {
             ? table.columns()
             : Arrays.stream(columns.split(",", -1)).map(name -> column(name.strip())).toList();
     List<ScanColumn> scanned =
-        chosen.stream().distinct().flatMap(column -> ScanColumn.partsOf(table, column).stream()).toList();
+        chosen.stream()
+            .distinct()
+            .flatMap(column -> ScanColumn.partsOf(table, column).stream())
+            .toList();
     this.plan =
         PlanCodec.encode(
             PlanRequest.of(

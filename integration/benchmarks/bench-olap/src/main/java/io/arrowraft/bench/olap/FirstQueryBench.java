@@ -8,7 +8,6 @@ import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.tpch.TpchParquet;
 import io.arrowraft.tpch.TpchQuery;
 import io.arrowraft.tpch.TpchTables;
-import io.trino.tpch.TpchTable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,8 +24,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures the first run of TPC-H queries on eager tables after a load, a restart and a leader
- * change, against their first run on Parquet in the same session.
+ * Measures the first run of TPC-H queries with default settings after a load, a restart and a
+ * leader change, against their first run on Parquet in the same session.
  */
 @Command(
     name = "first-query",
@@ -37,9 +36,6 @@ import picocli.CommandLine.Option;
 public final class FirstQueryBench implements Callable<Integer> {
   private static final List<TpchQuery> QUERIES = Stream.of(1, 3, 6).map(TpchQuery::of).toList();
   private static final Duration LEADERS_TIMEOUT = Duration.ofMinutes(5);
-
-  /** The stores read the tables' policies once a minute. */
-  private static final Duration POLICY_DELAY = Duration.ofSeconds(62);
 
   private static final int REGIONS_MAX = 10_000;
 
@@ -53,6 +49,7 @@ public final class FirstQueryBench implements Callable<Integer> {
   boolean help;
 
   private List<TimedQueryResult> onParquet;
+  private List<TimedQueryResult> againOnParquet;
   private boolean correct = true;
 
   private FirstQueryBench() {}
@@ -73,26 +70,27 @@ public final class FirstQueryBench implements Callable<Integer> {
       SqlTarget files =
           SparkTarget.over(spark, (own, table) -> TpchParquet.read(own, table, parquet));
       onParquet = QUERIES.stream().map(query -> files.query(query.sql())).toList();
+      againOnParquet = QUERIES.stream().map(query -> files.query(query.sql())).toList();
       try (stores) {
         stores.start();
+        long start = System.nanoTime();
+        Duration cpuBefore = stores.cpuTime();
         stores.load(scale);
-        for (TpchTable<?> table : TpchTables.all()) {
-          spark.sql(
-              "ALTER TABLE "
-                  + Testbed.inCatalog(table)
-                  + " SET TBLPROPERTIES ('columnar' = 'eager')");
-        }
-        Thread.sleep(POLICY_DELAY.toMillis());
-        stores.awaitChunks();
-        System.out.println("| After | Query | Parquet (ms) | Arrowraft (ms) | Rows from chunks |");
-        System.out.println("|---|---|---|---|---|");
-        measure("load and eager builds", spark, stores);
+        System.out.printf(
+            "The load took %d s, and %d s of CPU time in the servers.%n",
+            Duration.ofNanos(System.nanoTime() - start).toSeconds(),
+            stores.cpuTime().minus(cpuBefore).toSeconds());
+        System.out.println(
+            "| After | Query | Parquet, first run (ms) | Parquet, second run (ms) | Arrowraft (ms)"
+                + " | Rows from chunks |");
+        System.out.println("|---|---|---|---|---|---|");
+        measure("Load", spark, stores);
         moveLeaders(stores);
-        measure("leader change", spark, stores);
+        measure("Leader change", spark, stores);
       }
       try (StoreProcesses restarted = new StoreProcesses(cluster, port)) {
         restarted.start();
-        measure("restart", spark, restarted);
+        measure("Restart", spark, restarted);
       }
       return correct ? 0 : 1;
     } finally {
@@ -107,10 +105,11 @@ public final class FirstQueryBench implements Callable<Integer> {
       TimedQueryResult result = tables.query(QUERIES.get(i).sql());
       System.out.printf(
           Locale.ROOT,
-          "| %s | %s | %d | %d | %s |%n",
+          "| %s | %s | %d | %d | %d | %s |%n",
           event,
           QUERIES.get(i).name(),
           onParquet.get(i).elapsed().toMillis(),
+          againOnParquet.get(i).elapsed().toMillis(),
           result.elapsed().toMillis(),
           stores.rowsRead().shareOfChunksSince(before));
       Optional<String> difference = result.differenceFrom(onParquet.get(i));

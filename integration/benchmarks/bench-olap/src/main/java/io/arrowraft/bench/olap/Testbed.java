@@ -21,8 +21,8 @@ final class Testbed implements AutoCloseable {
   static final int THREADS = 2;
 
   /**
-   * The directory of the freshly loaded cluster. Each run uses a copy, so it starts without column
-   * chunks or changed rows.
+   * The directory of the freshly loaded cluster. Each run uses a copy, so it starts without changed
+   * rows, and with only the column chunks that the load built.
    */
   private static final String LOADED_CLUSTER = "cluster";
 

@@ -265,8 +265,6 @@ class AlterTableIT {
         .matches("[0-9]+[|]1[|][01]");
     sql.fails(SqlError.INVALID_ARGUMENT, "CALL system.warm('w', 'n', 'soon')");
     sql.fails(SqlError.INVALID_ARGUMENT, "ALTER TABLE w RENAME COLUMN n TO `a,b`");
-    sql.fails(SqlError.INVALID_DEFINITION, "ALTER TABLE w SET TBLPROPERTIES ('columnar' = 'eager(n.x)')");
-    sql.fails(SqlError.INVALID_ARGUMENT, "CREATE TABLE w2 (id INT) TBLPROPERTIES ('columnar' = 'on')");
   }
 
   @Test

@@ -48,8 +48,10 @@ class SparkCatalogIT extends ConcurrentCasesTestBase {
   }
 
   private void warm() {
-    sql("CREATE TABLE c.ddl.warm (id BIGINT PRIMARY KEY, n BIGINT, a ARRAY<BIGINT>, s STRUCT<t: STRUCT<x: INT>>)");
-    String fill = "INSERT INTO c.ddl.warm (id, n, a, s) SELECT id, 2, array(id), struct(struct(4)) FROM range(5000)";
+    sql(
+        "CREATE TABLE c.ddl.warm (id BIGINT PRIMARY KEY, n BIGINT, a ARRAY<BIGINT>, s STRUCT<t: STRUCT<x: INT>>)");
+    String fill =
+        "INSERT INTO c.ddl.warm (id, n, a, s) SELECT id, 2, array(id), struct(struct(4)) FROM range(5000)";
     sql(fill);
     assertThat(texts("CALL c.system.warm('ddl.warm', 'n')").get(0)).endsWith(" 5000 5000");
     assertSumOfChunks("n", 10_000);

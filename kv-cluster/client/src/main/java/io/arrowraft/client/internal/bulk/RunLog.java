@@ -73,8 +73,8 @@ record RunLog(Transactions transactions, Bytes prefix) {
   }
 
   /** Opens the log. The log is open while the key equal to the prefix has a value. */
-  CompletableFuture<Void> open() {
-    return write(transaction -> transaction.put(prefix, Bytes.wrap(new byte[] {VERSION})));
+  CompletableFuture<Void> open(Bytes description) {
+    return write(transaction -> transaction.put(prefix, description));
   }
 
   /**

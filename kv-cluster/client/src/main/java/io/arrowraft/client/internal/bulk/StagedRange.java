@@ -40,9 +40,13 @@ public final class StagedRange {
     this.log = log;
   }
 
-  /** Opens the range for writers. */
-  public CompletableFuture<Void> open() {
-    return log.open();
+  /**
+   * Opens the range for writers.
+   *
+   * @param description stored at the log's prefix until the range is sealed or abandoned; not empty
+   */
+  public CompletableFuture<Void> open(Bytes description) {
+    return log.open(description);
   }
 
   /** Creates a writer. May be called in any process. */

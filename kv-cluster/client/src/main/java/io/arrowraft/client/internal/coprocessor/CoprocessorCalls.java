@@ -15,6 +15,7 @@ import io.arrowraft.proto.coprocessor.Response;
 import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.kvrpcpb.SourceStmt;
+import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.rpc.RpcMethod;
@@ -23,6 +24,7 @@ import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends coprocessor requests to regions. Thread-safe. */
@@ -147,6 +149,8 @@ public final class CoprocessorCalls {
             .setContext(request.passable().addTo(context))
             .setTp(request.type())
             .setFreshnessBoundMs(request.routing().freshnessBound().toMillis())
+            .setAcceptRedirect(
+                request.routing().replica() == ReplicaRouting.Replica.AUTO && !target.replicaRead())
             .setData(Wire.of(request.plan()))
             .setStartTs(request.readTimestamp().value());
     for (KeyRange range : target.ranges()) {
@@ -156,6 +160,25 @@ public final class CoprocessorCalls {
               .setEnd(ByteString.copyFrom(range.end().toByteArray())));
     }
     return message.build();
+  }
+
+  /**
+   * Returns a target that reads the same ranges from the follower that the leader has named, or
+   * empty if that follower has recently failed or its store is unknown.
+   */
+  public CompletableFuture<Optional<RegionRanges>> redirect(RegionRanges target, Peer follower) {
+    return calls.operation(
+        backoff ->
+            replicas.isHealthy(follower)
+                ? calls
+                    .storeAddress(follower.getStoreId(), backoff)
+                    .thenApply(
+                        known ->
+                            known.map(
+                                address ->
+                                    new RegionRanges(
+                                        target.region(), follower, true, address, target.ranges())))
+                : CompletableFuture.completedFuture(Optional.empty()));
   }
 
   /**

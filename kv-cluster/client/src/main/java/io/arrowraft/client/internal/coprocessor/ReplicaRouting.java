@@ -18,7 +18,10 @@ public record ReplicaRouting(Replica replica, Duration freshnessBound) implement
 
   /** The type of replica to send requests to. */
   public enum Replica {
-    /** A columnar learner, falling back to the leader if there is none or it is down or lagging. */
+    /**
+     * A columnar learner, falling back to the leader if there is none or it is down or lagging. A
+     * leader without column chunks redirects a scan to a follower that has them.
+     */
     AUTO,
     /** Always the leader. */
     LEADER,

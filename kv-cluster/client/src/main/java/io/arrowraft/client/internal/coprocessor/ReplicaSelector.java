@@ -95,7 +95,7 @@ final class ReplicaSelector {
     return new SplittableRandom((region.id() << Integer.SIZE) ^ peer.getStoreId()).nextLong();
   }
 
-  private boolean isHealthy(Peer peer) {
+  boolean isHealthy(Peer peer) {
     return isFailureExpired(failedStores.get(peer.getStoreId()))
         && isFailureExpired(failedPeers.get(peer.getId()));
   }

@@ -15,6 +15,7 @@ import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.NameMatching;
 import io.arrowraft.client.internal.txn.OptimisticTransaction;
 import io.arrowraft.client.internal.txn.ServiceSafePoint;
+import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.client.internal.txn.Transactions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
@@ -27,6 +28,7 @@ import io.arrowraft.table.TableSchemaCodec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -89,7 +91,7 @@ public final class TableStage {
 
   CompletableFuture<TableStage> open(Imports imports) {
     return range
-        .open()
+        .open(Bytes.wrap(TableSchemaCodec.encode(schema)))
         .thenApply(
             opened -> {
               job =
@@ -98,6 +100,33 @@ public final class TableStage {
                       .measuredByTable(schema.tableId());
               return this;
             });
+  }
+
+  /** Reads the schemas of open stages, from which the stores build column chunks during a load. */
+  static CompletableFuture<List<TableSchema>> schemas(TransactionalReader reader, Set<Long> ids) {
+    return reader
+        .batchGet(ids.stream().map(id -> Bytes.wrap(TableKeys.importLogPrefix(id))).toList())
+        .thenApply(
+            found ->
+                ids.stream()
+                    .flatMap(
+                        id ->
+                            Optional.ofNullable(
+                                found.get(Bytes.wrap(TableKeys.importLogPrefix(id))))
+                                .flatMap(TableStage::decode)
+                                .filter(schema -> schema.tableId() == id)
+                                .stream())
+                    .toList());
+  }
+
+  private static Optional<TableSchema> decode(Bytes description) {
+    try {
+      return Optional.of(TableSchemaCodec.decode(description.toByteArray()));
+    } catch (RuntimeException notSchema) {
+      // Earlier releases store no schema, and the stage's owner can write any value. The chunks are
+      // then built once the table is published.
+      return Optional.empty();
+    }
   }
 
   public TableSchema schema() {

@@ -42,11 +42,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 
 /** The cluster's table catalog. Table names have the form {@code namespace.table}. Thread-safe. */
 public final class Tables {
@@ -486,13 +488,20 @@ public final class Tables {
                     .thenCompose(found -> CatalogNames.tables(snapshot, checked)));
   }
 
-  /** Reads the schemas of the tables that set the property {@link ColumnarPolicy#PROPERTY}. */
-  public CompletableFuture<List<TableSchema>> withColumnarPolicy() {
-    return now()
-        .thenCompose(
-            snapshot ->
-                CatalogNames.schemas(
-                    snapshot, table -> table.properties().containsKey(ColumnarPolicy.PROPERTY)));
+  /** Reads the schemas of the tables that have one of the ids or set {@code columnar}. */
+  public CompletableFuture<List<TableSchema>> withColumnarPolicyOrId(Set<Long> ids) {
+    Predicate<TableSchema> wanted =
+        table ->
+            ids.contains(table.tableId())
+                || table.properties().containsKey(ColumnarPolicy.PROPERTY);
+    return now().thenCompose(snapshot -> CatalogNames.schemas(snapshot, wanted));
+  }
+
+  /** Reads the schemas of the staging tables that have one of the ids and still accept rows. */
+  public CompletableFuture<List<TableSchema>> staged(Set<Long> ids) {
+    return ids.isEmpty()
+        ? CompletableFuture.completedFuture(List.of())
+        : now().thenCompose(snapshot -> TableStage.schemas(snapshot, ids));
   }
 
   /** Returns the API for views, which share the namespaces and names of tables. */
