@@ -120,8 +120,13 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
       return new ProjectOperator(projection.expressions(), compiler, next);
     }
     if (step instanceof PlanStep.PartialAggregation aggregation) {
+      List<PlanStep> onGroups =
+          aggregation
+              .groupFilter()
+              .map(filter -> List.<PlanStep>of(new PlanStep.Selection(List.of(filter.condition()))))
+              .orElse(later);
       return new AggregateOperator(
-          aggregation, compiler, budget, RowFootprint.of(step.columns(input), later), next);
+          aggregation, compiler, budget, RowFootprint.of(step.columns(input), onGroups), next);
     }
     if (step instanceof PlanStep.TopN topN) {
       return new TopNOperator(topN, input, compiler, budget, RowFootprint.of(input, later), next);

@@ -7,6 +7,7 @@ import com.google.protobuf.WireFormat;
 import io.arrowraft.coprocessor.plan.PlanException.Code;
 import io.arrowraft.coprocessor.plan.proto.ColumnPath;
 import io.arrowraft.coprocessor.plan.proto.EncodedPlan;
+import io.arrowraft.coprocessor.plan.proto.GroupFilter;
 import io.arrowraft.coprocessor.plan.proto.Type;
 import io.arrowraft.coprocessor.plan.proto.VariantStep;
 import java.io.IOException;
@@ -32,6 +33,7 @@ final class FieldCounter {
   /** The fields that decode to many objects, and so count as several fields. */
   private static final Set<FieldDescriptor> EXPANDING =
       Set.of(
+          GroupFilter.getDescriptor().findFieldByNumber(GroupFilter.KEY_PREFIX_FIELD_NUMBER),
           VariantStep.getDescriptor().findFieldByNumber(VariantStep.PATH_FIELD_NUMBER),
           Type.getDescriptor().findFieldByNumber(Type.NESTED_SQL_FIELD_NUMBER),
           ColumnPath.getDescriptor().findFieldByNumber(ColumnPath.FIELD_IDS_FIELD_NUMBER));

@@ -6,6 +6,7 @@ import io.arrowraft.coprocessor.plan.proto.Aggregate;
 import io.arrowraft.coprocessor.plan.proto.ColumnSource;
 import io.arrowraft.coprocessor.plan.proto.EncodedPlan;
 import io.arrowraft.coprocessor.plan.proto.Node;
+import io.arrowraft.coprocessor.plan.proto.PartialAggregation;
 import io.arrowraft.table.ColumnSource.Metadata;
 import java.io.IOException;
 import java.util.List;
@@ -88,6 +89,14 @@ public final class PlanCodec {
       var target = encoded.getPartialAggregationBuilder();
       aggregation.groupBy().forEach(each -> target.addGroupBy(ExpressionCodec.encode(each)));
       aggregation.aggregates().forEach(each -> target.addAggregates(encodeAggregate(each)));
+      aggregation
+          .groupFilter()
+          .ifPresent(
+              filter ->
+                  target
+                      .getGroupFilterBuilder()
+                      .addAllKeyPrefix(filter.keyPrefix())
+                      .setCondition(ExpressionCodec.encode(filter.condition())));
     } else if (step instanceof PlanStep.TopN topN) {
       var target = encoded.getTopNBuilder().setCount(topN.count());
       for (SortKey key : topN.keys()) {
@@ -236,7 +245,8 @@ public final class PlanCodec {
               ExpressionCodec.decodeAll(node.getPartialAggregation().getGroupByList()),
               node.getPartialAggregation().getAggregatesList().stream()
                   .map(PlanCodec::decodeAggregate)
-                  .toList());
+                  .toList(),
+              decodeGroupFilter(node.getPartialAggregation()));
       case TOP_N ->
           new PlanStep.TopN(
               node.getTopN().getKeysList().stream().map(PlanCodec::decodeKey).toList(),
@@ -247,6 +257,15 @@ public final class PlanCodec {
               Code.UNSUPPORTED_OPERATION,
               "The plan contains a kind of step that this store does not support");
     };
+  }
+
+  private static Optional<GroupFilter> decodeGroupFilter(PartialAggregation aggregation) {
+    var filter = aggregation.getGroupFilter();
+    return aggregation.hasGroupFilter()
+        ? Optional.of(
+            new GroupFilter(
+                filter.getKeyPrefixList(), ExpressionCodec.decode(filter.getCondition())))
+        : Optional.empty();
   }
 
   private static SortKey decodeKey(io.arrowraft.coprocessor.plan.proto.SortKey key) {

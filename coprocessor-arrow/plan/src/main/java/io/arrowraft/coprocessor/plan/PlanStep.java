@@ -2,6 +2,7 @@ package io.arrowraft.coprocessor.plan;
 
 import io.arrowraft.table.DataType;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A step of a {@link Plan} that follows the scan. */
@@ -39,9 +40,17 @@ public sealed interface PlanStep {
    * be output more than once, with partial results that must be merged, if a {@link
    * AggregateFunction#SUM} overflows or the store is low on memory. Without group keys, at least
    * one row is always output, even for empty input.
+   *
+   * @param groupFilter allowed only in the last step of a table scan that is otherwise only
+   *     filtered
    */
-  record PartialAggregation(List<Expression> groupBy, List<AggregateCall> aggregates)
+  record PartialAggregation(
+      List<Expression> groupBy, List<AggregateCall> aggregates, Optional<GroupFilter> groupFilter)
       implements PlanStep {
+    public PartialAggregation(List<Expression> groupBy, List<AggregateCall> aggregates) {
+      this(groupBy, aggregates, Optional.empty());
+    }
+
     public PartialAggregation {
       groupBy = List.copyOf(groupBy);
       aggregates = List.copyOf(aggregates);

@@ -41,8 +41,33 @@ public final class PlanValidator {
     for (PlanStep step : plan.steps()) {
       validator.check(step, columns);
       columns = checkColumnCount(step.columns(columns));
+      if (step instanceof PlanStep.PartialAggregation aggregation
+          && aggregation.groupFilter().isPresent()) {
+        validator.checkGroupFilter(plan, aggregation, columns);
+      }
     }
     return request;
+  }
+
+  private void checkGroupFilter(
+      Plan plan, PlanStep.PartialAggregation aggregation, List<DataType> output) {
+    GroupFilter filter = aggregation.groupFilter().orElseThrow();
+    if (plan.scan().indexId().isPresent()
+        || !plan.steps().subList(0, plan.steps().size() - 1).stream()
+            .allMatch(PlanStep.Selection.class::isInstance)) {
+      throw new PlanException(
+          Code.INVALID,
+          "An aggregation with a group filter must be the last step, and follow only a table scan and selections");
+    }
+    int keys = aggregation.groupBy().size();
+    if (filter.keyPrefix().isEmpty()
+        || filter.keyPrefix().size() > keys
+        || filter.keyPrefix().stream().anyMatch(key -> key < 0 || key >= keys)) {
+      throw new PlanException(
+          Code.INVALID,
+          "The key prefix of a group filter must list some of the " + keys + " group keys");
+    }
+    check(new PlanStep.Selection(List.of(filter.condition())), output);
   }
 
   private static void checkSources(TableScan scan) {

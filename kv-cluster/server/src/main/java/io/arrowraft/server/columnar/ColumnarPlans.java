@@ -51,8 +51,9 @@ final class ColumnarPlans {
   static boolean acceptsAnyOrder(Plan plan) {
     for (PlanStep step : plan.steps()) {
       if (step instanceof PlanStep.PartialAggregation aggregation) {
-        return aggregation.aggregates().stream()
-            .allMatch(call -> COMMUTATIVE.contains(call.function()));
+        return aggregation.groupFilter().isEmpty()
+            && aggregation.aggregates().stream()
+                .allMatch(call -> COMMUTATIVE.contains(call.function()));
       }
       if (!(step instanceof PlanStep.Selection || step instanceof PlanStep.Projection)) {
         return step instanceof PlanStep.TopN;

@@ -28,7 +28,17 @@ public final class AggregateOperator extends PhysicalOperator {
   /** Maximum string bytes in one emitted batch, unless a single row is larger. */
   private static final int BATCH_STRING_BYTES = 1 << 20;
 
+  /**
+   * Number of groups after which an aggregation with a group filter emits them. Its input is in key
+   * order, so a larger table would merge almost nothing more and only miss the CPU caches.
+   */
+  private static final int ORDERED_GROUPS_MAX = (1 << 16) - RowBatch.ROWS_MAX;
+
   private final PlanStep.PartialAggregation node;
+
+  /** Null if the aggregation has no group filter. */
+  private final CompleteGroupFilter groupFilter;
+
   private final List<Evaluator> keyEvaluators;
   private final List<Evaluator> argumentEvaluators = new ArrayList<>();
   private final CommonSubexpressions common = new CommonSubexpressions();
@@ -90,6 +100,10 @@ public final class AggregateOperator extends PhysicalOperator {
         Arrays.stream(result.columns)
             .filter(BytesVector.class::isInstance)
             .toArray(BytesVector[]::new);
+    groupFilter =
+        node.groupFilter()
+            .map(filter -> new CompleteGroupFilter(filter, node.groupBy(), width, compiler, budget))
+            .orElse(null);
     begin();
     memory.fixBaseline();
   }
@@ -126,6 +140,7 @@ public final class AggregateOperator extends PhysicalOperator {
       return super.ensureCapacity();
     }
     return !memory.isLow()
+        && (groupFilter == null || table.groups() <= ORDERED_GROUPS_MAX)
         && keyStringBytes <= memory.limit()
         && table.ensureCapacity()
         && keyColumns.stream().allMatch(KeyColumn::ensureCapacity)
@@ -225,9 +240,13 @@ public final class AggregateOperator extends PhysicalOperator {
     int row = 0;
     while (row < rowsMax && drainedGroup < groups() && hasCapacityAfter(row)) {
       emit(drainedGroup, drainedPart, row);
+      int parts = parts(drainedGroup);
+      if (groupFilter != null) {
+        groupFilter.classify(row, table, drainedGroup, parts);
+      }
       row++;
       drainedPart++;
-      if (drainedPart >= parts(drainedGroup)) {
+      if (drainedPart >= parts) {
         drainedGroup++;
         drainedPart = 0;
       }
@@ -237,8 +256,11 @@ public final class AggregateOperator extends PhysicalOperator {
       memory.releaseAll();
       begin();
     }
-    if (row > 0) {
-      result.count = row;
+    result.count = row;
+    if (groupFilter != null && row > 0) {
+      groupFilter.apply(result);
+    }
+    if (result.count > 0) {
       next.accept(result);
     }
     return more;

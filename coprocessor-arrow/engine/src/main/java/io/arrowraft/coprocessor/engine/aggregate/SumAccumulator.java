@@ -152,6 +152,8 @@ final class SumAccumulator extends Accumulator {
     if (isWithinLimit(group)) {
       if (part > 0) {
         result.markNull(row);
+      } else if (overflowSums[group] == null && high[group] == low[group] >> 63) {
+        result.set(row, low[group]);
       } else {
         result.setBig(row, total(group));
       }
