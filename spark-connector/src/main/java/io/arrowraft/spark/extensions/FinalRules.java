@@ -6,6 +6,7 @@ import io.arrowraft.spark.cluster.ExtensionsMarker;
 import io.arrowraft.spark.extensions.cache.ExpiredCacheRule;
 import io.arrowraft.spark.extensions.cache.RecacheStrategy;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.extensions.optimizer.AlignedRangesRule;
 import io.arrowraft.spark.extensions.optimizer.ChunkHeaderAggregateRule;
 import io.arrowraft.spark.extensions.optimizer.JoinKeysRule;
 import io.arrowraft.spark.extensions.optimizer.NestedPruningRule;
@@ -58,6 +59,7 @@ public final class FinalRules {
       add(methods, new ChunkHeaderAggregateRule());
       add(methods, new JoinKeysRule());
       add(methods, new RecursionRule());
+      add(methods, new AlignedRangesRule());
     }
   }
 

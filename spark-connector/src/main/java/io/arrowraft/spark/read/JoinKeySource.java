@@ -7,6 +7,7 @@ import io.arrowraft.table.Column;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.types.DataType;
@@ -27,20 +28,30 @@ public final class JoinKeySource {
   private final RuntimeFilteredBatch batch;
   private final Column column;
 
+  /** The index of the column in the output of {@link #batch}. */
+  private final int index;
+
   /** The cached join keys, or null until they are read. */
   private Optional<List<Object>> values;
 
   JoinKeySource(RuntimeFilteredBatch scan, int position) {
     ScanSpec spec = scan.unfiltered().spec();
     this.column = spec.schema().columns().get(position);
+    // With HAVING, the groups that the stores return include all groups that Spark will keep.
+    ScanSpec keys =
+        spec.having().isPresent()
+            ? spec
+            : spec.withAggregates(Optional.empty())
+                .withOutputs(List.of(position))
+                .withExtracted(List.of());
+    this.index =
+        IntStream.range(0, keys.readSchema().size())
+            .mapToObj(keys::positionOf)
+            .toList()
+            .indexOf(Optional.of(position));
     this.batch =
         new RuntimeFilteredBatch(
-            scan.unfiltered()
-                .with(
-                    spec.withAggregates(Optional.empty())
-                        .withOutputs(List.of(position))
-                        .withExtracted(List.of())),
-            scan.filters());
+            scan.unfiltered().with(keys.withAligned(Optional.empty())), scan.filters());
   }
 
   /**
@@ -59,7 +70,7 @@ public final class JoinKeySource {
     ScanSpec spec = filtered.spec();
     DataType type = SparkTypes.toSpark(column.type());
     long limit = UnsafeRow.isFixedLength(type) ? KeySet.KEYS_MAX : STRINGS_MAX;
-    if (spec.isSelective()) {
+    if (spec.isSelective() || spec.having().isPresent()) {
       // A filter that keeps most of a table also keeps most of the rows that reference it.
       long all =
           filtered.with(ScanSpec.of(spec.schema(), spec.options(), spec.session())).rowsInRanges();
@@ -72,12 +83,13 @@ public final class JoinKeySource {
         scan -> List.of(scan.planInputPartitions()),
         limit,
         TIMEOUT,
-        row -> row.isNullAt(0) ? null : InternalRow.copyValue(row.get(0, type)));
+        row -> row.isNullAt(index) ? null : InternalRow.copyValue(row.get(index, type)));
   }
 
   @Override
   public boolean equals(Object other) {
-    return this == other || (other instanceof JoinKeySource that && batch.equals(that.batch));
+    return this == other
+        || (other instanceof JoinKeySource that && index == that.index && batch.equals(that.batch));
   }
 
   @Override

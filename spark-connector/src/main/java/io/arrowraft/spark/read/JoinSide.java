@@ -48,7 +48,12 @@ public final class JoinSide {
 
   /** Returns whether the scan's own filters or its join filters drop rows. */
   public boolean isSelective() {
-    return spec.isSelective() || !batch.filters().isEmpty();
+    return spec.isSelective() || filtersGroups() || !batch.filters().isEmpty();
+  }
+
+  /** Returns whether the stores apply HAVING, which usually leaves few of the rows they read. */
+  public boolean filtersGroups() {
+    return spec.having().isPresent();
   }
 
   public boolean isWorthFiltering() {
@@ -88,6 +93,7 @@ public final class JoinSide {
    */
   private boolean mayBeFew() {
     return !batch.filters().isEmpty()
+        || filtersGroups()
         || batch.unfiltered().statistics().numRows().orElse(0) <= 2L * KeySet.KEYS_MAX;
   }
 

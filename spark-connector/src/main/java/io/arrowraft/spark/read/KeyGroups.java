@@ -22,8 +22,7 @@ import org.apache.spark.unsafe.types.UTF8String;
 /**
  * Partitions a scan by the first primary key column when a filter lists its values: {@code tenant
  * IN (3, 7)} creates one task per value. Spark can then join, group and compute windows by that
- * column without a shuffle. Other scans report no partitioning, because the API has no range
- * partitioning.
+ * column without a shuffle. See {@link AlignedRanges} for the partitioning of other scans.
  *
  * @param values distinct and non-NULL
  */

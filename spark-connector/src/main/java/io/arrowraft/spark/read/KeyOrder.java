@@ -7,6 +7,8 @@ import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.connector.expressions.Expressions;
 import org.apache.spark.sql.connector.expressions.FieldReference;
 import org.apache.spark.sql.connector.expressions.SortDirection;
@@ -28,6 +30,19 @@ final class KeyOrder {
         .takeWhile(
             column -> !column.type().isFloating() && column.type().kind() != DataType.Kind.JSON)
         .map(column -> table.indexOf(column.id()))
+        .toList();
+  }
+
+  /**
+   * Returns the indexes of the output columns that form the longest prefix of the primary key, in
+   * key order. For a scan that aggregates, these are grouping keys.
+   */
+  static List<Integer> prefix(ScanSpec spec) {
+    List<Optional<Integer>> outputs =
+        IntStream.range(0, spec.readSchema().size()).mapToObj(spec::positionOf).toList();
+    return positions(spec.schema()).stream()
+        .map(position -> outputs.indexOf(Optional.of(position)))
+        .takeWhile(index -> index >= 0)
         .toList();
   }
 

@@ -1,7 +1,9 @@
 package io.arrowraft.spark.read;
 
 import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.GroupFilter;
 import io.arrowraft.spark.options.ConnectorOption;
+import io.arrowraft.spark.options.IndexChoice;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.read.pushdown.FunctionCallTranslator;
 import io.arrowraft.spark.read.pushdown.NestedColumns;
@@ -93,6 +95,40 @@ public final class ScanRewrite {
   public void aggregate(TikvAggregates aggregates) {
     requireOption(options().pushAggregates(), ConnectorOption.PUSH_AGGREGATES);
     push(spec.withAggregates(Optional.of(aggregates)));
+  }
+
+  /**
+   * Returns the indexes of the output columns that form a prefix of the primary key, or an empty
+   * list if the scan does not read all its rows in key order.
+   */
+  public List<Integer> keyPrefix() {
+    return original.batch().path().isTable() && !spec.hasLimitOrOffset() && !spec.hasFixedTasks()
+        ? KeyOrder.prefix(spec)
+        : List.of();
+  }
+
+  /** Returns the number of grouping keys, which are the first output columns of an aggregation. */
+  public int groupingKeys() {
+    return spec.aggregates().map(aggregates -> aggregates.groupBy().size()).orElse(0);
+  }
+
+  /**
+   * Lets the stores omit the complete groups that fail a condition on the aggregation's output.
+   * Requires a {@link #keyPrefix}. Spark must still evaluate the condition.
+   */
+  public void having(Expression condition) {
+    requireOption(options().pushFilters(), ConnectorOption.PUSH_FILTERS);
+    push(inKeyOrder().withHaving(Optional.of(new GroupFilter(keyPrefix(), condition))));
+  }
+
+  /** Makes each task read one of the ranges. Requires a {@link #keyPrefix}. */
+  public void align(AlignedRanges ranges) {
+    spec = inKeyOrder().withAligned(Optional.of(ranges));
+  }
+
+  /** Returns the spec with indexes disabled, so that a runtime filter cannot select one. */
+  private ScanSpec inKeyOrder() {
+    return spec.withOptions(options().withIndex(IndexChoice.NONE));
   }
 
   /** Pushes a top-N, after which each region returns only its first rows. */

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.read;
 
 import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.GroupFilter;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanException;
@@ -48,6 +49,8 @@ import org.slf4j.LoggerFactory;
  * @param pruned the types of the nested columns in the output, with only the required fields, by
  *     position
  * @param extracted the parts of variants that the scan outputs after its {@code outputs}
+ * @param having a condition by which the stores omit complete groups
+ * @param aligned the key ranges of the tasks, if Spark relies on them to avoid a shuffle
  * @param order the sort order to which the limit applies, if any
  * @param limit maximum number of rows that each region returns
  * @param offset if present, a single task reads in key order and returns exactly the rows from this
@@ -63,6 +66,8 @@ record ScanSpec(
     List<Expression.PathReference> extracted,
     TikvFilters filters,
     Optional<TikvAggregates> aggregates,
+    Optional<GroupFilter> having,
+    Optional<AlignedRanges> aligned,
     TikvOrder order,
     OptionalInt limit,
     OptionalInt offset,
@@ -89,6 +94,8 @@ record ScanSpec(
         Map.of(),
         List.of(),
         TikvFilters.none(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty(),
         TikvOrder.NONE,
         OptionalInt.empty(),
@@ -217,7 +224,7 @@ record ScanSpec(
   PlanRequest request() {
     Plan plan =
         aggregates.isPresent()
-            ? ScanPlan.aggregation(schema, aggregates.get(), conditions())
+            ? ScanPlan.aggregation(schema, aggregates.get(), having, conditions())
             : ScanPlan.columns(
                 schema,
                 Stream.concat(
@@ -283,6 +290,11 @@ record ScanSpec(
                 .map(condition -> PlanPrinter.print(condition, names))
                 .toList());
     text.append(", pushed aggregates=").append(aggregates.map(TikvAggregates::text).orElse("[]"));
+    having.ifPresent(
+        filter ->
+            text.append(", pushed having=")
+                .append(PlanPrinter.print(filter.condition(), List.of(readSchema().fieldNames()))));
+    aligned.ifPresent(ranges -> text.append(", aligned key ranges=").append(ranges.count()));
     if (!order.keys().isEmpty()) {
       text.append(", pushed order=").append(order.text());
     }

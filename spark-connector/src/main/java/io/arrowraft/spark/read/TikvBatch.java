@@ -115,6 +115,11 @@ final class TikvBatch implements Batch {
     read.protect();
     List<RegionPlan.Part> parts = plan().parts();
     Function<List<KeyRange>, ReadTask> tasks = path.tasks(request, timestamp());
+    if (spec.aligned().isPresent()) {
+      return spec.aligned()
+          .get()
+          .tasks(spec.schema(), parts, (own, hosts) -> partition(tasks.apply(own), hosts));
+    }
     Optional<KeyGroups> groups = KeyGroups.of(spec);
     if (groups.isPresent()) {
       return groups.get().tasks(own -> partition(tasks.apply(own), List.of()));
@@ -181,6 +186,7 @@ final class TikvBatch implements Batch {
         && request.equals(that.request)
         && ranges.equals(that.ranges)
         && spec.offset().equals(that.spec.offset())
+        && spec.aligned().equals(that.spec.aligned())
         && spec.hasFixedTasks() == that.spec.hasFixedTasks()
         && timestamp.isSameAs(that.timestamp);
   }

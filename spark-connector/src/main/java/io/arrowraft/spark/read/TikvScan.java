@@ -139,6 +139,18 @@ public final class TikvScan
     return new TikvScan(rewritten, timestamp, rowLevel, reasons);
   }
 
+  TikvBatch batch() {
+    return batch;
+  }
+
+  /**
+   * Returns whether the scan may be given {@link AlignedRanges}. A scan with join filters may not:
+   * it is expected to return few rows, and Spark would read the keys while it plans the query.
+   */
+  public boolean acceptsAlignment() {
+    return !rowLevel && planned.filters().isEmpty() && batch.spec().aligned().isEmpty();
+  }
+
   public TableSchema schema() {
     return batch.spec().schema();
   }

@@ -190,6 +190,9 @@ final class CatalystExpressions {
   private Expression stored(Attribute column) {
     int index = Trees.indexOf(column, Trees.list(input.relation().output()));
     NotPushableException.unless(index >= 0, column.name() + " is not a stored column");
+    if (!input.scan().rewrite().returnsRows()) {
+      return Expression.column(index, TikvExpressions.type(column.dataType()));
+    }
     Optional<Expression.PathReference> extracted = input.scan().rewrite().extracted(index);
     return extracted.isPresent()
         ? extracted.get()

@@ -2,6 +2,7 @@ package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.spark.read.JoinFilter;
 import io.arrowraft.spark.read.JoinKeySource;
+import io.arrowraft.spark.read.JoinSide;
 import io.arrowraft.spark.read.TikvScan;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,6 +12,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -72,12 +74,27 @@ final class KeyTransfer {
             .thenComparing(node -> worthwhile(node).isEmpty())
             .thenComparing(node -> !node.scan.filteredBy(List.of()).joinSide().isSelective());
     while (!open.isEmpty()) {
-      Node next = Collections.min(open, order);
+      Node smallest = Collections.min(open, order);
+      Node next = aggregationToFilter(smallest).orElse(smallest);
       next.filtered =
           next.scan.filteredBy(worthwhile(next).stream().map(KeyTransfer::filter).toList());
       open.remove(next);
       processed.add(next);
     }
+  }
+
+  /**
+   * Returns a larger scan with HAVING that can filter a scan which nothing else filters. Such a
+   * scan reads many rows, but usually returns few.
+   */
+  private Optional<Node> aggregationToFilter(Node target) {
+    JoinSide side = target.scan.filteredBy(List.of()).joinSide();
+    return side.isSelective() || !side.isWorthFiltering() || !worthwhile(target).isEmpty()
+        ? Optional.empty()
+        : target.incoming.stream()
+            .map(Edge::source)
+            .filter(source -> source.filtered == null && source.scan.joinSide().filtersGroups())
+            .findFirst();
   }
 
   /**

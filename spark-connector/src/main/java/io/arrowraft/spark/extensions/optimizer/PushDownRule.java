@@ -55,6 +55,9 @@ public final class PushDownRule extends OptionalRule {
   }
 
   private static LogicalPlan pushed(LogicalPlan node) {
+    if (node instanceof Filter filter && filter.child() instanceof Aggregate aggregate) {
+      return withChild(filter, HavingPushDown.apply(filter.condition(), aggregate));
+    }
     if (node instanceof Filter filter) {
       return ScanInput.of(filter.child()).map(input -> filtered(filter, input)).orElse(node);
     }

@@ -40,6 +40,11 @@ record ScanInput(
 
   /** Like {@link #of}, but matches every scan that does not aggregate. */
   static Optional<ScanInput> ofRows(LogicalPlan plan) {
+    return ofAny(plan).filter(input -> input.scan().rewrite().returnsRows());
+  }
+
+  /** Like {@link #of}, but matches every scan. */
+  static Optional<ScanInput> ofAny(LogicalPlan plan) {
     Map<ExprId, Expression> aliases = new HashMap<>();
     boolean filtered = false;
     LogicalPlan node = plan;
@@ -54,7 +59,7 @@ record ScanInput(
         filtered = true;
       }
     }
-    Optional<TikvScan> scan = Trees.scanOf(node).filter(found -> found.rewrite().returnsRows());
+    Optional<TikvScan> scan = Trees.scanOf(node);
     return scan.isEmpty()
         ? Optional.empty()
         : Optional.of(new ScanInput(plan, node, scan.get(), aliases, filtered));

@@ -14,6 +14,8 @@
  *   <li>{@code JoinKeysRule} filters one side of a join by the keys of the other, using {@code
  *       KeyLineage} and {@code KeyTransfer}. {@code NestedPruningRule} keeps such filters from
  *       growing the plan exponentially.
+ *   <li>{@code HavingPushDown} lets the stores omit complete groups. {@code AlignedRangesRule}
+ *       removes the shuffle from joins and aggregations on a prefix of the primary key.
  *   <li>{@code ChunkHeaderAggregateRule} computes {@code count}, {@code min} and {@code max} from
  *       column chunk headers, without a Spark job.
  * </ol>

@@ -3,6 +3,7 @@ package io.arrowraft.spark.read.pushdown;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.AggregateFunction;
 import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.GroupFilter;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScanColumn;
@@ -75,7 +76,10 @@ public final class ScanPlan {
 
   /** Returns a plan that computes a partial aggregation. */
   public static Plan aggregation(
-      TableSchema schema, TikvAggregates aggregates, List<Expression> conditions) {
+      TableSchema schema,
+      TikvAggregates aggregates,
+      Optional<GroupFilter> having,
+      List<Expression> conditions) {
     List<Expression> needed = new ArrayList<>(conditions);
     needed.addAll(aggregates.groupBy());
     aggregates.aggregates().forEach(call -> argumentOf(call).ifPresent(needed::add));
@@ -88,7 +92,7 @@ public final class ScanPlan {
                         call.function(), argumentOf(call).map(scan::renumber), call.type()))
             .toList();
     List<Expression> groupBy = aggregates.groupBy().stream().map(scan::renumber).toList();
-    return scan.filtered(conditions).then(new PlanStep.PartialAggregation(groupBy, calls));
+    return scan.filtered(conditions).then(new PlanStep.PartialAggregation(groupBy, calls, having));
   }
 
   private static Optional<Expression> argumentOf(AggregateCall call) {

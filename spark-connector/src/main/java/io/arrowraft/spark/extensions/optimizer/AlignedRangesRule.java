@@ -1,0 +1,195 @@
+package io.arrowraft.spark.extensions.optimizer;
+
+import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
+import io.arrowraft.spark.extensions.catalyst.OptionalRule;
+import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.read.AlignedRanges;
+import io.arrowraft.spark.read.ScanRewrite;
+import io.arrowraft.spark.read.TikvScan;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.TransformExpression;
+import org.apache.spark.sql.catalyst.planning.ExtractEquiJoinKeys;
+import org.apache.spark.sql.catalyst.plans.FullOuter$;
+import org.apache.spark.sql.catalyst.plans.InnerLike;
+import org.apache.spark.sql.catalyst.plans.RightOuter$;
+import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.plans.logical.Join;
+import org.apache.spark.sql.catalyst.plans.logical.JoinHint;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.plans.logical.Subquery;
+import scala.Option;
+
+/**
+ * Removes the shuffle from joins and aggregations on a prefix of the primary key. The rule gives
+ * their scans the same {@link AlignedRanges} and declares these as the scans' partitioning. Spark
+ * then plans a storage-partitioned join, which needs no sort because each task is in key order.
+ *
+ * <p>The declared partitioning is true whichever operators Spark chooses, so a wrong prediction of
+ * the join strategy does not affect the result.
+ */
+public final class AlignedRangesRule extends OptionalRule {
+  /** A scan whose leading primary key columns are exactly the given keys, in some order. */
+  private record KeyedScan(LogicalPlan relation, TikvScan scan, List<Integer> order) {}
+
+  @Override
+  protected LogicalPlan rewrite(LogicalPlan plan) {
+    // Dynamic pruning reuses a broadcast only if its copy of the build side equals the original.
+    if ((plan instanceof Subquery subquery && subquery.correlated())
+        || DynamicPruningFilters.existIn(plan)
+        || plan.isStreaming()
+        || !conf().v2BucketingEnabled()
+        || conf().v2BucketingShuffleEnabled() // Spark would evaluate the transform
+        || conf().v2BucketingPartiallyClusteredDistributionEnabled()) {
+      return plan;
+    }
+    IdentityHashMap<LogicalPlan, LogicalPlan> aligned = new IdentityHashMap<>();
+    // Joins near the root come first, because they include the scans of the joins below them.
+    for (Join join : Trees.nodes(plan, Join.class)) {
+      align(ofShuffledJoin(join), aligned);
+    }
+    for (Aggregate aggregate : Trees.nodes(plan, Aggregate.class)) {
+      for (Expression key : Trees.list(aggregate.groupingExpressions())) {
+        align(scans(List.of(key), aggregate.child()), aligned);
+      }
+    }
+    return plan.transformUp(Trees.everywhere(node -> aligned.getOrDefault(node, node)));
+  }
+
+  private static void align(
+      List<KeyedScan> scans, IdentityHashMap<LogicalPlan, LogicalPlan> aligned) {
+    if (scans.isEmpty() || scans.stream().anyMatch(each -> aligned.containsKey(each.relation()))) {
+      return;
+    }
+    AlignedRanges.of(scans.stream().map(KeyedScan::scan).toList(), scans.get(0).order().size())
+        .ifPresent(
+            ranges ->
+                scans.forEach(each -> aligned.put(each.relation(), partitioned(each, ranges))));
+  }
+
+  private static LogicalPlan partitioned(KeyedScan keyed, AlignedRanges ranges) {
+    ScanRewrite scan = keyed.scan().rewrite();
+    List<Expression> transforms = new ArrayList<>();
+    for (int index : scan.keyPrefix().subList(0, ranges.columns())) {
+      Attribute key = keyed.relation().output().apply(index);
+      KeyRangeFunction function =
+          transforms.isEmpty()
+              ? KeyRangeFunction.of(key.dataType(), ranges)
+              : KeyRangeFunction.undivided(key.dataType());
+      transforms.add(Trees.create(TransformExpression.class, function, Trees.seq(List.of(key))));
+    }
+    scan.align(ranges);
+    return Trees.copy(
+        Trees.withScan(keyed.relation(), scan.build()),
+        Map.of("keyGroupedPartitioning", old -> Option.apply(Trees.seq(transforms))));
+  }
+
+  /** Returns the scans of both sides of a join that Spark would shuffle, if all can be aligned. */
+  private List<KeyedScan> ofShuffledJoin(Join join) {
+    var keys = ExtractEquiJoinKeys.unapply(join);
+    if (keys.isEmpty()
+        || !join.hint().equals(JoinHint.NONE())
+        || broadcastsLeft(join)
+        || broadcastsRight(join)) {
+      return List.of();
+    }
+    List<KeyedScan> left = scans(Trees.list(keys.get()._2()), join.left());
+    return left.isEmpty() ? left : both(left, scans(Trees.list(keys.get()._3()), join.right()));
+  }
+
+  /** Combines the scans of two sides if the join pairs their key columns in the same order. */
+  private static List<KeyedScan> both(List<KeyedScan> left, List<KeyedScan> right) {
+    return right.isEmpty() || !left.get(0).order().equals(right.get(0).order())
+        ? List.of()
+        : Stream.concat(left.stream(), right.stream()).toList();
+  }
+
+  private boolean broadcastsLeft(Join join) {
+    return (join.joinType() instanceof InnerLike || join.joinType() instanceof RightOuter$)
+        && isSmall(join.left());
+  }
+
+  private boolean broadcastsRight(Join join) {
+    return !(join.joinType() instanceof FullOuter$ || join.joinType() instanceof RightOuter$)
+        && isSmall(join.right());
+  }
+
+  private boolean isSmall(LogicalPlan side) {
+    return side.stats().sizeInBytes().doubleValue() <= conf().autoBroadcastJoinThreshold();
+  }
+
+  /**
+   * Returns the scans that must be aligned for a plan's output to be partitioned by the keys, or an
+   * empty list if that is impossible. The first scan is the one that the keys come from.
+   */
+  private List<KeyedScan> scans(List<Expression> keys, LogicalPlan plan) {
+    List<Integer> indexes =
+        keys.stream().map(key -> Trees.indexOf(key, Trees.list(plan.output()))).toList();
+    if (indexes.contains(-1)) {
+      return List.of();
+    }
+    if (plan instanceof Filter filter) {
+      return scans(keys, filter.child());
+    }
+    if (plan instanceof Project project) {
+      return scans(unaliased(indexes, Trees.list(project.projectList())), project.child());
+    }
+    if (plan instanceof Aggregate aggregate) {
+      return scans(
+          unaliased(indexes, Trees.list(aggregate.aggregateExpressions())), aggregate.child());
+    }
+    if (plan instanceof Join join) {
+      return throughJoin(keys, join);
+    }
+    Optional<TikvScan> scan = Trees.scanOf(plan).filter(TikvScan::acceptsAlignment);
+    List<Integer> order =
+        scan.stream()
+            .flatMap(found -> found.rewrite().keyPrefix().stream())
+            .limit(keys.size())
+            .map(indexes::indexOf)
+            .toList();
+    return order.size() < keys.size() || order.contains(-1)
+        ? List.of()
+        : List.of(new KeyedScan(plan, scan.get(), order));
+  }
+
+  private List<KeyedScan> throughJoin(List<Expression> keys, Join join) {
+    boolean isLeft = keys.get(0).references().subsetOf(join.left().outputSet());
+    boolean preserved =
+        join.joinType() instanceof InnerLike
+            || (!(join.joinType() instanceof FullOuter$)
+                && isLeft != (join.joinType() instanceof RightOuter$));
+    var equal = ExtractEquiJoinKeys.unapply(join);
+    List<KeyedScan> own = preserved ? scans(keys, isLeft ? join.left() : join.right()) : List.of();
+    if (own.isEmpty() || (isLeft ? broadcastsRight(join) : broadcastsLeft(join))) {
+      return own;
+    }
+    if (equal.isEmpty() || !join.hint().equals(JoinHint.NONE())) {
+      return List.of();
+    }
+    // The join keeps the partitioning only if it is on the same keys and its other side is aligned.
+    List<Expression> near = Trees.list(isLeft ? equal.get()._2() : equal.get()._3());
+    List<Expression> far = Trees.list(isLeft ? equal.get()._3() : equal.get()._2());
+    List<Integer> pairs = keys.stream().map(key -> Trees.indexOf(key, near)).toList();
+    return near.size() != keys.size() || pairs.contains(-1)
+        ? List.of()
+        : both(
+            own, scans(pairs.stream().map(far::get).toList(), isLeft ? join.right() : join.left()));
+  }
+
+  private static List<Expression> unaliased(List<Integer> indexes, List<?> columns) {
+    return indexes.stream()
+        .map(columns::get)
+        .map(column -> column instanceof Alias alias ? alias.child() : (Expression) column)
+        .toList();
+  }
+}
