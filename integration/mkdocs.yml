@@ -84,6 +84,7 @@ nav:
       - Procedures: spark/procedures.md
       - dbt: spark/dbt.md
       - Tuning: spark/tuning.md
+      - Comet: spark/comet.md
   - Clients:
       - Java: clients/java.md
       - Locking and isolation in Java: clients/java-locking.md

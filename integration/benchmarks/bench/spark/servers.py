@@ -11,18 +11,19 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-LAUNCHER = Path(__file__).resolve().parents[3] / "arrowraft"
+LAUNCHER = Path(__file__).resolve().parents[4] / "arrowraft"
 TIMEOUT_SECONDS = 1800
 # Avoids the default cluster ports and the ephemeral port range.
 PD_PORT = 12379
 
 
 @contextmanager
-def cluster(stores: int) -> Iterator[str]:
+def cluster(stores: int, scale: float | None = None) -> Iterator[str]:
     """Runs `arrowraft up --demo` and yields the placement driver's address."""
     with tempfile.TemporaryDirectory() as data:
         port = f"--pd-port={PD_PORT}"
-        command = [LAUNCHER, "up", "--demo", "--no-sql", f"--stores={stores}", f"--data={data}", port]
+        demo = "--demo" if scale is None else f"--demo={scale}"
+        command = [LAUNCHER, "up", demo, "--no-sql", f"--stores={stores}", f"--data={data}", port]
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as up:
             try:
                 ready = next((line for line in up.stdout if line.startswith("ready: pd ")), None)

@@ -291,6 +291,7 @@ public final class ConnectedCluster implements TikvCluster {
         options.timeout().toSeconds(),
         options.routing(),
         host.regionsPerTask().orElse(0),
+        host.acceptsDictionaries(),
         host.query().orElse(null));
   }
 
@@ -322,6 +323,7 @@ public final class ConnectedCluster implements TikvCluster {
       long timeoutSeconds,
       ReplicaRouting routing,
       int streams,
+      boolean dictionaries,
       QueryTag query)
       implements BatchSource {
     private static final long serialVersionUID = 1L;
@@ -344,7 +346,8 @@ public final class ConnectedCluster implements TikvCluster {
     }
 
     private TableReader reader(ReadTask task) {
-      PlanRequest plan = PlanCodec.decode(task.plan());
+      PlanRequest plan =
+          PlanCodec.decode(task.plan()).withAcceptsDictionaries(dictionaries && !task.ofIndex());
       ReadLimits limits =
           ReadLimits.defaults()
               .withPrefetchBatches(prefetchBatches)

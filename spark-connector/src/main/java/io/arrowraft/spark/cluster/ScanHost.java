@@ -29,6 +29,11 @@ public interface ScanHost {
    */
   boolean acceptsSparkAggregates();
 
+  /** Returns whether the stores may send strings as Arrow dictionaries. */
+  default boolean acceptsDictionaries() {
+    return false;
+  }
+
   /** Returns the query of all scans, or empty if each task derives it from its Spark job. */
   default Optional<QueryTag> query() {
     return Optional.empty();

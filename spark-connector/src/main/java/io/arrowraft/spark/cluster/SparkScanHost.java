@@ -15,6 +15,11 @@ final class SparkScanHost implements ScanHost {
   }
 
   @Override
+  public boolean acceptsDictionaries() {
+    return true;
+  }
+
+  @Override
   public void protect(RunningQueries.Read read) {
     RunningQueries.of(SparkSession.active().sparkContext()).onTasksPlanned(read);
   }

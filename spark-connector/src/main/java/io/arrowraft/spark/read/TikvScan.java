@@ -116,6 +116,11 @@ public final class TikvScan
             .formatted(schema().tableName()));
   }
 
+  /** Returns whether the scan finds the target rows of an UPDATE, DELETE or MERGE. */
+  public boolean isRowLevel() {
+    return rowLevel;
+  }
+
   /** Returns this scan as one side of a join. */
   public JoinSide joinSide() {
     return new JoinSide(planned);

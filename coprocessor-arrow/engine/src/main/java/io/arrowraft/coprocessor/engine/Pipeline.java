@@ -81,7 +81,12 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
         neededBy(plan.scan(), plan.steps().subList(above, plan.steps().size()), budget);
 
     OutputOperator output =
-        new OutputOperator(columns, request.batchRowsMax(), limits.batchBytesMax(), budget);
+        new OutputOperator(
+            columns,
+            request.batchRowsMax(),
+            limits.batchBytesMax(),
+            request.acceptsDictionaries(),
+            budget);
     Deque<PhysicalOperator> operators = new ArrayDeque<>();
     operators.addFirst(output);
     for (int i = plan.steps().size() - 1; i >= above; i--) {

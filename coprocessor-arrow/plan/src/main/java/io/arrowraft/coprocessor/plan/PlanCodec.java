@@ -46,6 +46,7 @@ public final class PlanCodec {
             .setSessionTimeZone(request.sessionTimeZone())
             .setAnsi(request.ansi())
             .setFloatingSumAllowed(request.floatingSumAllowed())
+            .setAcceptsDictionaries(request.acceptsDictionaries())
             .setRowsOnly(request.rowsOnly())
             .setOnlyIfCheap(request.onlyIfCheap());
     plan.addNodes(encodeScan(request.plan().scan()));
@@ -209,6 +210,7 @@ public final class PlanCodec {
             plan.getSessionTimeZone(),
             plan.getAnsi(),
             plan.getFloatingSumAllowed(),
+            plan.getAcceptsDictionaries(),
             plan.getRowsOnly(),
             plan.getOnlyIfCheap()));
   }

@@ -14,6 +14,7 @@ import java.util.Objects;
  *     wrapping around
  * @param floatingSumAllowed whether to allow SUM of FLOAT and DOUBLE, whose low-order bits depend
  *     on the row order
+ * @param acceptsDictionaries whether result batches may encode strings as Arrow dictionaries
  * @param rowsOnly whether to neither read nor build column chunks for this request
  * @param onlyIfCheap whether to reject the request once a region has read more than {@link
  *     #CHEAP_ROWS_MAX} rows that are not covered by column chunks
@@ -26,6 +27,7 @@ public record PlanRequest(
     String sessionTimeZone,
     boolean ansi,
     boolean floatingSumAllowed,
+    boolean acceptsDictionaries,
     boolean rowsOnly,
     boolean onlyIfCheap)
     implements PlanRequestBuilder.With {
@@ -69,6 +71,14 @@ public record PlanRequest(
    */
   public static PlanRequest of(Plan plan) {
     return new PlanRequest(
-        plan, BATCH_ROWS_DEFAULT, MEMORY_LIMIT_BYTES_DEFAULT, "UTC", true, false, false, false);
+        plan,
+        BATCH_ROWS_DEFAULT,
+        MEMORY_LIMIT_BYTES_DEFAULT,
+        "UTC",
+        true,
+        false,
+        false,
+        false,
+        false);
   }
 }

@@ -28,7 +28,8 @@ import org.apache.spark.sql.internal.SQLConf;
  *
  * <p>Keys that come from a connector table are passed from scan to scan ({@link KeyTransfer}),
  * regardless of the join strategy. Keys from other sources, such as files or local data, are taken
- * from the join's broadcast, if there is one, through Spark's dynamic pruning.
+ * from the join's broadcast, if there is one, through Spark's dynamic pruning. A {@code MERGE} that
+ * inserts rows cannot broadcast its source, so a small, repeatable source runs a second time.
  */
 public final class JoinKeysRule extends OptionalRule {
   @Override
@@ -96,7 +97,8 @@ public final class JoinKeysRule extends OptionalRule {
     }
 
     private static Expression pruning(EquiJoin join, int key, KeyLineage.Origin target) {
-      boolean onlyInBroadcast = true;
+      boolean onlyInBroadcast =
+          !(target.scan().isRowLevel() && MergePlans.isRepeatable(join.build()));
       return Trees.create(
           DynamicPruningSubquery.class,
           target.attribute(),

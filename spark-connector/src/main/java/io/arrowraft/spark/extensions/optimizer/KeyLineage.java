@@ -54,7 +54,9 @@ final class KeyLineage {
       return of(cast.child(), plan);
     }
     int index = Trees.indexOf(key, Trees.list(plan.output()));
-    return index >= 0 && Trees.list(plan.expressions()).stream().allMatch(Expression::deterministic)
+    return index >= 0
+            && Trees.list(plan.expressions()).stream()
+                .allMatch(each -> each.deterministic() || MergePlans.numbersTargetRows(each, plan))
         ? ofOutput(index, plan)
         : List.of();
   }

@@ -3,6 +3,7 @@ package io.arrowraft.spark.read.columnar;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.vector.BaseVariableWidthVector;
 import org.apache.arrow.vector.BitVector;
@@ -40,6 +41,9 @@ final class ArrowResultVector extends ColumnVector {
    */
   private final ColumnVector[] children;
 
+  /** The values that {@link #vector} indexes, or null if it contains the values itself. */
+  private ArrowResultVector dictionary;
+
   private ArrowBuf validity;
   private ArrowBuf offsets;
   private ArrowBuf data;
@@ -55,10 +59,13 @@ final class ArrowResultVector extends ColumnVector {
    * Wraps one column for each type, taking its vectors from {@code vectors}. A struct is either one
    * Arrow struct vector or, if the stores read its fields as separate columns, a BOOLEAN vector
    * that is NULL where the struct is, followed by the vectors of its fields.
+   *
+   * @param dictionaries the values of each vector that contains dictionary indices
    */
-  static ColumnVector[] of(List<DataType> types, List<FieldVector> vectors) {
+  static ColumnVector[] of(
+      List<DataType> types, List<FieldVector> vectors, Map<FieldVector, FieldVector> dictionaries) {
     Iterator<FieldVector> remaining = vectors.iterator();
-    ColumnVector[] columns = take(types, remaining);
+    ColumnVector[] columns = take(types, remaining, dictionaries);
     if (remaining.hasNext()) {
       throw new IllegalStateException(
           vectors.size() + " vectors are too many for the types " + types);
@@ -66,22 +73,31 @@ final class ArrowResultVector extends ColumnVector {
     return columns;
   }
 
-  private static ColumnVector[] take(List<DataType> types, Iterator<FieldVector> vectors) {
+  private static ColumnVector[] take(
+      List<DataType> types,
+      Iterator<FieldVector> vectors,
+      Map<FieldVector, FieldVector> dictionaries) {
     ColumnVector[] columns = new ColumnVector[types.size()];
     for (int i = 0; i < columns.length; i++) {
       DataType type = types.get(i);
       FieldVector vector = vectors.next();
-      if (vector instanceof DecimalVector decimals
+      if (dictionaries.containsKey(vector)) {
+        ArrowResultVector indices = new ArrowResultVector(type, vector, new ColumnVector[0]);
+        indices.dictionary =
+            new ArrowResultVector(type, dictionaries.get(vector), indices.children);
+        columns[i] = indices;
+      } else if (vector instanceof DecimalVector decimals
           && decimals.getPrecision() <= Decimal.MAX_LONG_DIGITS()) {
         columns[i] = new DecimalLongColumnVector(decimals);
       } else if (vector instanceof BitVector && type instanceof StructType) {
-        columns[i] = new ArrowResultVector(type, vector, take(childTypes(type), vectors));
+        columns[i] =
+            new ArrowResultVector(type, vector, take(childTypes(type), vectors, dictionaries));
       } else {
         FieldVector parent =
             type instanceof MapType ? vector.getChildrenFromFields().get(0) : vector;
         columns[i] =
             new ArrowResultVector(
-                type, vector, of(childTypes(type), parent.getChildrenFromFields()));
+                type, vector, of(childTypes(type), parent.getChildrenFromFields(), dictionaries));
       }
     }
     return columns;
@@ -120,13 +136,29 @@ final class ArrowResultVector extends ColumnVector {
     data = variableWidth || vector instanceof FixedWidthVector ? vector.getDataBuffer() : null;
     nullCount = vector.getNullCount();
     refresh(children);
+    if (dictionary != null) {
+      dictionary.refresh();
+    }
+  }
+
+  FieldVector vector() {
+    return vector;
+  }
+
+  /** Returns the values that the rows index, or null if the column is not dictionary-encoded. */
+  ArrowResultVector dictionary() {
+    return dictionary;
+  }
+
+  int dictionaryIndex(int row) {
+    return data.getChar((long) row * Character.BYTES);
   }
 
   private static boolean bit(ArrowBuf bits, int row) {
     return (bits.getByte(row >> 3) >> (row & 7) & 1) != 0;
   }
 
-  private int offset(int row) {
+  int offset(int row) {
     return offsets.getInt((long) row * Integer.BYTES);
   }
 
@@ -192,6 +224,9 @@ final class ArrowResultVector extends ColumnVector {
     if (isNullAt(row)) {
       return null;
     }
+    if (dictionary != null) {
+      return dictionary.getUTF8String(dictionaryIndex(row));
+    }
     int start = offset(row);
     return UTF8String.fromAddress(null, data.memoryAddress() + start, offset(row + 1) - start);
   }
@@ -200,6 +235,9 @@ final class ArrowResultVector extends ColumnVector {
   public byte[] getBinary(int row) {
     if (isNullAt(row)) {
       return null;
+    }
+    if (dictionary != null) {
+      return dictionary.getBinary(dictionaryIndex(row));
     }
     byte[] bytes = new byte[offset(row + 1) - offset(row)];
     data.getBytes(offset(row), bytes);

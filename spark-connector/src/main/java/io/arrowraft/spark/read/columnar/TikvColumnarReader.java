@@ -3,6 +3,7 @@ package io.arrowraft.spark.read.columnar;
 import io.arrowraft.coprocessor.read.ReadBatch;
 import io.arrowraft.coprocessor.read.TableReader;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import org.apache.arrow.vector.FieldVector;
@@ -19,6 +20,10 @@ public final class TikvColumnarReader implements PartitionReader<ColumnarBatch> 
   private final ReadTask task;
   private final StructType schema;
   private final TableReader reader;
+
+  /** Null unless Comet converts the batches. */
+  private final CometVectors comet;
+
   private List<FieldVector> wrapped = List.of();
   private ColumnVector[] columns = new ColumnVector[0];
   private ColumnarBatch batch;
@@ -34,6 +39,7 @@ public final class TikvColumnarReader implements PartitionReader<ColumnarBatch> 
     this.task = task;
     this.reader = source.open(task);
     TaskContext context = TaskContext.get();
+    comet = context != null && CometVectors.areWanted() ? new CometVectors(schema.size()) : null;
     if (context != null) {
       // Downstream operators may reference the last batch until the task completes or fails.
       context.addTaskCompletionListener(new CloseAtEnd(this));
@@ -77,10 +83,16 @@ public final class TikvColumnarReader implements PartitionReader<ColumnarBatch> 
   private void wrap(ReadBatch next) {
     if (batch == null || !isWrapped(next.vectors())) {
       wrapped = next.vectors();
-      columns = ArrowResultVector.of(ArrowResultVector.childTypes(schema), wrapped);
-      batch = new ColumnarBatch(columns);
+      IdentityHashMap<FieldVector, FieldVector> dictionaries = new IdentityHashMap<>();
+      next.dictionaries()
+          .forEach((column, values) -> dictionaries.put(wrapped.get(column), values));
+      columns = ArrowResultVector.of(ArrowResultVector.childTypes(schema), wrapped, dictionaries);
+      batch = new ColumnarBatch(comet == null ? columns : comet.substitute(columns));
     }
     ArrowResultVector.refresh(columns);
+    if (comet != null) {
+      comet.load(columns, next.rowCount());
+    }
     batch.setNumRows(next.rowCount());
   }
 
@@ -123,6 +135,9 @@ public final class TikvColumnarReader implements PartitionReader<ColumnarBatch> 
 
   private void free() {
     closed = true;
+    if (comet != null) {
+      comet.close();
+    }
     reader.close();
   }
 }

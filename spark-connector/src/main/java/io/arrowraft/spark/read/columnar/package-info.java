@@ -8,7 +8,8 @@
  *
  * <ol>
  *   <li>Vectors are wrapped, never converted to rows or copied value by value. An architecture test
- *       checks that this package does not use {@code UnsafeRow} or {@code getObject}.
+ *       checks that this package does not use {@code UnsafeRow} or {@code getObject}. The one copy
+ *       is {@code CometVectors}, which only sessions with Comet use.
  *   <li>A batch is valid until the next one is requested. The reader owns its buffers and frees
  *       them when the task completes, fails or is cancelled.
  * </ol>

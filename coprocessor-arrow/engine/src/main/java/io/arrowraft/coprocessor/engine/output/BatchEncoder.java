@@ -8,7 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import org.apache.arrow.flatbuf.Buffer;
+import org.apache.arrow.flatbuf.DictionaryBatch;
 import org.apache.arrow.flatbuf.FieldNode;
 import org.apache.arrow.flatbuf.Message;
 import org.apache.arrow.flatbuf.MessageHeader;
@@ -26,6 +28,7 @@ public final class BatchEncoder implements AutoCloseable {
   private static final int ALIGNMENT = 8;
   private static final int CONTINUATION = -1;
   private static final int PREFIX_BYTES = 8;
+  private static final int NO_DICTIONARY = -1;
 
   /**
    * Maximum message size. It is below the client's limit of 64 MiB, above which the client treats
@@ -42,26 +45,39 @@ public final class BatchEncoder implements AutoCloseable {
     this.budget = budget;
   }
 
-  /** Encodes a message of {@code rows} rows. The next call overwrites the returned buffer. */
-  ByteBuffer encode(List<FieldBuffers> fields, int rows) {
-    List<Segment> body = new ArrayList<>();
-    fields.forEach(field -> body.addAll(field.segments()));
-    long bodyBytes = 0;
-    for (Segment segment : body) {
-      bodyBytes += aligned(segment.length());
+  /** One IPC message, before it is copied into the buffer. */
+  private record Part(ByteBuffer metadata, List<Segment> body, long bodyBytes) {
+    int metadataBytes() {
+      return (int) aligned(metadata.remaining());
     }
-    ByteBuffer metadata = metadata(fields, body, rows, bodyBytes);
-    int metadataBytes = (int) aligned(PREFIX_BYTES + metadata.remaining()) - PREFIX_BYTES;
-    long total = PREFIX_BYTES + metadataBytes + bodyBytes;
+  }
+
+  /**
+   * Encodes a batch of {@code rows} rows, preceded by its dictionaries. The next call overwrites
+   * the returned buffer.
+   *
+   * @param dictionaries by the index of their column, which is also their Arrow dictionary id
+   */
+  ByteBuffer encode(
+      SortedMap<Integer, FieldBuffers> dictionaries, List<FieldBuffers> fields, int rows) {
+    List<Part> parts = new ArrayList<>();
+    dictionaries.forEach((id, values) -> parts.add(part(List.of(values), values.length(), id)));
+    parts.add(part(fields, rows, NO_DICTIONARY));
+    long total = 0;
+    for (Part part : parts) {
+      total += PREFIX_BYTES + part.metadataBytes() + part.bodyBytes();
+    }
     if (total > MESSAGE_BYTES_MAX) {
       throw MemoryLimitExceeded.ofResult(total, MESSAGE_BYTES_MAX);
     }
     ByteBuffer message = reserve((int) total);
-    message.putInt(CONTINUATION).putInt(metadataBytes).put(metadata);
-    pad(message, PREFIX_BYTES + metadataBytes);
-    for (Segment segment : body) {
-      message.put(segment.bytes(), 0, segment.length());
-      pad(message, (int) aligned(message.position()));
+    for (Part part : parts) {
+      message.putInt(CONTINUATION).putInt(part.metadataBytes()).put(part.metadata());
+      pad(message);
+      for (Segment segment : part.body()) {
+        message.put(segment.bytes(), 0, segment.length());
+        pad(message);
+      }
     }
     return message.flip();
   }
@@ -70,14 +86,19 @@ public final class BatchEncoder implements AutoCloseable {
     return (bytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
   }
 
-  private static void pad(ByteBuffer message, int until) {
-    while (message.position() < until) {
+  private static void pad(ByteBuffer message) {
+    while (message.position() % ALIGNMENT != 0) {
       message.put((byte) 0);
     }
   }
 
-  private static ByteBuffer metadata(
-      List<FieldBuffers> fields, List<Segment> body, int rows, long bodyBytes) {
+  private static Part part(List<FieldBuffers> fields, int rows, int dictionaryId) {
+    List<Segment> body = new ArrayList<>();
+    fields.forEach(field -> body.addAll(field.segments()));
+    long bodyBytes = 0;
+    for (Segment segment : body) {
+      bodyBytes += aligned(segment.length());
+    }
     FlatBufferBuilder builder = new FlatBufferBuilder(512);
     // Vectors of structs are written back to front.
     RecordBatch.startBuffersVector(builder, body.size());
@@ -97,13 +118,18 @@ public final class BatchEncoder implements AutoCloseable {
     RecordBatch.addNodes(builder, nodes);
     RecordBatch.addBuffers(builder, buffers);
     int batch = RecordBatch.endRecordBatch(builder);
+    boolean isDictionary = dictionaryId != NO_DICTIONARY;
+    if (isDictionary) {
+      batch = DictionaryBatch.createDictionaryBatch(builder, dictionaryId, batch, false);
+    }
     Message.startMessage(builder);
-    Message.addHeaderType(builder, MessageHeader.RecordBatch);
+    Message.addHeaderType(
+        builder, isDictionary ? MessageHeader.DictionaryBatch : MessageHeader.RecordBatch);
     Message.addHeader(builder, batch);
     Message.addVersion(builder, MetadataVersion.V5);
     Message.addBodyLength(builder, bodyBytes);
     builder.finish(Message.endMessage(builder));
-    return builder.dataBuffer();
+    return new Part(builder.dataBuffer(), body, bodyBytes);
   }
 
   private ByteBuffer reserve(int bytes) {

@@ -3,7 +3,8 @@ package io.arrowraft.coprocessor.engine.output;
 import java.nio.ByteBuffer;
 
 /**
- * One encapsulated Arrow IPC record-batch message.
+ * One encapsulated Arrow IPC record-batch message, preceded by its dictionary batches if the
+ * request accepts them.
  *
  * @param message the little-endian message, from position to limit; owned by the executor and
  *     overwritten by its next call

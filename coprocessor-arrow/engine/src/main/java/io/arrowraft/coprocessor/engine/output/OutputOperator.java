@@ -9,6 +9,8 @@ import io.arrowraft.table.DataType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Buffers rows until they fill a result batch. */
 public final class OutputOperator extends PhysicalOperator {
@@ -20,6 +22,12 @@ public final class OutputOperator extends PhysicalOperator {
   private final NestedOutputColumn[] nested;
   private final boolean hasNested;
 
+  private final boolean sendsDictionaries;
+  private final HeapAllocator memory;
+
+  /** Created for a scalar column when a result batch first starts with dictionary codes. */
+  private final DictionaryIndices[] encoded;
+
   private int rows;
 
   // The rows of the last input batch that did not fit and belong to the next result batch.
@@ -27,10 +35,18 @@ public final class OutputOperator extends PhysicalOperator {
   private int restFrom;
   private int restTo;
 
-  public OutputOperator(List<DataType> types, int rowsMax, int bytesMax, HeapAllocator memory) {
+  public OutputOperator(
+      List<DataType> types,
+      int rowsMax,
+      int bytesMax,
+      boolean sendsDictionaries,
+      HeapAllocator memory) {
     super(null);
     this.rowsMax = rowsMax;
     this.bytesMax = bytesMax;
+    this.sendsDictionaries = sendsDictionaries;
+    this.memory = memory;
+    encoded = new DictionaryIndices[types.size()];
 
     scalars = new OutputColumn[types.size()];
     nested = new NestedOutputColumn[types.size()];
@@ -65,7 +81,7 @@ public final class OutputOperator extends PhysicalOperator {
     }
     for (int c = 0; c < scalars.length; c++) {
       if (scalars[c] != null) {
-        scalars[c].append(batch.columns[c], from, to, rows);
+        appendScalar(c, batch.columns[c], from, to);
       }
     }
     rows += to - from;
@@ -74,6 +90,23 @@ public final class OutputOperator extends PhysicalOperator {
     restFrom = to;
     // Saved separately because a limit operator restores the batch's count when this call returns.
     restTo = end;
+  }
+
+  private void appendScalar(int c, Vector vector, int from, int to) {
+    if (sendsDictionaries
+        && vector instanceof BytesVector text
+        && (isEncoded(c) || (rows == 0 && text.dictionary != null))) {
+      if (encoded[c] == null) {
+        encoded[c] = new DictionaryIndices(scalars[c], memory);
+      }
+      encoded[c].append(text, from, to, rows);
+    } else {
+      scalars[c].append(vector, from, to, rows);
+    }
+  }
+
+  private boolean isEncoded(int c) {
+    return encoded[c] != null && encoded[c].isInUse();
   }
 
   /**
@@ -125,7 +158,11 @@ public final class OutputOperator extends PhysicalOperator {
   private long dataBytes() {
     long bytes = 0;
     for (int c = 0; c < scalars.length; c++) {
-      bytes += scalars[c] != null ? scalars[c].dataBytes() : nested[c].dataBytes();
+      if (isEncoded(c)) {
+        bytes += encoded[c].decodedBytes();
+      } else {
+        bytes += scalars[c] != null ? scalars[c].dataBytes() : nested[c].dataBytes();
+      }
     }
     return bytes;
   }
@@ -141,10 +178,17 @@ public final class OutputOperator extends PhysicalOperator {
       return Optional.empty();
     }
     List<FieldBuffers> fields = new ArrayList<>();
+    SortedMap<Integer, FieldBuffers> dictionaries = new TreeMap<>();
     for (int c = 0; c < scalars.length; c++) {
-      fields.addAll(scalars[c] != null ? List.of(scalars[c].buffers(rows)) : nested[c].buffers());
+      if (isEncoded(c)) {
+        dictionaries.put(c, encoded[c].dictionary());
+        fields.add(encoded[c].indices(rows));
+      } else {
+        fields.addAll(scalars[c] != null ? List.of(scalars[c].buffers(rows)) : nested[c].buffers());
+      }
     }
-    EncodedBatch encoded = new EncodedBatch(encoder.encode(fields, rows), rows);
+    EncodedBatch result = new EncodedBatch(encoder.encode(dictionaries, fields, rows), rows);
+    dictionaries.keySet().forEach(c -> encoded[c].clear());
     for (int c = 0; c < scalars.length; c++) {
       if (scalars[c] != null) {
         scalars[c].clear();
@@ -156,7 +200,7 @@ public final class OutputOperator extends PhysicalOperator {
     if (rest != null) {
       take(rest, restFrom, restTo);
     }
-    return Optional.of(encoded);
+    return Optional.of(result);
   }
 
   @Override

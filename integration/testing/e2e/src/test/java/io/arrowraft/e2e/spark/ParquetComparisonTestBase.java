@@ -79,6 +79,10 @@ abstract class ParquetComparisonTestBase extends JavaDataFrameSuiteBase {
         });
   }
 
+  String pdAddress() {
+    return cluster.pdAddress();
+  }
+
   AsyncClient client() {
     return client;
   }

@@ -98,7 +98,7 @@ abstract class SparkClusterTestBase extends JavaDataFrameSuiteBase {
     return scans;
   }
 
-  private static void addScans(SparkPlan plan, List<BatchScanExec> scans) {
+  static void addScans(SparkPlan plan, List<BatchScanExec> scans) {
     if (plan instanceof BatchScanExec scan) {
       scans.add(scan);
     }

@@ -1,0 +1,57 @@
+package io.arrowraft.spark.extensions.optimizer;
+
+import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.read.TikvScan;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.MonotonicallyIncreasingID;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.MergeRows;
+import org.apache.spark.sql.catalyst.plans.logical.OneRowRelation;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.plans.logical.Range;
+import org.apache.spark.sql.catalyst.plans.logical.Union;
+import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
+import org.apache.spark.sql.execution.datasources.LogicalRelation;
+
+/** Recognizes the parts of a {@code MERGE} that decide whether its target can be read by key. */
+final class MergePlans {
+  private MergePlans() {}
+
+  /**
+   * Returns whether an expression of a plan numbers the target rows, by which Spark detects a row
+   * with several matches. The numbers only have to be distinct, so rows may be filtered before.
+   */
+  static boolean numbersTargetRows(Expression expression, LogicalPlan plan) {
+    return expression instanceof Alias alias
+        && alias.child() instanceof MonotonicallyIncreasingID
+        && alias.name().equals(MergeRows.ROW_ID())
+        && Trees.list(plan.collectLeaves()).stream()
+            .allMatch(leaf -> Trees.scanOf(leaf).filter(TikvScan::isRowLevel).isPresent());
+  }
+
+  /**
+   * Returns whether a source returns the same rows each time that it runs. Otherwise, a key that
+   * only the second run returns would not find its target row. A limit, a JDBC table and an RDD,
+   * for example, do not qualify.
+   */
+  static boolean isRepeatable(LogicalPlan source) {
+    return source.deterministic()
+        && Trees.nodes(source, LogicalPlan.class).stream().allMatch(MergePlans::isRepeatableNode);
+  }
+
+  private static boolean isRepeatableNode(LogicalPlan node) {
+    return !node.expressions().exists(SubqueryExpression::hasSubquery)
+        && (node instanceof Project
+            || node instanceof Filter
+            || node instanceof Union
+            || node instanceof LocalRelation
+            || node instanceof OneRowRelation
+            || node instanceof Range
+            || (node instanceof LogicalRelation files
+                && files.relation() instanceof HadoopFsRelation));
+  }
+}
