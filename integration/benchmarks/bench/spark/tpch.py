@@ -2,6 +2,7 @@
 
 import argparse
 import contextlib
+import importlib.util
 import math
 import os
 import statistics
@@ -9,6 +10,7 @@ import tempfile
 import time
 from collections import Counter, defaultdict
 from collections.abc import Iterator
+from operator import itemgetter
 from pathlib import Path
 from typing import NamedTuple
 
@@ -156,15 +158,18 @@ def print_table(header: list[str], rows: list[list]) -> None:
     print()
 
 
+def relative(seconds: dict, system: System, number: int, pick=statistics.median) -> float:
+    return pick(seconds[system, number]) / pick(seconds[BASELINE, number])
+
+
+def mean(seconds: dict, system: System, pick=statistics.median) -> float:
+    numbers = {number for _, number in seconds}
+    return statistics.geometric_mean(relative(seconds, system, each, pick) for each in numbers)
+
+
 def report(seconds: dict, counts: dict, numbers: list[int], rounds: int) -> None:
-    def relative(system: System, number: int, pick=statistics.median) -> float:
-        return pick(seconds[system, number]) / pick(seconds[BASELINE, number])
-
-    def mean(system: System, pick=statistics.median) -> float:
-        return statistics.geometric_mean(relative(system, number, pick) for number in numbers)
-
     def spread(system: System) -> str:
-        means = [mean(system, lambda times: times[turn]) for turn in range(rounds)]
+        means = [mean(seconds, system, itemgetter(turn)) for turn in range(rounds)]
         return f"{min(means):.2f} to {max(means):.2f}"
 
     others = SYSTEMS[1:]
@@ -173,11 +178,11 @@ def report(seconds: dict, counts: dict, numbers: list[int], rounds: int) -> None
         ["Query", "Parquet (ms)", *(system.name for system in others)],
         [
             *(
-                [f"Q{number}", round(1000 * statistics.median(seconds[BASELINE, number]))]
-                + [f"{relative(system, number):.2f}" for system in others]
+                [f"Q{number}", f"{1000 * statistics.median(seconds[BASELINE, number]):,.0f}"]
+                + [f"{relative(seconds, system, number):.2f}" for system in others]
                 for number in numbers
             ),
-            ["Geometric mean", "", *(f"{mean(system):.2f}" for system in others)],
+            ["Geometric mean", "", *(f"{mean(seconds, system):.2f}" for system in others)],
             ["Its range over the rounds", "", *map(spread, others)],
         ],
     )
@@ -186,6 +191,30 @@ def report(seconds: dict, counts: dict, numbers: list[int], rounds: int) -> None
         ["Totals of the last round", *names],
         [[system.name, *(counts[system][name] for name in names)] for system in SYSTEMS],
     )
+
+
+def plot(seconds: dict, numbers: list[int], scale: float, path: Path) -> None:
+    """Draws each query's median as a bar, and its fastest and slowest round as a line."""
+    from matplotlib import pyplot  # Only this option requires Matplotlib.
+
+    pyplot.rcParams["svg.fonttype"] = "none"
+    figure, axes = pyplot.subplots(figsize=(11, 4), layout="constrained")
+    width = 0.28
+    for index, (system, color) in enumerate(zip(SYSTEMS[1:], ("#7fb6d6", "#e0a458", "#17557a"))):
+        positions = [position + (index - 1) * width for position in range(len(numbers))]
+        heights = [relative(seconds, system, number) for number in numbers]
+        label = f"{system.name}: {mean(seconds, system):.2f}"
+        axes.bar(positions, heights, width, color=color, label=label)
+        for position, number in zip(positions, numbers):
+            times, base = seconds[system, number], statistics.median(seconds[BASELINE, number])
+            axes.vlines(position, min(times) / base, max(times) / base, "#263238", linewidth=0.6)
+    axes.axhline(1, color="#263238", linestyle="--", linewidth=0.8, label="Parquet: 1.00")
+    axes.set_xticks(range(len(numbers)), [f"Q{number}" for number in numbers])
+    axes.set_title(f"Spark query time relative to Parquet, TPC-H scale {scale:g} (lower is better)")
+    axes.spines[["top", "right"]].set_visible(False)
+    axes.margins(x=0.01)
+    figure.legend(title="Geometric mean", loc="outside lower center", ncols=4, frameon=False)
+    figure.savefig(path, metadata={"Date": None})
 
 
 def main() -> None:
@@ -198,7 +227,10 @@ def main() -> None:
     parser.add_argument("--warmups", type=int, default=1)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--queries", type=int, nargs="+", default=list(range(1, 23)))
+    parser.add_argument("--plot", type=Path, help="write a chart to this SVG file")
     options = parser.parse_args()
+    if options.plot and not importlib.util.find_spec("matplotlib"):
+        parser.error("--plot requires Matplotlib. Run `pip install matplotlib`.")
     if not options.comet.is_file():
         parser.error(f"Comet's jar {options.comet} does not exist.")
     cluster = (
@@ -215,6 +247,8 @@ def main() -> None:
         prepare(spark)
         seconds, counts = measure(spark, queries, options.warmups, options.rounds)
     report(seconds, counts, options.queries, options.rounds)
+    if options.plot:
+        plot(seconds, options.queries, options.scale, options.plot)
 
 
 if __name__ == "__main__":

@@ -30,6 +30,9 @@ final class RuntimeFilteredBatch implements Batch {
   /** The batch with its join filters applied, or null until tasks are planned. */
   private volatile TikvBatch filtered;
 
+  /** The tasks of an aligned scan with its join filters applied, or null until the scan starts. */
+  private volatile List<InputPartition> filteredTasks;
+
   RuntimeFilteredBatch(TikvBatch unfiltered, List<JoinFilter> filters) {
     this.unfiltered = unfiltered;
     this.filters = List.copyOf(filters);
@@ -57,7 +60,9 @@ final class RuntimeFilteredBatch implements Batch {
               .map(position -> withKeys(before, position, listedValues(predicate)))
               .orElseGet(() -> withFilter(before, predicate, expressions));
     }
-    return new RuntimeFilteredBatch(unfiltered.with(spec), filters);
+    RuntimeFilteredBatch narrower = new RuntimeFilteredBatch(unfiltered.with(spec), filters);
+    narrower.filtered(); // The scan is starting, so the keys need not be deferred.
+    return narrower;
   }
 
   /** Returns the column position if the predicate is {@code column IN (literal, ...)}. */
@@ -133,13 +138,34 @@ final class RuntimeFilteredBatch implements Batch {
                 .toList();
   }
 
+  /**
+   * Spark requests the tasks of an aligned scan while it plans the query, also for EXPLAIN. To
+   * avoid reading join keys then, such tasks receive their keys when they are sent to an executor.
+   */
   @Override
   public InputPartition[] planInputPartitions() {
-    return filtered().planInputPartitions();
+    if (!defersKeys()) {
+      return filtered().planInputPartitions();
+    }
+    InputPartition[] tasks = unfiltered.planInputPartitions();
+    Arrays.setAll(
+        tasks,
+        range ->
+            ((TikvInputPartition.Keyed) tasks[range])
+                .sentAs(() -> Optional.ofNullable(filteredTasks).map(all -> all.get(range))));
+    return tasks;
   }
 
+  private boolean defersKeys() {
+    return unfiltered.spec().aligned().isPresent() && !filters.isEmpty() && filtered == null;
+  }
+
+  /** Spark calls this method on the query's thread, before it submits the scan's tasks. */
   @Override
   public PartitionReaderFactory createReaderFactory() {
+    if (unfiltered.spec().aligned().isPresent() && !filters.isEmpty()) {
+      filteredTasks = List.of(filtered().planInputPartitions());
+    }
     return unfiltered.createReaderFactory();
   }
 

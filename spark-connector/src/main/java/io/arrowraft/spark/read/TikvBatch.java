@@ -20,6 +20,7 @@ import io.arrowraft.spark.read.pushdown.TikvSample;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.spark.sql.connector.expressions.SortOrder;
 import org.apache.spark.sql.connector.read.Batch;
@@ -115,10 +116,10 @@ final class TikvBatch implements Batch {
     read.protect();
     List<RegionPlan.Part> parts = plan().parts();
     Function<List<KeyRange>, ReadTask> tasks = path.tasks(request, timestamp());
+    BiFunction<List<KeyRange>, List<String>, TikvInputPartition> task =
+        (own, hosts) -> partition(ownTask(own).orElseGet(() -> tasks.apply(own)), hosts);
     if (spec.aligned().isPresent()) {
-      return spec.aligned()
-          .get()
-          .tasks(spec.schema(), parts, (own, hosts) -> partition(tasks.apply(own), hosts));
+      return spec.aligned().get().tasks(spec.schema(), parts, task);
     }
     Optional<KeyGroups> groups = KeyGroups.of(spec);
     if (groups.isPresent()) {
@@ -128,11 +129,7 @@ final class TikvBatch implements Batch {
       return new InputPartition[] {partition(tasks.apply(ranges), parts.get(0).preferredHosts())};
     }
     return parts.stream()
-        .map(
-            part ->
-                partition(
-                    ownTask(part).orElseGet(() -> tasks.apply(part.ranges())),
-                    part.preferredHosts()))
+        .map(part -> task.apply(part.ranges(), part.preferredHosts()))
         .toArray(InputPartition[]::new);
   }
 
@@ -148,15 +145,14 @@ final class TikvBatch implements Batch {
    * Returns a task with only the join keys that fall in its regions, or empty if the keys cannot be
    * narrowed.
    */
-  private Optional<ReadTask> ownTask(RegionPlan.Part part) {
-    if (!path.isTable()) {
+  private Optional<ReadTask> ownTask(List<KeyRange> part) {
+    if (!path.isTable() || part.isEmpty()) {
       return Optional.empty();
     }
-    List<JoinKeys> own = spec.joinKeys().stream().map(keys -> keys.within(part.ranges())).toList();
+    List<JoinKeys> own = spec.joinKeys().stream().map(keys -> keys.within(part)).toList();
     return own.equals(spec.joinKeys())
         ? Optional.empty()
-        : Optional.of(
-            path.tasks(spec.withJoinKeys(own).request(), timestamp()).apply(part.ranges()));
+        : Optional.of(path.tasks(spec.withJoinKeys(own).request(), timestamp()).apply(part));
   }
 
   private TikvInputPartition partition(ReadTask task, List<String> hosts) {

@@ -5,6 +5,7 @@ import io.arrowraft.spark.cluster.TaskLocality;
 import io.arrowraft.spark.read.columnar.ReadTask;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.read.HasPartitionKey;
 import org.apache.spark.sql.connector.read.InputPartition;
@@ -52,17 +53,32 @@ public sealed class TikvInputPartition implements InputPartition {
 
   /** Returns a copy that declares to Spark that it contains exactly the rows of one key. */
   InputPartition withKey(InternalRow key) {
-    return new Keyed(this, key);
+    return new Keyed(this, key, Optional::empty);
   }
 
-  private static final class Keyed extends TikvInputPartition implements HasPartitionKey {
+  /** A task that contains exactly the rows of one partition key. */
+  static final class Keyed extends TikvInputPartition implements HasPartitionKey {
     private static final long serialVersionUID = 1L;
 
     private final InternalRow key;
+    private final transient Supplier<Optional<InputPartition>> replacement;
 
-    Keyed(TikvInputPartition plain, InternalRow key) {
+    private Keyed(
+        TikvInputPartition plain, InternalRow key, Supplier<Optional<InputPartition>> replacement) {
       super(plain.task, plain.hosts, plain.read);
       this.key = key;
+      this.replacement = replacement;
+    }
+
+    /**
+     * Returns a copy that is serialized as another task for the same key, if one exists by then.
+     */
+    Keyed sentAs(Supplier<Optional<InputPartition>> other) {
+      return new Keyed(this, key, other);
+    }
+
+    private Object writeReplace() {
+      return replacement == null ? this : replacement.get().orElse(this);
     }
 
     @Override

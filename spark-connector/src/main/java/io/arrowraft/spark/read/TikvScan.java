@@ -148,12 +148,9 @@ public final class TikvScan
     return batch;
   }
 
-  /**
-   * Returns whether the scan may be given {@link AlignedRanges}. A scan with join filters may not:
-   * it is expected to return few rows, and Spark would read the keys while it plans the query.
-   */
+  /** Returns whether the scan may be given {@link AlignedRanges}. */
   public boolean acceptsAlignment() {
-    return !rowLevel && planned.filters().isEmpty() && batch.spec().aligned().isEmpty();
+    return !rowLevel && batch.spec().aligned().isEmpty();
   }
 
   public TableSchema schema() {

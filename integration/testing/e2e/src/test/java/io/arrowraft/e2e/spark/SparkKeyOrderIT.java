@@ -115,6 +115,13 @@ class SparkKeyOrderIT extends ParquetComparisonTestBase {
         checked("SELECT k, n FROM lines WHERE k IN (SELECT k FROM (" + HAVING + "))");
     assertThat(planOf(filtered)).contains("join filters=");
     assertThat(total(filtered, "rowsSent")).isLessThan(LINES / 4);
+
+    stored.conf().set("spark.sql.autoBroadcastJoinThreshold", -1);
+    Dataset<Row> both = checked(JOINS.get(0) + " WHERE v < 5");
+    assertThat(planOf(both))
+        .contains("join filters=", "aligned key ranges=")
+        .doesNotContain("hashpartitioning", "Sort [");
+    assertThat(total(both, "rowsSent")).isLessThan(LINES / 4);
   }
 
   private void create(String key, long seed) {

@@ -3,16 +3,17 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.catalyst.plans.logical.CommandResult;
+import org.apache.spark.sql.execution.QueryExecution;
 import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
+import org.apache.spark.sql.util.QueryExecutionListener;
 import org.junit.jupiter.api.Test;
-import scala.jdk.javaapi.CollectionConverters;
 
 /** Tests that string dictionaries and the keys of a MERGE reduce what the stores read and send. */
 class SparkTransferIT extends ParquetComparisonTestBase {
@@ -70,7 +71,7 @@ class SparkTransferIT extends ParquetComparisonTestBase {
   }
 
   @Test
-  void mergeReadsOnlyTheKeysOfARepeatableSource() {
+  void mergeReadsOnlyTheKeysOfARepeatableSource() throws TimeoutException {
     SparkSession keyed = withNamespace(Map.of("pushdown.join-keys.rows.min", "0"));
     SparkSession scanning = onCluster(Map.of("pushdown.join-keys", "false"));
     for (String table : List.of("actual", "expected")) {
@@ -97,12 +98,10 @@ class SparkTransferIT extends ParquetComparisonTestBase {
             new Case(
                 "(SELECT id, 6 v FROM range(0, 9, 1, 2) WHERE id < 2 LIMIT 2) s" + UPSERT, false),
             new Case(
-                values("(9, 7)")
-                    + UPSERT
-                    + " WHEN NOT MATCHED BY SOURCE AND t.v = 0 THEN DELETE",
+                values("(9, 7)") + UPSERT + " WHEN NOT MATCHED BY SOURCE AND t.v = 0 THEN DELETE",
                 false))) {
       scanning.sql("MERGE INTO expected t USING " + merge.rest());
-      long scanned = rowsScanned(keyed.sql("MERGE INTO actual t USING " + merge.rest()));
+      long scanned = rowsScanned(keyed, "MERGE INTO actual t USING " + merge.rest());
 
       assertThat(scanned)
           .as(merge.rest())
@@ -120,13 +119,26 @@ class SparkTransferIT extends ParquetComparisonTestBase {
     return "(SELECT * FROM VALUES " + rows + " source(id, v)) s";
   }
 
-  /** Returns the number of rows that an executed statement scanned in the table {@code actual}. */
-  private static long rowsScanned(Dataset<Row> statement) {
-    List<BatchScanExec> scans = new ArrayList<>();
-    for (var leaf :
-        CollectionConverters.asJava(statement.queryExecution().commandExecuted().collectLeaves())) {
-      SparkClusterTestBase.addScans(((CommandResult) leaf).commandPhysicalPlan(), scans);
-    }
+  /**
+   * Runs a statement and returns the number of rows that it scanned in the table {@code actual}.
+   */
+  private static long rowsScanned(SparkSession session, String statement) throws TimeoutException {
+    List<BatchScanExec> scans = new CopyOnWriteArrayList<>();
+    QueryExecutionListener listener =
+        new QueryExecutionListener() {
+          @Override
+          public void onSuccess(String name, QueryExecution execution, long nanos) {
+            SparkClusterTestBase.addScans(execution.executedPlan(), scans);
+          }
+
+          @Override
+          public void onFailure(String name, QueryExecution execution, Exception failure) {}
+        };
+    session.sparkContext().listenerBus().waitUntilEmpty();
+    session.listenerManager().register(listener);
+    session.sql(statement);
+    session.sparkContext().listenerBus().waitUntilEmpty();
+    session.listenerManager().unregister(listener);
     return scans.stream()
         .filter(scan -> scan.table().name().endsWith("actual"))
         .mapToLong(scan -> SparkClusterTestBase.metric(scan, "rowsScanned"))
