@@ -18,8 +18,12 @@ import io.arrowraft.server.state.RegionSizeStats;
 import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.engine.WriteBatch;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Applies the splits of one replica and decides for each new region whether to create its local
@@ -27,6 +31,12 @@ import java.util.Optional;
  * loop.
  */
 public final class SplitApply {
+  /** Below this region size, the engine's estimates are too coarse to find empty parts. */
+  private static final long ESTIMATED_BYTES_MIN = 1 << 20;
+
+  /** A part counts as empty if the largest part stores this many times as much. */
+  private static final int NEGLIGIBLE_RATIO = 100;
+
   private final Engine engine;
   private final long storeId;
   private final ApplyContext context;
@@ -64,11 +74,11 @@ public final class SplitApply {
     childrenReserved = false;
 
     SplitParts parts = SplitParts.of(context.region(), command);
-    RegionSizeStats countsOfPart = context.counts().dividedBy(parts.children().size() + 1);
-    // This reads from the engine and may fail, so shrink the replica's range only afterwards.
-    List<NewReplica> created = write(context.batch(), parts, countsOfPart);
+    // These calls read from the engine and may fail, so shrink the replica's range only afterwards.
+    Function<Region, RegionSizeStats> counts = divideCounts(parts.all());
+    List<NewReplica> created = write(context.batch(), parts, counts);
     context.setRegion(parts.remainder());
-    context.setCounts(countsOfPart);
+    context.setCounts(counts.apply(parts.remainder()));
     context.putRegionState();
     context.changed(entry, parts.all());
     context.announce(new RegionEvent.Split(context.region().getId(), entry.index(), parts.all()));
@@ -83,8 +93,38 @@ public final class SplitApply {
     return created;
   }
 
+  /**
+   * Divides the region's statistics evenly among the parts that contain data. An import splits off
+   * an empty part after each full region, which must keep its whole size. The engine's estimates
+   * are not used as weights, because they mix compressed and uncompressed bytes.
+   */
+  private Function<Region, RegionSizeStats> divideCounts(List<Region> parts) {
+    RegionSizeStats whole = context.counts();
+    RegionSizeStats even = whole.dividedBy(parts.size());
+    if (whole.bytes() < ESTIMATED_BYTES_MIN) {
+      return part -> even;
+    }
+    Map<Long, Long> stored = new TreeMap<>();
+    parts.forEach(part -> stored.put(part.getId(), storedBytes(part)));
+    long largest = Collections.max(stored.values());
+    stored.values().removeIf(bytes -> bytes < largest / NEGLIGIBLE_RATIO);
+    // Every part keeps a share of the garbage, so that garbage collection still visits it.
+    return part ->
+        (stored.containsKey(part.getId()) ? whole.dividedBy(stored.size()) : RegionSizeStats.ZERO)
+            .withGarbage(even.garbage());
+  }
+
+  private long storedBytes(Region part) {
+    byte[] start = part.getStartKey().toByteArray();
+    byte[] end = part.getEndKey().toByteArray();
+    return DataFamilies.all().stream()
+        .mapToLong(family -> engine.approximateSize(family, start, end))
+        .sum();
+  }
+
   /** Adds the new regions' records to {@code batch} and returns the replicas to start. */
-  private List<NewReplica> write(WriteBatch batch, SplitParts parts, RegionSizeStats countsOfPart) {
+  private List<NewReplica> write(
+      WriteBatch batch, SplitParts parts, Function<Region, RegionSizeStats> counts) {
     List<NewReplica> created = new ArrayList<>();
     for (Region child : parts.children()) {
       Peer peer =
@@ -114,7 +154,7 @@ public final class SplitApply {
               .setRegion(child)
               .setPeerId(peer.getId())
               .build());
-      RegionRecords.putApplyState(batch, child.getId(), InitialLog.applyState(countsOfPart));
+      RegionRecords.putApplyState(batch, child.getId(), InitialLog.applyState(counts.apply(child)));
       created.add(new NewReplica(child, peer.getId()));
     }
     return created;

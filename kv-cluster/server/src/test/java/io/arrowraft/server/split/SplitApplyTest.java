@@ -69,6 +69,32 @@ class SplitApplyTest {
     assertThat(engine.get(ColumnFamily.RAW, bytes("a"))).isEqualTo(bytes("newer"));
   }
 
+  @Test
+  void splitAfterTheLastKeyLeavesTheWholeSizeWithTheData() {
+    String large = "x".repeat(1 << 20);
+    apply(data(6, region.getRegionEpoch(), put("a", large), put("b", large)));
+
+    apply(split(7, region, "m"));
+
+    assertThat(keysOf(100)).isEqualTo(2);
+    assertThat(keysOf(1)).isZero();
+  }
+
+  @Test
+  void splitBetweenKeysDividesTheSize() {
+    String large = "x".repeat(1 << 20);
+    apply(data(6, region.getRegionEpoch(), put("a", large), put("z", large)));
+
+    apply(split(7, region, "m"));
+
+    assertThat(keysOf(100)).isEqualTo(1);
+    assertThat(keysOf(1)).isEqualTo(1);
+  }
+
+  private long keysOf(long regionId) {
+    return RegionRecords.applyState(engine, regionId).orElseThrow().getCounts().getKeys();
+  }
+
   private ApplyResult apply(Entry entry) {
     applier.childrenAreReserved();
     return applier.apply(List.of(entry));

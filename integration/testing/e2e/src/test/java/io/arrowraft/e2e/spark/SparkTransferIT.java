@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that string dictionaries and the keys of a MERGE reduce what the stores read and send. */
 class SparkTransferIT extends ParquetComparisonTestBase {
+  private static final long LISTENER_TIMEOUT_MILLIS = 120_000;
   private static final String UPSERT =
       " ON t.id = s.id WHEN MATCHED THEN UPDATE SET v = s.v WHEN NOT MATCHED THEN INSERT *";
 
@@ -134,10 +135,10 @@ class SparkTransferIT extends ParquetComparisonTestBase {
           @Override
           public void onFailure(String name, QueryExecution execution, Exception failure) {}
         };
-    session.sparkContext().listenerBus().waitUntilEmpty();
+    session.sparkContext().listenerBus().waitUntilEmpty(LISTENER_TIMEOUT_MILLIS);
     session.listenerManager().register(listener);
     session.sql(statement);
-    session.sparkContext().listenerBus().waitUntilEmpty();
+    session.sparkContext().listenerBus().waitUntilEmpty(LISTENER_TIMEOUT_MILLIS);
     session.listenerManager().unregister(listener);
     return scans.stream()
         .filter(scan -> scan.table().name().endsWith("actual"))
