@@ -99,7 +99,7 @@ class GroupFilterTest {
     Map<Long, Long> expected = new TreeMap<>();
     for (long id = 0; id < 70_000; id++) {
       for (long line = random.nextInt(3); line >= 0; line--) {
-        long amount = random.nextInt(200) - 100;
+        long amount = random.nextInt(200) - 100L;
         table.add(id, -line, amount);
         expected.merge(id, amount, Long::sum);
       }

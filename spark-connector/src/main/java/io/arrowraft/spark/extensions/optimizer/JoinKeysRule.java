@@ -28,8 +28,9 @@ import org.apache.spark.sql.internal.SQLConf;
  *
  * <p>Keys that come from a connector table are passed from scan to scan ({@link KeyTransfer}),
  * regardless of the join strategy. Keys from other sources, such as files or local data, are taken
- * from the join's broadcast, if there is one, through Spark's dynamic pruning. A {@code MERGE} that
- * inserts rows cannot broadcast its source, so a small, repeatable source runs a second time.
+ * from the join's broadcast, if there is one, through Spark's dynamic pruning. If a small side
+ * cannot be broadcast, like the source of a {@code MERGE} that inserts rows, it runs a second time,
+ * provided that it is repeatable.
  */
 public final class JoinKeysRule extends OptionalRule {
   @Override
@@ -97,8 +98,7 @@ public final class JoinKeysRule extends OptionalRule {
     }
 
     private static Expression pruning(EquiJoin join, int key, KeyLineage.Origin target) {
-      boolean onlyInBroadcast =
-          !(target.scan().isRowLevel() && MergePlans.isRepeatable(join.build()));
+      boolean onlyInBroadcast = !MergePlans.isRepeatable(join.build());
       return Trees.create(
           DynamicPruningSubquery.class,
           target.attribute(),

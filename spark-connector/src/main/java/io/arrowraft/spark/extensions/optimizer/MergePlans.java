@@ -6,6 +6,7 @@ import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.MonotonicallyIncreasingID;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
+import org.apache.spark.sql.catalyst.expressions.UserDefinedExpression;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -44,7 +45,9 @@ final class MergePlans {
   }
 
   private static boolean isRepeatableNode(LogicalPlan node) {
+    // Spark assumes that a UDF is deterministic unless its author declares otherwise.
     return !node.expressions().exists(SubqueryExpression::hasSubquery)
+        && !node.expressions().exists(each -> each.exists(UserDefinedExpression.class::isInstance))
         && (node instanceof Project
             || node instanceof Filter
             || node instanceof Union

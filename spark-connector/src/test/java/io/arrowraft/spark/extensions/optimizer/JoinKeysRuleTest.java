@@ -87,7 +87,16 @@ class JoinKeysRuleTest extends RuleTestBase {
     assertThat(prunings(plan))
         .map(pruning -> Trees.sql(pruning.pruningKey()))
         .containsExactly("order_id");
-    assertThat(prunings(plan)).allMatch(DynamicPruningSubquery::onlyInBroadcast);
+    assertThat(prunings(plan)).noneMatch(DynamicPruningSubquery::onlyInBroadcast);
+  }
+
+  @Test
+  void takesKeysOnlyFromBroadcastIfSourceIsNotRepeatable() {
+    String limited = "(SELECT id FROM range(0, 9, 1, 2) WHERE id % 2 = 0 LIMIT 3)";
+
+    assertThat(prunings(joined("SELECT * FROM lines JOIN " + limited + " ON order_id = id")))
+        .singleElement()
+        .matches(DynamicPruningSubquery::onlyInBroadcast);
   }
 
   @Test

@@ -117,11 +117,15 @@ class SparkKeyOrderIT extends ParquetComparisonTestBase {
     assertThat(total(filtered, "rowsSent")).isLessThan(LINES / 4);
 
     stored.conf().set("spark.sql.autoBroadcastJoinThreshold", -1);
-    Dataset<Row> both = checked(JOINS.get(0) + " WHERE v < 5");
+    // Both sides have a filter, so the one with the smaller estimate sends its keys.
+    String selective = JOINS.get(0) + " WHERE v < 15 AND b < 15";
+    Dataset<Row> both = checked(selective);
     assertThat(planOf(both))
         .contains("join filters=", "aligned key ranges=")
         .doesNotContain("hashpartitioning", "Sort [");
-    assertThat(total(both, "rowsSent")).isLessThan(LINES / 4);
+    assertThat(total(both, "joinKeys")).isPositive();
+    stored = onCluster(Map.of("pushdown.join-keys", "false"));
+    assertThat(total(both, "rowsSent")).isLessThan(total(checked(selective), "rowsSent"));
   }
 
   private void create(String key, long seed) {
