@@ -9,6 +9,7 @@ import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.changelog.TikvChangelog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
@@ -209,6 +210,10 @@ final class QueryAnalysis {
       throw SqlError.UNSUPPORTED.exception(
           "Table %s cannot be read as a stream or with options in the SQL server.", name);
     }
+    // A read ahead of the placement driver is not repeatable, and would move the timestamps of
+    // one-phase commits into the future.
+    timestamp.ifPresent(
+        at -> QueryTimestamp.fixed(ConnectedCluster.at(context.engine().location()), at));
     boolean system = InformationSchema.isNamed(name.namespace()) && timestamp.isEmpty();
     return qualified(name, system ? relations.system(name) : stored(name, timestamp));
   }

@@ -2,6 +2,7 @@ package io.arrowraft.sql.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
@@ -27,6 +28,22 @@ final class UpdateAndDeleteTest extends WriteFixture {
     assertCounts("DELETE FROM t x WHERE x.a = 10", 1, 1);
     assertCounts("DELETE FROM t WHERE 1 = 0", 0, 0);
     assertRows(ALL, "2|20|2", "3|30|5");
+  }
+
+  @Test
+  void updateIsVisibleAfterAReadAheadOfTheClock() {
+    long now = SqlFixture.database().snapshot().timestamp().value();
+    String soon =
+        "SELECT b FROM t VERSION AS OF "
+            + Timestamps.lastOf(Timestamps.physicalMillis(now) + 300)
+            + " WHERE id = 1";
+    assertRows(soon, "1");
+
+    sql.run("UPDATE t SET b = 7 WHERE id = 1");
+
+    assertRows("SELECT b FROM t WHERE id = 1", "7");
+    assertRows(soon, "1");
+    sql.fails(SqlError.INVALID_ARGUMENT, "SELECT * FROM t TIMESTAMP AS OF '2200-01-01'");
   }
 
   @Test
