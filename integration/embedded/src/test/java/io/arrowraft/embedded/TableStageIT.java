@@ -9,6 +9,8 @@ import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.bulk.ImportOptions;
+import io.arrowraft.client.internal.bulk.PairSource;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.internal.table.RowQuery;
 import io.arrowraft.client.internal.table.StageWriter;
@@ -20,14 +22,17 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.proto.importsst.MultiIngestRequest;
+import io.arrowraft.proto.ingest.CopyToReplicasRequest;
 import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
 import io.arrowraft.rpc.grpc.GrpcRpcClient;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.runtime.rpc.RpcClient;
+import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.rpc.RpcReceiver;
+import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
 import io.arrowraft.runtime.threads.SystemRandom;
 import io.arrowraft.runtime.threads.SystemTime;
@@ -42,7 +47,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -112,6 +119,11 @@ class TableStageIT {
     private volatile CompletableFuture<Void> proceed = CompletableFuture.completedFuture(null);
     private volatile String unreachable = "";
 
+    /** Whether the stores appear to run a release that cannot copy files. */
+    private volatile boolean oldStores;
+
+    private final AtomicInteger rawUploads = new AtomicInteger();
+
     @Override
     public <Q, R> CompletableFuture<R> call(
         String address, RpcMethod<Q, R> method, Q request, Duration timeout) {
@@ -120,12 +132,19 @@ class TableStageIT {
         reached.complete(null);
         return proceed.thenCompose(now -> real.call(address, method, request, timeout));
       }
+      if (oldStores && request instanceof CopyToReplicasRequest) {
+        return CompletableFuture.failedFuture(
+            new RpcException(RpcStatus.UNIMPLEMENTED, "unknown method"));
+      }
       return real.call(address, method, request, timeout);
     }
 
     @Override
     public <Q, R> RpcStream<Q> open(
         String address, RpcMethod<Q, R> method, Duration timeout, RpcReceiver<R> responses) {
+      if (method.name().equals("RawWrite")) {
+        rawUploads.incrementAndGet();
+      }
       return real.open(
           address.equals(unreachable) ? "127.0.0.1:1" : address, method, timeout, responses);
     }
@@ -233,6 +252,28 @@ class TableStageIT {
                     .startsWith(named));
     assertThatThrownBy(stage::create).hasMessageContaining("is not sealed");
     client.await(stage.release());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 3"})
+  void uploadsPairsOnlyToTheLeaderUnlessItCannotCopyFiles(boolean oldStores, int uploads) {
+    Bytes key = Bytes.ofUtf8("copied-" + oldStores);
+    // Incompressible, so that the file is sent in several chunks.
+    byte[] value = new byte[1 << 20];
+    new Random(1).nextBytes(value);
+    // The read caches the region's leader.
+    assertThat(other.await(other.raw().get(key))).isEmpty();
+    connections.rawUploads.set(0);
+    connections.oldStores = oldStores;
+    try {
+      PairSource pairs = PairSource.of(List.of(new KeyValue(key, Bytes.wrap(value))).iterator());
+      other.await(other.imports().raw(pairs, ImportOptions.defaults(), done -> {}));
+    } finally {
+      connections.oldStores = false;
+    }
+
+    assertThat(connections.rawUploads).hasValue(uploads);
+    assertThat(client.await(client.raw().get(key))).contains(Bytes.wrap(value));
   }
 
   @Test

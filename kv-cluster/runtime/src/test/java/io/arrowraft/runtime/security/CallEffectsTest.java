@@ -42,7 +42,7 @@ class CallEffectsTest {
           Tikv/KVPessimisticRollback Tikv/KvFlush Tikv/KvTxnHeartBeat Tikv/RawPut Tikv/RawBatchPut
           Tikv/RawDelete Tikv/RawBatchDelete Tikv/RawCompareAndSwap Tikv/BatchCommands
           ImportSST/Write ImportSST/RawWrite ImportSST/Ingest ImportSST/MultiIngest
-          Grants/RunSchemaChange
+          ImportCopies/CopyToReplicas Grants/RunSchemaChange
           """;
       case ADVISE ->
           """

@@ -14,6 +14,7 @@ import io.arrowraft.proto.importsst.Pair;
 import io.arrowraft.proto.importsst.RawWriteRequest;
 import io.arrowraft.proto.importsst.SwitchModeRequest;
 import io.arrowraft.proto.importsst.WriteRequest;
+import io.arrowraft.proto.ingest.CopyToReplicasRequest;
 import io.arrowraft.proto.kvrpcpb.BatchGetRequest;
 import io.arrowraft.proto.kvrpcpb.BatchRollbackRequest;
 import io.arrowraft.proto.kvrpcpb.BroadcastTxnStatusRequest;
@@ -82,8 +83,8 @@ final class RequestAccesses {
         CheckSecondaryLocksRequest.class,
         ResolveLockRequest.class,
         PessimisticRollbackRequest.class);
-    // The keys of an ingested file were checked during its upload.
-    fixed(Kind.NONE, IngestRequest.class, MultiIngestRequest.class);
+    // The keys of a copied or ingested file were checked during its upload.
+    fixed(Kind.NONE, IngestRequest.class, MultiIngestRequest.class, CopyToReplicasRequest.class);
     fixed(
         Kind.NONE,
         SplitRegionRequest.class,

@@ -16,6 +16,11 @@ final class FamilyFile implements AutoCloseable {
   private final CRC32 checksum = new CRC32();
   private final byte[] lengths = new byte[8];
   private SortedFiles.Writer writer;
+  private SortedFiles.Copy copy;
+
+  /** The metadata record of the file that {@link #copy} receives. */
+  private StagedFile original;
+
   private byte[] firstKey;
   private byte[] lastKey;
   private long pairs;
@@ -56,6 +61,25 @@ final class FamilyFile implements AutoCloseable {
     checksum.update(value, 0, value.length);
   }
 
+  /** Starts to receive the bytes of the file that another store has built, instead of pairs. */
+  void beginCopy(StagedFile record) {
+    boolean same =
+        record.getFamily() == identity.getFamily()
+            && record.getRegionId() == identity.getRegionId()
+            && record.getEpoch().equals(identity.getEpoch());
+    if (!same || !isEmpty()) {
+      throw FileNames.invalid(
+          "File " + name() + " was sent twice, or does not match the stream's region and epoch.");
+    }
+    copy = engine.sortedFiles().createCopy(name);
+    original = record;
+  }
+
+  void append(byte[] data) {
+    copy.append(data);
+    bytes += data.length;
+  }
+
   /**
    * Records the commit timestamp of the versions written next, so that the file's metadata has the
    * lowest commit timestamp.
@@ -77,7 +101,7 @@ final class FamilyFile implements AutoCloseable {
   }
 
   boolean isEmpty() {
-    return pairs == 0;
+    return pairs == 0 && copy == null;
   }
 
   long byteSize() {
@@ -86,6 +110,15 @@ final class FamilyFile implements AutoCloseable {
 
   /** Makes the file durable and returns its metadata record, which the caller must persist. */
   StagedFile finish() {
+    if (copy != null) {
+      try {
+        copy.finish(original.getPairs());
+      } catch (IllegalArgumentException corrupt) {
+        throw FileNames.invalid(
+            "The copy of file " + name() + " is corrupt: " + corrupt.getMessage());
+      }
+      return original;
+    }
     writer.finish();
     return identity.toBuilder()
         .setFamily(Mutations.familyOf(name.family()))
@@ -103,6 +136,9 @@ final class FamilyFile implements AutoCloseable {
   public void close() {
     if (writer != null) {
       writer.close();
+    }
+    if (copy != null) {
+      copy.close();
     }
   }
 }

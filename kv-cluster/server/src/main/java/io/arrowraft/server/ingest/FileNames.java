@@ -10,6 +10,7 @@ import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.state.Mutations;
 import io.arrowraft.storage.engine.ColumnFamily;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -18,6 +19,8 @@ import java.util.Locale;
  */
 final class FileNames {
   private static final int UUID_BYTES = 16;
+  private static final List<ColumnFamily> FAMILIES =
+      List.of(ColumnFamily.DEFAULT, ColumnFamily.WRITE, ColumnFamily.RAW);
 
   private FileNames() {}
 
@@ -54,13 +57,17 @@ final class FileNames {
         .build();
   }
 
+  /** Returns the names of all files that a stream can create. */
+  static List<String> names(SSTMeta meta) {
+    return FAMILIES.stream().map(family -> name(meta, family)).toList();
+  }
+
   /**
    * Returns the name of the file that {@code meta} describes, for the column family that it
    * specifies.
    */
   static String name(SSTMeta meta) {
-    for (ColumnFamily family :
-        new ColumnFamily[] {ColumnFamily.DEFAULT, ColumnFamily.WRITE, ColumnFamily.RAW}) {
+    for (ColumnFamily family : FAMILIES) {
       if (wireName(family).equals(meta.getCfName())) {
         return name(meta, family);
       }

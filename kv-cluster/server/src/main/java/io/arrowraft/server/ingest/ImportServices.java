@@ -3,15 +3,15 @@ package io.arrowraft.server.ingest;
 import io.arrowraft.proto.importsst.GetModeResponse;
 import io.arrowraft.proto.importsst.ImportSSTGrpc;
 import io.arrowraft.proto.importsst.IngestResponse;
-import io.arrowraft.proto.importsst.RawWriteRequest;
-import io.arrowraft.proto.importsst.RawWriteResponse;
 import io.arrowraft.proto.importsst.SSTMeta;
 import io.arrowraft.proto.importsst.SwitchMode;
 import io.arrowraft.proto.importsst.SwitchModeResponse;
-import io.arrowraft.proto.importsst.WriteRequest;
-import io.arrowraft.proto.importsst.WriteResponse;
+import io.arrowraft.proto.ingest.CopyToReplicasResponse;
 import io.arrowraft.proto.ingest.HoldRequest;
 import io.arrowraft.proto.ingest.HoldResponse;
+import io.arrowraft.proto.ingest.ImportCopiesGrpc;
+import io.arrowraft.proto.ingest.ReceiveRequest;
+import io.arrowraft.proto.ingest.ReceiveResponse;
 import io.arrowraft.proto.ingest.SinceRequest;
 import io.arrowraft.proto.ingest.SinceResponse;
 import io.arrowraft.proto.ingest.StagedFilesGrpc;
@@ -45,7 +45,6 @@ import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.engine.EngineException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -72,6 +71,10 @@ public final class ImportServices {
   public static final RpcMethod<SinceRequest, SinceResponse> SINCE =
       RpcMethods.of(StagedFilesGrpc.getSinceMethod());
 
+  /** Store-to-store RPC that stages copies of the leader's files. */
+  public static final RpcMethod<ReceiveRequest, ReceiveResponse> RECEIVE =
+      RpcMethods.of(StagedFilesGrpc.getReceiveMethod());
+
   private final Environment environment;
   private final Engine engine;
   private final RegionStore regions;
@@ -82,6 +85,7 @@ public final class ImportServices {
   private final WorkerPool workers;
   private final StagedFiles staged;
   private final Ingestion ingestion;
+  private final ReplicaCopies copies;
   private final StreamTtlStartTimes times;
   private final ImportMode mode;
   private final ImportMeters meters;
@@ -120,6 +124,9 @@ public final class ImportServices {
     this.workers = environment.loops().newPool("import", config.threads(), TASKS_MAX);
     this.staged = new StagedFiles(engine, config, environment.time());
     this.ingestion = new Ingestion(regions, staged, replicas);
+    this.copies =
+        new ReplicaCopies(
+            regions, staged, engine.sortedFiles(), replicas, workers, config.streamsMax());
     this.times = new StreamTtlStartTimes(regions, replicas, environment.time());
     this.meters = new ImportMeters(environment.meters(), environment.time(), config);
     this.mode = new ImportMode(environment.time(), config.importModeMax(), this::switched);
@@ -158,10 +165,10 @@ public final class ImportServices {
                             .build()))
             .stream(
                 RpcMethods.of(ImportSSTGrpc.getWriteMethod()),
-                (responses, call) -> stream(new TransactionalForm(), responses, call))
+                (responses, call) -> stream(new UploadForms.Transactional(), responses, call))
             .stream(
                 RpcMethods.of(ImportSSTGrpc.getRawWriteMethod()),
-                (responses, call) -> stream(new RawForm(), responses, call))
+                (responses, call) -> stream(new UploadForms.Raw(), responses, call))
             .unary(
                 RpcMethods.of(ImportSSTGrpc.getIngestMethod()),
                 (request, call) ->
@@ -173,7 +180,13 @@ public final class ImportServices {
                 RpcMethods.of(ImportSSTGrpc.getMultiIngestMethod()),
                 (request, call) -> ingest(request.getContext(), request.getSstsList(), call))
             .build(),
-        RpcService.named(StagedFilesGrpc.SERVICE_NAME)
+        RpcService.named(ImportCopiesGrpc.SERVICE_NAME)
+            .unary(
+                RpcMethods.of(ImportCopiesGrpc.getCopyToReplicasMethod()),
+                (request, call) -> work(() -> copy(request.getMeta(), call)))
+            .build(),
+        RpcService.named(StagedFilesGrpc.SERVICE_NAME).stream(
+                RECEIVE, (responses, call) -> stream(new UploadForms.Copied(), responses, call))
             .unary(HOLD, (request, call) -> work(() -> hold(request)))
             .unary(
                 SINCE,
@@ -188,6 +201,18 @@ public final class ImportServices {
   private CompletionStage<HoldResponse> hold(HoldRequest request) {
     return CompletableFuture.completedFuture(
         HoldResponse.newBuilder().addAllMissing(staged.hold(request.getFilesList())).build());
+  }
+
+  private CompletionStage<CopyToReplicasResponse> copy(SSTMeta meta, RpcCall call) {
+    // Leave the client time to upload to a store that this store cannot reach.
+    Duration share = deadlineOf(call).remaining(environment.time()).dividedBy(2);
+    return copies
+        .copy(meta, share.compareTo(TIMEOUT_DEFAULT) < 0 ? share.plusMillis(1) : TIMEOUT_DEFAULT)
+        .thenApply(stores -> CopyToReplicasResponse.newBuilder().addAllStoreIds(stores).build());
+  }
+
+  private Deadline deadlineOf(RpcCall call) {
+    return call.deadline().orElseGet(() -> Deadline.after(TIMEOUT_DEFAULT, environment.time()));
   }
 
   // Upload streams.
@@ -285,61 +310,6 @@ public final class ImportServices {
     return new RpcException(RpcStatus.INTERNAL, "The import failed: " + failure, failure);
   }
 
-  private static final class TransactionalForm
-      implements UploadStream.Form<WriteRequest, WriteResponse> {
-    @Override
-    public Optional<SSTMeta> meta(WriteRequest message) {
-      return message.hasMeta() ? Optional.of(message.getMeta()) : Optional.empty();
-    }
-
-    @Override
-    public void put(Upload upload, WriteRequest message) {
-      upload.put(message.getBatch());
-    }
-
-    @Override
-    public WriteResponse response(List<SSTMeta> metas) {
-      return WriteResponse.newBuilder().addAllMetas(metas).build();
-    }
-
-    @Override
-    public long bytes(WriteRequest message) {
-      return message.getSerializedSize();
-    }
-  }
-
-  private static final class RawForm
-      implements UploadStream.Form<RawWriteRequest, RawWriteResponse> {
-    @Override
-    public Optional<SSTMeta> meta(RawWriteRequest message) {
-      return message.hasMeta() ? Optional.of(message.getMeta()) : Optional.empty();
-    }
-
-    /**
-     * Returns true for a batch that has a TTL but no timestamp, so that the store must supply the
-     * TTL start time. client-java sends such batches in API V1.
-     */
-    @Override
-    public boolean needsTime(RawWriteRequest message) {
-      return message.getBatch().getTtl() != 0 && message.getBatch().getTs() == 0;
-    }
-
-    @Override
-    public void put(Upload upload, RawWriteRequest message) {
-      upload.put(message.getBatch());
-    }
-
-    @Override
-    public RawWriteResponse response(List<SSTMeta> metas) {
-      return RawWriteResponse.newBuilder().addAllMetas(metas).build();
-    }
-
-    @Override
-    public long bytes(RawWriteRequest message) {
-      return message.getSerializedSize();
-    }
-  }
-
   /** Discards the remaining messages of a rejected stream. */
   private static final class Ignored<T> implements RpcReceiver<T> {
     @Override
@@ -359,8 +329,7 @@ public final class ImportServices {
     if (metas.isEmpty()) {
       return CompletableFuture.completedFuture(readiness());
     }
-    Deadline deadline =
-        call.deadline().orElseGet(() -> Deadline.after(TIMEOUT_DEFAULT, environment.time()));
+    Deadline deadline = deadlineOf(call);
     long since = meters.nanos();
     return this.<Void>work(
             () -> {

@@ -41,7 +41,7 @@ public final class StagedFiles {
   /** Expiry times by file name. A file without an entry still has its full TTL. */
   private final ConcurrentSkipListMap<String, Long> expiries = new ConcurrentSkipListMap<>();
 
-  /** Names of the files that import streams are still uploading. */
+  /** Names of the files that are being uploaded, or copied to other stores. */
   private final ConcurrentSkipListSet<String> uploading = new ConcurrentSkipListSet<>();
 
   public StagedFiles(Engine engine, IngestConfig config, TimeSource time) {
@@ -82,15 +82,33 @@ public final class StagedFiles {
    * @throws RpcException with status ALREADY_EXISTS if a name is already recorded or reserved
    */
   void begin(List<String> names) {
-    for (int i = 0; i < names.size(); i++) {
-      boolean free = uploading.add(names.get(i));
-      if (!free || RegionRecords.stagedFile(engine, names.get(i)).isPresent()) {
-        end(names.subList(0, free ? i + 1 : i));
-        throw new RpcException(
-            RpcStatus.ALREADY_EXISTS,
-            "File " + names.get(i) + " is already staged. Use a new uuid for each stream.");
+    reserve(names);
+    for (String name : names) {
+      if (RegionRecords.stagedFile(engine, name).isPresent()) {
+        end(names);
+        throw alreadyStaged(name);
       }
     }
+  }
+
+  /**
+   * Keeps other streams from creating files with these names until {@link #end} is called.
+   *
+   * @throws RpcException with status ALREADY_EXISTS if a name is already reserved
+   */
+  void reserve(List<String> names) {
+    for (int i = 0; i < names.size(); i++) {
+      if (!uploading.add(names.get(i))) {
+        end(names.subList(0, i));
+        throw alreadyStaged(names.get(i));
+      }
+    }
+  }
+
+  private static RpcException alreadyStaged(String name) {
+    return new RpcException(
+        RpcStatus.ALREADY_EXISTS,
+        "File " + name + " is already staged. Use a new uuid for each stream.");
   }
 
   void end(List<String> names) {

@@ -7,6 +7,7 @@ import io.arrowraft.proto.importsst.Pair;
 import io.arrowraft.proto.importsst.RawWriteBatch;
 import io.arrowraft.proto.importsst.SSTMeta;
 import io.arrowraft.proto.importsst.WriteBatch;
+import io.arrowraft.proto.ingest.ReceiveRequest;
 import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
@@ -21,10 +22,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * Writes the key-value pairs of one stream to staged files. The output is identical on every store,
- * because it depends on no local state such as the clock. Not thread-safe.
+ * because it depends on no local state such as the clock. A stream from the region's leader carries
+ * the finished files instead. Not thread-safe.
  */
 final class Upload implements AutoCloseable {
 
@@ -42,6 +45,9 @@ final class Upload implements AutoCloseable {
   private final List<String> names;
   private OptionalLong ttlStart = OptionalLong.empty();
   private boolean closed;
+
+  /** The file whose bytes the leader is sending, or null. */
+  private FamilyFile copying;
 
   /** Validates the commit timestamps of imported versions. */
   @FunctionalInterface
@@ -72,7 +78,7 @@ final class Upload implements AutoCloseable {
     this.values = file(engine, ColumnFamily.DEFAULT);
     this.writes = file(engine, ColumnFamily.WRITE);
     this.raw = file(engine, ColumnFamily.RAW);
-    this.names = List.of(values.name(), writes.name(), raw.name());
+    this.names = FileNames.names(meta);
     staged.begin(names);
   }
 
@@ -176,6 +182,28 @@ final class Upload implements AutoCloseable {
     requireWithinSizeLimit();
   }
 
+  /** Writes a part of the files that the region's leader has built and validated. */
+  void put(ReceiveRequest chunk) {
+    if (chunk.hasFile()) {
+      StagedFile file = chunk.getFile();
+      copying =
+          Stream.of(values, writes, raw)
+              .filter(candidate -> candidate.name().equals(file.getName()))
+              .findFirst()
+              .orElseThrow(
+                  () -> FileNames.invalid(file.getName() + " is not a file of this stream."));
+      if (copying != raw) {
+        timestamps.requireImportable(file.getCommitTimestamp());
+      }
+      copying.beginCopy(file);
+    } else if (copying == null) {
+      throw FileNames.invalid("A file's metadata must precede its data.");
+    } else {
+      copying.append(chunk.getData().toByteArray());
+      requireWithinSizeLimit();
+    }
+  }
+
   private static void put(
       FamilyFile file, byte[] key, byte[] value, byte[] regionKey, boolean delete) {
     try {
@@ -219,10 +247,16 @@ final class Upload implements AutoCloseable {
    */
   List<SSTMeta> finish() {
     List<StagedFile> files = new ArrayList<>();
-    for (FamilyFile file : List.of(values, writes, raw)) {
-      if (!file.isEmpty()) {
-        files.add(file.finish());
+    try {
+      for (FamilyFile file : List.of(values, writes, raw)) {
+        if (!file.isEmpty()) {
+          files.add(file.finish());
+        }
       }
+    } catch (RpcException corrupt) {
+      // Files without a record would otherwise remain until the next restart.
+      files.forEach(file -> engine.sortedFiles().delete(file.getName()));
+      throw corrupt;
     }
     staged.add(files);
     List<SSTMeta> metas = files.stream().map(file -> FileNames.meta(meta, file)).toList();

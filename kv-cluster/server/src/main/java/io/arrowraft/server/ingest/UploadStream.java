@@ -26,7 +26,7 @@ import java.util.function.Function;
 final class UploadStream<Q, R> implements RpcReceiver<Q> {
   private static final int AHEAD = 2;
 
-  /** Adapter for the message types of a transactional or raw import stream. */
+  /** Adapter for the message types of an import stream. */
   interface Form<Q, R> {
     /** Returns the stream's metadata if the message contains it. */
     Optional<SSTMeta> meta(Q message);
@@ -210,6 +210,7 @@ final class UploadStream<Q, R> implements RpcReceiver<Q> {
     }
     memory.close(); // All messages have been written to files.
     List<SSTMeta> metas = upload.finish();
+    upload.close(); // Releases the names, which the client's next request may need.
     responses.send(form.response(metas));
     responses.complete();
     end(null);

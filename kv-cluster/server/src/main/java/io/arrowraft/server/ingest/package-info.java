@@ -5,6 +5,12 @@
  * then sends an ingest request to the region's leader. A single small Raft entry lists the files,
  * and every replica ingests its local copies.
  *
+ * <p>Arrowraft's client streams the pairs only to the leader, and requests that it copy the
+ * finished files to the other stores ({@code ReplicaCopies}). A store verifies the checksums of a
+ * copy before it records it, and accepts finished files only from members of the cluster. A copy
+ * has the same record as a file built from the pairs, so the replicas of a region can get their
+ * files in different ways.
+ *
  * <ol>
  *   <li>A stream gets its response once its files and their records are durable. A record holds the
  *       metadata that must match on all replicas: the region, both parts of the epoch, the first

@@ -3,11 +3,15 @@ package io.arrowraft.server.store;
 import com.google.protobuf.ByteString;
 import io.arrowraft.proto.ingest.HoldRequest;
 import io.arrowraft.proto.ingest.HoldResponse;
+import io.arrowraft.proto.ingest.ReceiveRequest;
+import io.arrowraft.proto.ingest.ReceiveResponse;
 import io.arrowraft.proto.ingest.SinceRequest;
 import io.arrowraft.proto.ingest.SinceResponse;
 import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.raft.grpc.RaftAddressResolver;
 import io.arrowraft.runtime.rpc.RpcClient;
+import io.arrowraft.runtime.rpc.RpcReceiver;
+import io.arrowraft.runtime.rpc.RpcStream;
 import io.arrowraft.server.ingest.ImportServices;
 import io.arrowraft.server.ingest.ReplicaFiles;
 import java.time.Duration;
@@ -24,6 +28,14 @@ final class RemoteFiles implements ReplicaFiles {
   RemoteFiles(RpcClient client, RaftAddressResolver addresses) {
     this.client = client;
     this.addresses = addresses;
+  }
+
+  @Override
+  public CompletionStage<RpcStream<ReceiveRequest>> send(
+      long storeId, Duration timeout, RpcReceiver<ReceiveResponse> responses) {
+    return addresses
+        .addressOf(storeId)
+        .thenApply(address -> client.open(address, ImportServices.RECEIVE, timeout, responses));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.arrowraft.pd.client.PdException;
 import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.proto.grants.GrantsGrpc;
 import io.arrowraft.proto.history.HistoryGrpc;
+import io.arrowraft.proto.ingest.ImportCopiesGrpc;
 import io.arrowraft.proto.kvrpcpb.UnsafeDestroyRangeRequest;
 import io.arrowraft.proto.kvrpcpb.UnsafeDestroyRangeResponse;
 import io.arrowraft.proto.metapb.Peer;
@@ -70,6 +71,7 @@ public final class StoreNode implements AutoCloseable {
       Set.of(
           GrantsGrpc.SERVICE_NAME,
           HistoryGrpc.SERVICE_NAME,
+          ImportCopiesGrpc.SERVICE_NAME,
           RecoveryRecordKeeper.SURVEY.fullName());
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreNode.class);

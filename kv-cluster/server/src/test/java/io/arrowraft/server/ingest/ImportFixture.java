@@ -1,7 +1,6 @@
 package io.arrowraft.server.ingest;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
 import io.arrowraft.proto.importsst.ImportSSTGrpc;
 import io.arrowraft.proto.importsst.IngestResponse;
 import io.arrowraft.proto.importsst.MultiIngestRequest;
@@ -17,6 +16,7 @@ import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcService;
+import io.arrowraft.runtime.rpc.RpcStream;
 import io.arrowraft.runtime.security.Role;
 import io.arrowraft.server.fakes.RecordingStream;
 import io.arrowraft.server.fakes.TestCall;
@@ -87,8 +87,7 @@ public final class ImportFixture {
   }
 
   @SuppressWarnings("unchecked") // A binding has its method's request and response types.
-  public <Q, R extends MessageLite> RpcReceiver<Q> open(
-      MethodDescriptor<Q, R> method, RecordingStream<R> responses) {
+  public <Q, R> RpcReceiver<Q> open(MethodDescriptor<Q, R> method, RpcStream<R> responses) {
     RpcService.Binding<Q, R> binding = (RpcService.Binding<Q, R>) find(method);
     return binding.stream().accept(responses, new TestCall().withRole(role));
   }

@@ -15,12 +15,15 @@ import io.arrowraft.proto.importsst.SwitchMode;
 import io.arrowraft.proto.importsst.SwitchModeRequest;
 import io.arrowraft.proto.importsst.WriteRequest;
 import io.arrowraft.proto.importsst.WriteResponse;
+import io.arrowraft.proto.ingest.ReceiveRequest;
+import io.arrowraft.proto.ingest.ReceiveResponse;
 import io.arrowraft.proto.kvrpcpb.APIVersion;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.runtime.rpc.RpcStream;
 import io.arrowraft.runtime.security.Role;
 import io.arrowraft.runtime.threads.SystemRandom;
 import io.arrowraft.runtime.threads.SystemTime;
@@ -40,6 +43,7 @@ import io.arrowraft.storage.mvcc.WriteType;
 import io.arrowraft.storage.txn.RawValue;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -68,6 +72,13 @@ class ImportServicesTest {
 
   /** Stub for a single-store cluster, where there are no other replicas to check. */
   private static final class AgreeingReplicas implements ReplicaFiles {
+    @Override
+    public CompletionStage<RpcStream<ReceiveRequest>> send(
+        long storeId, Duration timeout, RpcReceiver<ReceiveResponse> responses) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException("the test has only one store"));
+    }
+
     @Override
     public CompletionStage<List<String>> hold(long storeId, List<StagedFile> files) {
       return CompletableFuture.completedFuture(List.of());

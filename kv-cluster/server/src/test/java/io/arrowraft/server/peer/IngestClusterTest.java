@@ -15,6 +15,10 @@ import io.arrowraft.proto.importsst.IngestResponse;
 import io.arrowraft.proto.importsst.RawWriteResponse;
 import io.arrowraft.proto.importsst.SSTMeta;
 import io.arrowraft.proto.importsst.WriteResponse;
+import io.arrowraft.proto.ingest.CopyToReplicasRequest;
+import io.arrowraft.proto.ingest.ImportCopiesGrpc;
+import io.arrowraft.proto.ingest.ReceiveRequest;
+import io.arrowraft.proto.ingest.ReceiveResponse;
 import io.arrowraft.proto.ingest.SinceRequest;
 import io.arrowraft.proto.ingest.SinceResponse;
 import io.arrowraft.proto.ingest.StagedFilesGrpc;
@@ -26,7 +30,9 @@ import io.arrowraft.proto.pdpb.RegionHeartbeatResponse;
 import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.rpc.RpcException;
+import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.runtime.rpc.RpcStream;
 import io.arrowraft.server.consistency.ConsistencyReport;
 import io.arrowraft.server.fakes.RecordingStream;
 import io.arrowraft.server.flow.FlowController;
@@ -47,6 +53,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -55,11 +63,39 @@ import org.junit.jupiter.api.Test;
  */
 class IngestClusterTest {
   private static final long TS = 400L << 18;
+  private static final String[] LONG_AND_SHORT = {"k1", "v1", "k2", "x".repeat(300)};
 
   private final RegionTestCluster cluster = RegionTestCluster.started(7, RegionConfig.defaults());
   private final TreeMap<Long, ImportFixture> imports = new TreeMap<>();
   private final TreeMap<Long, StagedFiles> files = new TreeMap<>();
   private final TreeMap<Long, Boolean> unreachable = new TreeMap<>();
+  private final TreeMap<Long, UnaryOperator<ReceiveRequest>> inTransit = new TreeMap<>();
+
+  /** A stream that delivers each message immediately, after applying {@code change} to it. */
+  private record Pipe<T>(RpcReceiver<T> to, UnaryOperator<T> change) implements RpcStream<T> {
+    @Override
+    public void send(T message) {
+      to.onMessage(change.apply(message));
+    }
+
+    @Override
+    public boolean isReady() {
+      return true;
+    }
+
+    @Override
+    public void request(int count) {}
+
+    @Override
+    public void complete() {
+      to.onComplete();
+    }
+
+    @Override
+    public void fail(RpcException failure) {
+      to.onError(failure);
+    }
+  }
 
   IngestClusterTest() {
     cluster.nodes.values().forEach(this::serve);
@@ -67,6 +103,23 @@ class IngestClusterTest {
 
   /** In-process implementation of the store-to-store calls for staged files. */
   private final class OtherStores implements ReplicaFiles {
+    @Override
+    public CompletionStage<RpcStream<ReceiveRequest>> send(
+        long storeId, Duration timeout, RpcReceiver<ReceiveResponse> responses) {
+      if (unreachable.containsKey(storeId)) {
+        return CompletableFuture.failedFuture(new IllegalStateException("store is unreachable"));
+      }
+      UnaryOperator<ReceiveRequest> change =
+          inTransit.getOrDefault(storeId, UnaryOperator.identity());
+      RpcReceiver<ReceiveRequest> store =
+          imports
+              .get(storeId)
+              .open(
+                  StagedFilesGrpc.getReceiveMethod(),
+                  new Pipe<>(responses, UnaryOperator.identity()));
+      return CompletableFuture.completedFuture(new Pipe<>(store, change));
+    }
+
     @Override
     public CompletionStage<List<String>> hold(long store, List<StagedFile> requested) {
       return unreachable.containsKey(store)
@@ -103,9 +156,10 @@ class IngestClusterTest {
 
   @Test
   void everyReplicaIngestsStreamedPairs() {
-    String longValue = "x".repeat(300);
-    List<SSTMeta> metas = stage("a", "k1", "v1", "k2", longValue);
+    assertIngestedEverywhere(stage("a", LONG_AND_SHORT));
+  }
 
+  private void assertIngestedEverywhere(List<SSTMeta> metas) {
     assertThat(ingest(metas).hasError()).isFalse();
 
     cluster.awaitReplicasEqual(1);
@@ -120,6 +174,73 @@ class IngestClusterTest {
     }
     assertThat(cluster.world.await(cluster.leaderOf(1).store.checkConsistency(1)).verdict())
         .isEqualTo(ConsistencyReport.Verdict.CONSISTENT);
+  }
+
+  @Test
+  void replicasIngestCopiesOfTheLeadersFiles() {
+    List<SSTMeta> metas = upload(cluster.leaderOf(1).id, TS, "a", LONG_AND_SHORT);
+
+    assertThat(copy(cluster.leaderOf(1).id, "a")).isEqualTo(followers());
+
+    assertIngestedEverywhere(metas);
+  }
+
+  @Test
+  void storeRejectsCorruptCopyAndAcceptsThePairsInstead() {
+    long victim = followers().get(0);
+    AtomicInteger chunks = new AtomicInteger();
+    // Only the second file is corrupt, so that the first one has to be discarded.
+    inTransit.put(
+        victim,
+        message ->
+            message.hasData() && chunks.incrementAndGet() == 2
+                ? message.toBuilder().setData(message.getData().substring(1)).build()
+                : message);
+    List<SSTMeta> metas = upload(cluster.leaderOf(1).id, TS, "a", LONG_AND_SHORT);
+
+    assertThat(copy(cluster.leaderOf(1).id, "a")).containsExactly(followers().get(1));
+
+    assertThat(cluster.nodes.get(victim).engine.sortedFiles().names()).isEmpty();
+    assertThat(ingest(metas).getError().getMessage()).contains("is missing file");
+    assertThat(upload(victim, TS, "a", LONG_AND_SHORT)).isEqualTo(metas);
+    assertIngestedEverywhere(metas);
+  }
+
+  @Test
+  void unreachableStoreDoesNotPreventTheOtherCopyOrALaterOne() {
+    unreachable.put(followers().get(0), true);
+    List<SSTMeta> metas = upload(cluster.leaderOf(1).id, TS, "a", LONG_AND_SHORT);
+
+    assertThat(copy(cluster.leaderOf(1).id, "a")).containsExactly(followers().get(1));
+    unreachable.clear();
+    assertThat(copy(cluster.leaderOf(1).id, "a")).containsExactly(followers().get(0));
+
+    assertIngestedEverywhere(metas);
+  }
+
+  @Test
+  void followerDoesNotCopyItsFiles() {
+    upload(followers().get(0), TS, "a", LONG_AND_SHORT);
+
+    assertThat(copy(followers().get(0), "a")).isEmpty();
+    assertThat(copy(cluster.leaderOf(1).id, "a")).isEmpty();
+    assertThat(cluster.leaderOf(1).engine.sortedFiles().names()).isEmpty();
+  }
+
+  private List<Long> followers() {
+    return region().getPeersList().stream()
+        .map(peer -> peer.getStoreId())
+        .filter(store -> store != cluster.leaderOf(1).id)
+        .toList();
+  }
+
+  private List<Long> copy(long store, String id) {
+    CopyToReplicasRequest request =
+        CopyToReplicasRequest.newBuilder().setMeta(meta(id, region())).build();
+    return cluster
+        .world
+        .await(imports.get(store).call(ImportCopiesGrpc.getCopyToReplicasMethod(), request))
+        .getStoreIdsList();
   }
 
   @Test
@@ -421,14 +542,18 @@ class IngestClusterTest {
     Region region = region();
     List<SSTMeta> metas = List.of();
     for (var peer : region.getPeersList()) {
-      RecordingStream<WriteResponse> responses =
-          imports.get(peer.getStoreId()).write(meta(id, region), versions(timestamp, pairs));
-      cluster.world.until("staged", Duration.ofSeconds(5), responses::isCompleted);
-      List<SSTMeta> echoed = responses.sent().get(0).getMetasList();
+      List<SSTMeta> echoed = upload(peer.getStoreId(), timestamp, id, pairs);
       assertThat(metas.isEmpty() || metas.equals(echoed)).isTrue();
       metas = echoed;
     }
     return metas;
+  }
+
+  private List<SSTMeta> upload(long store, long timestamp, String id, String... pairs) {
+    RecordingStream<WriteResponse> responses =
+        imports.get(store).write(meta(id, region()), versions(timestamp, pairs));
+    cluster.world.until("staged", Duration.ofSeconds(5), responses::isCompleted);
+    return responses.sent().get(0).getMetasList();
   }
 
   private IngestResponse ingest(List<SSTMeta> metas) {

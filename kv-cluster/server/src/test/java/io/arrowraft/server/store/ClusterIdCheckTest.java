@@ -7,6 +7,7 @@ import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.grants.GrantsGrpc;
 import io.arrowraft.proto.history.HistoryGrpc;
 import io.arrowraft.proto.history.ScanChangesRequest;
+import io.arrowraft.proto.ingest.ImportCopiesGrpc;
 import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.kvrpcpb.RawGetRequest;
 import io.arrowraft.proto.metapb.Peer;
@@ -89,11 +90,13 @@ class ClusterIdCheckTest {
       for (RpcService.Binding<?, ?> binding : service.bindings().values()) {
         String method = binding.method().fullName();
         assertThat(rejects(binding, Map.of(ClusterIdentity.HEADER, "5"))).as(method).isTrue();
-        // Change scans and the schema changes of restricted users come from clients, which send no
+        // Change scans, imports and the schema changes of restricted users come from clients, which
+        // send no
         // header. Neither does the survey, from which a recovery learns the cluster id.
         if (method.startsWith("arrowraft.")
             && !method.startsWith(HistoryGrpc.SERVICE_NAME)
             && !method.startsWith(GrantsGrpc.SERVICE_NAME)
+            && !method.startsWith(ImportCopiesGrpc.SERVICE_NAME)
             && !method.equals(RecoveryRecordKeeper.SURVEY.fullName())) {
           assertThat(rejects(binding, Map.of())).as(method).isTrue();
           closed++;

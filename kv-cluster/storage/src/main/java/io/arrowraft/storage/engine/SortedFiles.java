@@ -56,12 +56,44 @@ public interface SortedFiles {
     void close();
   }
 
+  /** Writes a copy of another engine's file, from the bytes that its {@link #read} returns. */
+  interface Copy extends AutoCloseable {
+    void append(byte[] bytes);
+
+    /**
+     * Verifies the copy and makes it durable, replacing any file with the same name.
+     *
+     * @param pairs the number of pairs in the original
+     * @throws IllegalArgumentException if the copy is incomplete or corrupt
+     */
+    void finish(long pairs);
+
+    /** Discards the copy if it is unfinished. Idempotent. */
+    @Override
+    void close();
+  }
+
   /**
    * Creates a file.
    *
    * @throws EngineException if the engine is closed or a disk error occurs
    */
   Writer create(Name name);
+
+  /**
+   * Creates a copy of another engine's file.
+   *
+   * @throws EngineException if the engine is closed or a disk error occurs
+   */
+  Copy createCopy(Name name);
+
+  /**
+   * Reads up to {@code length} bytes of a finished file, in the format of this kind of engine.
+   *
+   * @return an empty array at the end of the file
+   * @throws EngineException if the file does not exist or a disk error occurs
+   */
+  byte[] read(String name, long offset, int length);
 
   /** Returns the sorted names of all finished files. */
   List<String> names();

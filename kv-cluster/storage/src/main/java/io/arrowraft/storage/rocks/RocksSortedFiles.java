@@ -4,19 +4,23 @@ import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.EngineException;
 import io.arrowraft.storage.engine.SortedFiles;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileWriter;
 
 /**
@@ -54,16 +58,35 @@ final class RocksSortedFiles implements SortedFiles {
 
   @Override
   public Writer create(Name name) {
+    return begin(name, () -> new TableWriter(name));
+  }
+
+  @Override
+  public Copy createCopy(Name name) {
+    return begin(name, () -> new TableCopy(name));
+  }
+
+  /** Enters the gate on behalf of the new file, which leaves it when it is closed. */
+  private <T> T begin(Name name, Supplier<T> file) {
     gate.enter();
     try {
       Files.createDirectories(directory);
-      return new TableWriter(name);
+      return file.get();
     } catch (IOException e) {
       gate.leave();
       throw ofStaging(RocksErrors.translate("creating " + path(name.name(), UNFINISHED), e));
     } catch (RuntimeException e) {
       gate.leave();
       throw e;
+    }
+  }
+
+  @Override
+  public byte[] read(String name, long offset, int length) {
+    try (FileChannel file = FileChannel.open(path(name, FINISHED))) {
+      return Channels.newInputStream(file.position(offset)).readNBytes(length);
+    } catch (IOException e) {
+      throw ofStaging(RocksErrors.translate("reading " + path(name, FINISHED), e));
     }
   }
 
@@ -177,6 +200,73 @@ final class RocksSortedFiles implements SortedFiles {
             EngineException.Kind.STAGING, failure.getMessage(), failure.getCause());
   }
 
+  /** Makes a completely written file durable under its final name. */
+  private void publish(Name name) throws IOException {
+    Path part = path(name.name(), UNFINISHED);
+    sync(part);
+    Files.move(part, path(name.name(), FINISHED), StandardCopyOption.ATOMIC_MOVE);
+    sync(directory);
+  }
+
+  private static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+
+  private final class TableCopy implements Copy {
+    private final Name name;
+    private final Path part;
+    private boolean ended;
+
+    private TableCopy(Name name) {
+      this.name = name;
+      this.part = path(name.name(), UNFINISHED);
+      write(new byte[0]);
+    }
+
+    @Override
+    public void append(byte[] bytes) {
+      write(bytes, StandardOpenOption.APPEND);
+    }
+
+    private void write(byte[] bytes, OpenOption... options) {
+      try {
+        Files.write(part, bytes, options);
+      } catch (IOException e) {
+        throw ofStaging(RocksErrors.translate("writing to " + part, e));
+      }
+    }
+
+    @Override
+    public void finish(long pairs) {
+      try (Options options = new Options();
+          SstFileReader table = new SstFileReader(options)) {
+        table.open(part.toString());
+        table.verifyChecksum();
+        long found = table.getTableProperties().getNumEntries();
+        if (found != pairs) {
+          throw new IllegalArgumentException("it has " + found + " pairs instead of " + pairs);
+        }
+        publish(name);
+      } catch (RocksDBException corrupt) {
+        throw new IllegalArgumentException(corrupt.getMessage(), corrupt);
+      } catch (IOException e) {
+        throw ofStaging(RocksErrors.translate("finishing " + part, e));
+      }
+      close();
+    }
+
+    @Override
+    public void close() {
+      if (!ended) {
+        ended = true;
+        deleteQuietly(part);
+        gate.leave();
+      }
+    }
+  }
+
   private final class TableWriter implements Writer {
     private final Name name;
     private final Path part;
@@ -228,21 +318,13 @@ final class RocksSortedFiles implements SortedFiles {
       }
       try {
         table.finish();
-        sync(part);
-        Files.move(part, path(name.name(), FINISHED), StandardCopyOption.ATOMIC_MOVE);
-        sync(directory);
+        publish(name);
       } catch (RocksDBException e) {
         throw ofStaging(RocksErrors.translate("finishing " + part, e));
       } catch (IOException e) {
         throw ofStaging(RocksErrors.translate("finishing " + part, e));
       }
       close();
-    }
-
-    private void sync(Path path) throws IOException {
-      try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-        channel.force(true);
-      }
     }
 
     @Override

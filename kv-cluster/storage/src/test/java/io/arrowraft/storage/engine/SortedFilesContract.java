@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +48,50 @@ public abstract class SortedFilesContract {
     assertThat(keys(engine, WRITE)).containsExactly("a", "b");
     assertThat(engine.get(DEFAULT, bytes("a"))).isEqualTo(bytes("long"));
     assertThat(engine.sortedFiles().names()).containsExactly("f1", "f2");
+  }
+
+  @Test
+  void copyHasThePairsOfItsOriginal() {
+    stage(FILE, "a", "1", "b", "2");
+    SortedFiles.Name name = new SortedFiles.Name("copy", WRITE);
+
+    try (SortedFiles.Copy copy = engine.sortedFiles().createCopy(name)) {
+      byte[] chunk;
+      for (long at = 0;
+          (chunk = engine.sortedFiles().read("f1", at, 7)).length > 0;
+          at += chunk.length) {
+        copy.append(chunk);
+      }
+      copy.finish(2);
+    }
+    engine.ingest(List.of(name));
+
+    assertThat(keys(engine, WRITE)).containsExactly("a", "b");
+    assertThat(engine.get(WRITE, bytes("b"))).isEqualTo(bytes("2"));
+  }
+
+  @Test
+  void rejectsCopyThatIsCorruptTruncatedOrOfAnotherFile() {
+    stage(FILE, "a", "1", "b", "2");
+    long staged = engine.sortedFiles().byteSize();
+    byte[] original = engine.sortedFiles().read("f1", 0, 1 << 20);
+    byte[] flipped = original.clone();
+    flipped[4] ^= 1;
+
+    assertCopyIsRejected(flipped, 2);
+    assertCopyIsRejected(Arrays.copyOf(original, original.length - 1), 2);
+    assertCopyIsRejected(new byte[0], 2);
+    assertCopyIsRejected(original, 3);
+
+    assertThat(engine.sortedFiles().names()).containsExactly("f1");
+    assertThat(engine.sortedFiles().byteSize()).isEqualTo(staged);
+  }
+
+  private void assertCopyIsRejected(byte[] bytes, long pairs) {
+    try (SortedFiles.Copy copy = engine.sortedFiles().createCopy(OTHER)) {
+      copy.append(bytes);
+      assertThatThrownBy(() -> copy.finish(pairs)).isInstanceOf(IllegalArgumentException.class);
+    }
   }
 
   @Test

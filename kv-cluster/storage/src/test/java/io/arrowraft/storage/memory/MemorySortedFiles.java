@@ -1,14 +1,18 @@
 package io.arrowraft.storage.memory;
 
 import io.arrowraft.storage.engine.CorruptDataException;
+import io.arrowraft.storage.engine.EngineException;
 import io.arrowraft.storage.engine.SortedFiles;
 import io.arrowraft.storage.engine.WriteBatch;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.zip.CRC32;
 
 /**
  * In-memory {@link SortedFiles}. Finished files survive a crash. Files deleted since the last sync
@@ -35,6 +39,35 @@ final class MemorySortedFiles implements SortedFiles {
   public Writer create(Name name) {
     requireOpen.run();
     return new MemoryWriter(name);
+  }
+
+  @Override
+  public Copy createCopy(Name name) {
+    requireOpen.run();
+    return new MemoryCopy(name);
+  }
+
+  /** The format is each key and value preceded by its length, and then a CRC-32 of all that. */
+  @Override
+  public synchronized byte[] read(String name, long offset, int length) {
+    List<WriteBatch.Put> pairs = finished.get(name);
+    if (pairs == null) {
+      throw new EngineException(EngineException.Kind.STAGING, "No staged file " + name, null);
+    }
+    long size = pairs.stream().mapToLong(pair -> pairBytes(pair) + 2 * Integer.BYTES).sum();
+    ByteBuffer file = ByteBuffer.allocate((int) size + Integer.BYTES);
+    for (WriteBatch.Put pair : pairs) {
+      file.putInt(pair.key().length).put(pair.key()).putInt(pair.value().length).put(pair.value());
+    }
+    file.putInt(checksum(file.array(), (int) size));
+    return Arrays.copyOfRange(
+        file.array(), (int) offset, (int) Math.min(offset + length, file.capacity()));
+  }
+
+  private static int checksum(byte[] bytes, int length) {
+    CRC32 checksum = new CRC32();
+    checksum.update(bytes, 0, length);
+    return (int) checksum.getValue();
   }
 
   @Override
@@ -102,6 +135,47 @@ final class MemorySortedFiles implements SortedFiles {
 
   private static long pairBytes(WriteBatch.Put pair) {
     return pair.key().length + (long) pair.value().length;
+  }
+
+  private final class MemoryCopy implements Copy {
+    private final Name name;
+    private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+
+    private MemoryCopy(Name name) {
+      this.name = name;
+    }
+
+    @Override
+    public void append(byte[] bytes) {
+      received.writeBytes(bytes);
+    }
+
+    @Override
+    public void finish(long count) {
+      requireOpen.run();
+      ByteBuffer file = ByteBuffer.wrap(received.toByteArray());
+      int end = file.capacity() - Integer.BYTES;
+      if (end <= 0 || file.getInt(end) != checksum(file.array(), end)) {
+        throw new IllegalArgumentException("checksum mismatch");
+      }
+      List<WriteBatch.Put> pairs = new ArrayList<>();
+      while (file.position() < end) {
+        pairs.add(new WriteBatch.Put(name.family(), next(file), next(file)));
+      }
+      if (pairs.size() != count) {
+        throw new IllegalArgumentException("it has " + pairs.size() + " pairs instead of " + count);
+      }
+      MemorySortedFiles.this.finish(name.name(), pairs);
+    }
+
+    private static byte[] next(ByteBuffer file) {
+      byte[] bytes = new byte[file.getInt()];
+      file.get(bytes);
+      return bytes;
+    }
+
+    @Override
+    public void close() {}
   }
 
   private final class MemoryWriter implements Writer {

@@ -18,6 +18,16 @@ record DiskFiles(Disk disk) implements SortedFiles {
   }
 
   @Override
+  public Copy createCopy(Name name) {
+    return files().createCopy(name);
+  }
+
+  @Override
+  public byte[] read(String name, long offset, int length) {
+    return files().read(name, offset, length);
+  }
+
+  @Override
   public List<String> names() {
     return files().names();
   }

@@ -12,6 +12,7 @@ import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.rpc.RpcStream;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -42,6 +43,9 @@ public enum Release {
     }
   };
 
+  /** The methods that the previous release does not serve. */
+  private static final Set<String> NEW_METHODS = Set.of("CopyToReplicas", "Receive");
+
   /** Returns the RPC client used by nodes of this release. */
   abstract RpcClient client(RpcClient network);
 
@@ -55,6 +59,9 @@ public enum Release {
   }
 
   private static <Q, R> void add(RpcService.Builder old, RpcService.Binding<Q, R> binding) {
+    if (NEW_METHODS.contains(binding.method().name())) {
+      return;
+    }
     if (binding.unary() == null) {
       old.stream(binding.method(), binding.stream());
     } else {

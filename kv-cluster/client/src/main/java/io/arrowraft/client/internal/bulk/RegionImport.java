@@ -17,6 +17,9 @@ import io.arrowraft.proto.importsst.IngestResponse;
 import io.arrowraft.proto.importsst.MultiIngestRequest;
 import io.arrowraft.proto.importsst.Range;
 import io.arrowraft.proto.importsst.SSTMeta;
+import io.arrowraft.proto.ingest.CopyToReplicasRequest;
+import io.arrowraft.proto.ingest.CopyToReplicasResponse;
+import io.arrowraft.proto.ingest.ImportCopiesGrpc;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.Async;
@@ -28,19 +31,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Imports pairs into one region: uploads them to the stores of all peers, then sends an ingest
+ * Imports pairs into one region: stages them on the stores of all peers, then sends an ingest
  * request to the leader.
  */
 final class RegionImport<Q, R> {
   private static final RpcMethod<MultiIngestRequest, IngestResponse> INGEST =
       RpcMethods.of(ImportSSTGrpc.getMultiIngestMethod());
+  private static final RpcMethod<CopyToReplicasRequest, CopyToReplicasResponse> COPY =
+      RpcMethods.of(ImportCopiesGrpc.getCopyToReplicasMethod());
+  private static final Logger LOG = LoggerFactory.getLogger(RegionImport.class);
 
   private final RegionCalls calls;
   private final ImportKind<Q, R> kind;
   private final ImportOptions options;
   private final RandomGenerator random;
+
+  /**
+   * While this is set, pairs are uploaded to all stores at once, and one failure cancels the other
+   * uploads. Otherwise every retry would leave unused files on the leader while a store is down.
+   */
+  private volatile boolean lastUploadFailed;
 
   /**
    * Creates a region import.
@@ -60,9 +75,11 @@ final class RegionImport<Q, R> {
    * batch if it must be retried, for example after a region change.
    */
   CompletableFuture<List<KeyValue>> run(RegionBatch<KeyValue> batch, Backoff backoff) {
-    List<Q> messages = messages(batch);
+    SSTMeta meta = meta(batch);
+    List<Q> messages = messages(meta, batch.items());
     return addresses(batch.region(), backoff)
-        .thenCompose(addresses -> upload(addresses, messages, backoff))
+        .thenCompose(addresses -> uploadOnce(batch.region(), addresses, meta, messages, backoff))
+        .whenComplete((metas, failure) -> lastUploadFailed = failure != null)
         .handle(
             (metas, failure) ->
                 failure == null
@@ -71,10 +88,9 @@ final class RegionImport<Q, R> {
         .thenCompose(left -> left);
   }
 
-  private List<Q> messages(RegionBatch<KeyValue> batch) {
-    List<KeyValue> pairs = batch.items();
+  private List<Q> messages(SSTMeta meta, List<KeyValue> pairs) {
     List<Q> messages = new ArrayList<>();
-    messages.add(kind.begin(meta(batch)));
+    messages.add(kind.begin(meta));
     int from = 0;
     long bytes = 0;
     for (int i = 0; i < pairs.size(); i++) {
@@ -129,6 +145,60 @@ final class RegionImport<Q, R> {
   }
 
   /**
+   * Uploads the pairs to the leader, which copies its files to the other stores, and then to every
+   * store that did not get a copy.
+   */
+  private CompletableFuture<List<SSTMeta>> uploadOnce(
+      Region region, List<String> addresses, SSTMeta meta, List<Q> messages, Backoff backoff) {
+    int leader = region.peers().indexOf(region.leader());
+    if (lastUploadFailed || addresses.size() == 1 || leader < 0) {
+      return upload(addresses, messages, backoff);
+    }
+    String source = addresses.get(leader);
+    return upload(List.of(source), messages, backoff)
+        .thenCompose(
+            built ->
+                copy(source, meta, backoff)
+                    .thenCompose(
+                        copied -> {
+                          List<String> rest =
+                              IntStream.range(0, addresses.size())
+                                  .filter(
+                                      i ->
+                                          i != leader
+                                              && !copied.contains(
+                                                  region.peers().get(i).getStoreId()))
+                                  .mapToObj(addresses::get)
+                                  .toList();
+                          return rest.isEmpty()
+                              ? CompletableFuture.completedFuture(built)
+                              : upload(rest, messages, backoff)
+                                  .thenApply(
+                                      files -> requireSame(source, built, rest.get(0), files));
+                        }));
+  }
+
+  /** Returns the ids of the stores that got a copy: none if the leader runs an earlier release. */
+  private CompletableFuture<List<Long>> copy(String source, SSTMeta meta, Backoff backoff) {
+    return calls
+        .rpc()
+        .call(
+            source,
+            COPY,
+            CopyToReplicasRequest.newBuilder().setMeta(meta).build(),
+            backoff.attemptTimeout(options.sliceTimeout()))
+        .handleAsync(
+            (response, failure) -> {
+              if (failure == null) {
+                return response.getStoreIdsList();
+              }
+              LOG.debug("The store at {} did not copy its files: {}", source, failure.toString());
+              return List.of();
+            },
+            calls.loop());
+  }
+
+  /**
    * Uploads the messages to every store and returns the file metadata, on which all stores must
    * agree.
    */
@@ -158,17 +228,23 @@ final class RegionImport<Q, R> {
       List<CompletableFuture<R>> responses, List<String> addresses) {
     List<SSTMeta> first = kind.metas(responses.get(0).join());
     for (int i = 1; i < responses.size(); i++) {
-      if (!kind.metas(responses.get(i).join()).equals(first)) {
-        throw new RpcException(
-            RpcStatus.DATA_LOSS,
-            "the stores at "
-                + addresses.get(0)
-                + " and "
-                + addresses.get(i)
-                + " built different SST files from the same pairs");
-      }
+      requireSame(addresses.get(0), first, addresses.get(i), kind.metas(responses.get(i).join()));
     }
     return first;
+  }
+
+  private static List<SSTMeta> requireSame(
+      String store, List<SSTMeta> files, String otherStore, List<SSTMeta> otherFiles) {
+    if (!files.equals(otherFiles)) {
+      throw new RpcException(
+          RpcStatus.DATA_LOSS,
+          "the stores at "
+              + store
+              + " and "
+              + otherStore
+              + " built different SST files from the same pairs");
+    }
+    return files;
   }
 
   private CompletableFuture<List<KeyValue>> ingest(

@@ -22,7 +22,8 @@
  * <ol>
  *   <li>It checks that the table has no rows at the commit timestamp, resolving any locks that the
  *       check encounters. Keys must be unique: two adjacent equal keys fail the import.
- *   <li>The pairs for a region are streamed to the stores of all its peers. The responses must be
+ *   <li>The pairs for a region are streamed to its leader, which copies the finished files to the
+ *       other stores, and then to any store that did not get a copy. The responses must be
  *       identical and must report the number of pairs sent; the leader then ingests the files. If
  *       the region changes or a response is lost, the pairs are regrouped and resent. This is
  *       idempotent, because the pairs and the timestamp are the same.
