@@ -1,7 +1,8 @@
 package io.arrowraft.cli;
 
-import io.arrowraft.cli.process.ProcessMeters;
+import io.arrowraft.cli.process.LogFormat;
 import io.arrowraft.cli.sql.ShellTraining;
+import io.arrowraft.cli.store.StoreTraining;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.embedded.EmbeddedCluster;
@@ -50,10 +51,13 @@ final class TrainingCommand implements Callable<Integer> {
       String pd = "--pd=" + cluster.pdAddress();
       ArrowraftCommand.run("ctl", "store", pd);
       ArrowraftCommand.run("ctl", "region", pd);
+      ArrowraftCommand.run("store", "run", "--config-check", pd);
+      ArrowraftCommand.run("pd", "--config-check");
+      LogFormat.text.apply(directory.resolve("store"));
+      StoreTraining.run(directory.resolve("store"), cluster.pdAddress());
     } finally {
       QuickstartCommand.deleteTree(directory);
     }
-    ProcessMeters.prometheus();
     ShellTraining.run();
     return 0;
   }

@@ -88,6 +88,20 @@ final class StoreRunCommand implements Callable<Integer> {
     }
     Path data = serving.dataDirectory(settings, StorageSettings.DATA_DIR);
     serving.useDirectory(data);
+    StoreProcess store = start(data, settings);
+    AutoCloseable both =
+        () -> {
+          try {
+            store.leave(serving.clusterStops());
+          } finally {
+            store.close();
+          }
+        };
+    return serving.serve(both, store.node().removed().thenApply(FatalExit::removed));
+  }
+
+  /** Starts a store with the services of a server process, and warms it up. */
+  static StoreProcess start(Path data, Configuration settings) {
     StoreProcess store =
         StoreProcess.start(
             data,
@@ -101,14 +115,6 @@ final class StoreRunCommand implements Callable<Integer> {
                     (host, client) ->
                         host.node().serve(BackupTaskService.bind(host.environment(), client)))));
     store.warmUp();
-    AutoCloseable both =
-        () -> {
-          try {
-            store.leave(serving.clusterStops());
-          } finally {
-            store.close();
-          }
-        };
-    return serving.serve(both, store.node().removed().thenApply(FatalExit::removed));
+    return store;
   }
 }
