@@ -90,6 +90,10 @@ public final class ArrowraftCommand {
     if (ctl != null) {
       Subcommands.add(ctl, CtlCommand.COMMANDS, words, 1);
     }
+    CommandLine store = command.getSubcommands().get("store");
+    if (store != null) {
+      Subcommands.add(store, StoreCommand.COMMANDS, words, 1);
+    }
     // Register after adding the subcommands, because a converter applies only to subcommands
     // already added.
     command.registerConverter(Path.class, ArrowraftCommand::localPath);

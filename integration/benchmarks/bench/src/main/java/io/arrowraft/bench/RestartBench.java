@@ -7,14 +7,15 @@ import io.arrowraft.keys.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Measures how long a killed store of {@code arrowraft up} takes to become ready. Each round first
- * writes 50,000 pairs, which the store recovers from its logs. The argument is the number of
- * rounds.
+ * Measures how long a killed store of {@code arrowraft up} takes to serve requests, and to finish
+ * its warm-up. Each round first writes 50,000 pairs, which the store recovers from its logs. The
+ * argument is the number of rounds.
  */
 public final class RestartBench {
   private static final int BATCHES = 50;
@@ -31,9 +32,10 @@ public final class RestartBench {
       for (int round = 0; round < rounds; round++) {
         write(database, (long) round * BATCHES * PAIRS);
         long killed = System.nanoTime();
-        cluster.restartFirstStore();
+        Duration serving = cluster.restartFirstStore();
         System.out.printf(
-            "ready %.2f s after the kill, including the 1 s that `up` waits; CPU time %.2f s%n",
+            "serving %.2f s and ready %.2f s after the kill, including the 1 s that `up` waits; CPU time %.2f s%n",
+            serving.toMillis() / 1e3,
             (System.nanoTime() - killed) / 1e9,
             ClosedLoop.cpuNanos(List.of(cluster.stores().get(0))) / 1e9);
       }

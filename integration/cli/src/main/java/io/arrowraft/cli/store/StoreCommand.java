@@ -1,5 +1,6 @@
 package io.arrowraft.cli.store;
 
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -10,15 +11,17 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "store",
     mixinStandardHelpOptions = true,
-    description = "Run a store, or add, drain and list the stores of a running cluster.",
-    subcommands = {
-      StoreRunCommand.class,
-      StoreAddCommand.class,
-      StoreDrainCommand.class,
-      StoreListCommand.class,
-      CommandLine.HelpCommand.class
-    })
+    description = "Run a store, or add, drain and list the stores of a running cluster.")
 public final class StoreCommand implements Runnable {
+  /** All subcommands. {@code Subcommands} instantiates only the one that is invoked. */
+  public static final List<Class<?>> COMMANDS =
+      List.of(
+          StoreRunCommand.class,
+          StoreAddCommand.class,
+          StoreDrainCommand.class,
+          StoreListCommand.class,
+          CommandLine.HelpCommand.class);
+
   @Spec private CommandSpec spec;
 
   @Override

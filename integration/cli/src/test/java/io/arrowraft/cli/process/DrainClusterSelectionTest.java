@@ -76,10 +76,9 @@ class DrainClusterSelectionTest {
     List<String> words = new ArrayList<>(List.of("drain", "4"));
     Collections.addAll(words, options);
     PrintWriter writer = new PrintWriter(output, true);
-    return new CommandLine(new StoreCommand())
-        .setOut(writer)
-        .setErr(writer)
-        .execute(words.toArray(String[]::new));
+    CommandLine store = new CommandLine(new StoreCommand());
+    StoreCommand.COMMANDS.forEach(store::addSubcommand);
+    return store.setOut(writer).setErr(writer).execute(words.toArray(String[]::new));
   }
 
   private static String response(String line, FakePlacementDriver placement) {
