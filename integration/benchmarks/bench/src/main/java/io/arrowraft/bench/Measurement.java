@@ -20,8 +20,14 @@ public final class Measurement {
     TargetFactory factory =
         (TargetFactory) Class.forName(args[0]).getDeclaredConstructor().newInstance();
     List<String> options = Arrays.asList(args).subList(2, args.length);
+    // Some comparison systems leave non-daemon threads behind, also after a failure.
+    Thread.currentThread()
+        .setUncaughtExceptionHandler(
+            (thread, failure) -> {
+              failure.printStackTrace();
+              System.exit(1);
+            });
     measure(factory, Path.of(args[1]), BenchmarkOptions.parse(options));
-    // Some comparison systems leave non-daemon threads behind.
     System.exit(0);
   }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 /** Formats the results of all targets as one comparison table. */
 final class TargetComparisonTable {
   private static final String OURS = "arrowraft";
+  private static final String OURS_IN_PROCESSES = "up";
 
   private TargetComparisonTable() {}
 
@@ -40,6 +41,7 @@ final class TargetComparisonTable {
   }
 
   private static String line(String store, LoadResult row, Map<String, List<LoadResult>> figures) {
+    String ours = figures.containsKey(OURS) ? OURS : OURS_IN_PROCESSES;
     return String.format(
         Locale.ROOT,
         "%-16s %-8s %7d %10.0f %9d %9d %8.1f %10s %8s",
@@ -51,7 +53,7 @@ final class TargetComparisonTable {
         row.p99Micros(),
         row.cpuMicros(),
         row.syncs() < 0 ? "-" : String.format(Locale.ROOT, "%.3f", row.syncs()),
-        store.equals(OURS) ? "" : ratio(row, figures.getOrDefault(OURS, List.of())));
+        store.equals(ours) ? "" : ratio(row, figures.getOrDefault(ours, List.of())));
   }
 
   private static String ratio(LoadResult row, List<LoadResult> ours) {

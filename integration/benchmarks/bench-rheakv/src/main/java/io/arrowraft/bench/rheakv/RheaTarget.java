@@ -30,6 +30,9 @@ import java.util.List;
  * be rebuilt from the log.
  */
 public final class RheaTarget implements TargetFactory {
+  /** The timeout of the Arrowraft targets. The default is too short for cold JVMs. */
+  private static final long TIMEOUT_MILLIS = 20_000;
+
   private static final int STORES = 3;
 
   @Override
@@ -110,6 +113,7 @@ public final class RheaTarget implements TargetFactory {
             .config();
     return RheaKVStoreOptionsConfigured.newConfigured()
         .withClusterName("bench")
+        .withFutureTimeoutMillis(TIMEOUT_MILLIS)
         .withInitialServerList(serverList)
         .withPlacementDriverOptions(placement)
         .config();
@@ -131,18 +135,19 @@ public final class RheaTarget implements TargetFactory {
   private static void awaitLeaders(KeyValueTarget target, int regions) {
     for (int region = 0; region < regions; region++) {
       byte[] inside = ByteBuffer.allocate(9).put(splitKey(region, regions)).array();
-      RuntimeException last = null;
+      Exception last = null;
       for (int attempt = 0; attempt < 20; attempt++) {
         try {
           target.put(inside, new byte[] {1});
           last = null;
           break;
-        } catch (RuntimeException notYet) {
+        } catch (Exception notYet) {
+          // RheaKV throws its checked TimeoutException without declaring it.
           last = notYet;
         }
       }
       if (last != null) {
-        throw last;
+        throw new IllegalStateException("RheaKV region " + (region + 1) + " has no leader", last);
       }
     }
   }
