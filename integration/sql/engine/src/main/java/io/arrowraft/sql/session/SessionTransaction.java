@@ -140,6 +140,7 @@ public final class SessionTransaction {
 
   private PessimisticTransaction start(RunningStatement statement) {
     started = statement.await(client.transactions().beginPessimistic(caller));
+    started.enableOnePhaseCommit();
     origin = savepoints.isEmpty() ? null : started.savepoint();
     return started;
   }

@@ -42,7 +42,7 @@ final class CommitProtocol {
    */
   CommitProtocol(CommitModes modes, Writes writes, List<Bytes> locked, long latest, long newest) {
     long keyBytes = locked.stream().mapToLong(Bytes::length).sum();
-    this.onePhase = modes.onePhase();
+    this.onePhase = modes.onePhase() || writes.onePhase();
     // A check-only mutation leaves no lock, so async commit recovery could not determine whether
     // the check passed.
     this.async =
@@ -62,8 +62,8 @@ final class CommitProtocol {
   }
 
   /** Returns whether a one-phase or async commit should be attempted. */
-  static boolean isApplicable(CommitModes modes, List<Bytes> locked) {
-    return (modes.onePhase() || modes.async()) && !locked.isEmpty();
+  static boolean isApplicable(CommitModes modes, Writes writes, List<Bytes> locked) {
+    return (modes.onePhase() || writes.onePhase() || modes.async()) && !locked.isEmpty();
   }
 
   /** Adds the one-phase and async commit fields to a prewrite request. */

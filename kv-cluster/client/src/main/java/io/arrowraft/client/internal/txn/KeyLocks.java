@@ -34,6 +34,10 @@ import java.util.concurrent.CompletableFuture;
  * at one timestamp or none; keys that it skips are not counted as its keys. If it encounters a
  * newer version, it fetches a new timestamp and locks all its keys again.
  *
+ * <p>A statement first tries the timestamp of the previous one, which saves a round trip to the
+ * placement driver. It still reads the latest values, because the store rejects the request if a
+ * key has a newer version.
+ *
  * <p>A key that is already held is never locked again. Relocking would hide that the lock was lost
  * in between and that another transaction may have changed the value read under it. Instead, a lost
  * lock makes the commit fail.
@@ -53,6 +57,13 @@ final class KeyLocks {
   private Bytes primary;
   private LockHeartbeat heartbeat;
   private long forUpdateTs;
+
+  /**
+   * The timestamp that the next statement tries first; 0 if it needs a new one. The timestamp of a
+   * failed statement is not reused, because a delayed release of its locks would remove new ones.
+   */
+  private long reusableTs;
+
   private int statements;
   private volatile long retainedBytes;
 
@@ -102,7 +113,7 @@ final class KeyLocks {
     return primary;
   }
 
-  /** Returns the number of statements that have locked keys, each at a different timestamp. */
+  /** Returns the number of statements that have locked keys. */
   int statements() {
     return statements;
   }
@@ -264,6 +275,7 @@ final class KeyLocks {
         return; // all were skipped
       }
       held.addAll(keys);
+      reusableTs = readTs;
       long bytes = retainedBytes;
       for (Bytes key : keys) {
         bytes += ENTRY_OVERHEAD_BYTES + key.length();
@@ -300,8 +312,12 @@ final class KeyLocks {
       }
       conflict = null;
       values.clear();
-      return calls
-          .timestamp(backoff)
+      CompletableFuture<Long> timestamp =
+          reusableTs == 0
+              ? calls.timestamp(backoff)
+              : CompletableFuture.completedFuture(reusableTs);
+      reusableTs = 0;
+      return timestamp
           .thenCompose(
               now -> {
                 readTs = now;

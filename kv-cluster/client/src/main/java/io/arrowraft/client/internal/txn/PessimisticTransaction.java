@@ -49,6 +49,7 @@ public final class PessimisticTransaction implements WritableTransaction {
   private final LockedValues lockedValues = new LockedValues();
   private final CallOrder order = new CallOrder();
   private volatile boolean finished;
+  private volatile boolean onePhase;
 
   /** Applies to writes, and to locking reads that have no timeout of their own. */
   private volatile LockWaitPolicy defaultWait = LockWaitPolicy.WAIT;
@@ -146,6 +147,11 @@ public final class PessimisticTransaction implements WritableTransaction {
    */
   public void failLockWaits(boolean enabled) {
     locks.failWaits(enabled);
+  }
+
+  /** Tries one-phase commit even if the client's options do not enable it. */
+  public void enableOnePhaseCommit() {
+    onePhase = true;
   }
 
   /** Returns whether no write is in progress, which savepoints require. */
@@ -387,7 +393,8 @@ public final class PessimisticTransaction implements WritableTransaction {
             mutations(),
             locks.primary(),
             locks.forUpdateTs(),
-            CommitOrder.AFTER_CALL);
+            CommitOrder.AFTER_CALL,
+            onePhase);
     return new TwoPhaseCommit(
             transactions.calls(),
             transactions.resolver(),

@@ -150,7 +150,7 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
 
   private CompletableFuture<Void> prepare(Backoff backoff) {
     CommitModes modes = calls.options().commits();
-    if (!CommitProtocol.isApplicable(modes, locked)) {
+    if (!CommitProtocol.isApplicable(modes, writes, locked)) {
       return CompletableFuture.completedFuture(null);
     }
     return newest(modes, backoff)

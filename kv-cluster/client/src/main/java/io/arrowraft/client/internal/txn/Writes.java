@@ -11,9 +11,15 @@ import java.util.List;
  *     one
  * @param forUpdateTs the highest timestamp at which keys were pessimistically locked; 0 if none was
  * @param order which other commits this commit must follow
+ * @param onePhase whether to try one-phase commit even if the client's options do not enable it
  */
 record Writes(
-    long startTs, List<Mutation> mutations, Bytes primary, long forUpdateTs, CommitOrder order) {
+    long startTs,
+    List<Mutation> mutations,
+    Bytes primary,
+    long forUpdateTs,
+    CommitOrder order,
+    boolean onePhase) {
   Writes {
     mutations = List.copyOf(mutations);
   }
@@ -22,7 +28,7 @@ record Writes(
   static Writes optimistic(long startTs, List<Mutation> mutations, CommitOrder order) {
     Bytes primary =
         mutations.stream().filter(Mutation::leavesLock).findFirst().orElse(mutations.get(0)).key();
-    return new Writes(startTs, mutations, primary, 0, order);
+    return new Writes(startTs, mutations, primary, 0, order, false);
   }
 
   boolean isPessimistic() {

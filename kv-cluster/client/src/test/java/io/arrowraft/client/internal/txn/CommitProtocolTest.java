@@ -41,6 +41,26 @@ class CommitProtocolTest {
   }
 
   @Test
+  void transactionThatEnablesOnePhaseCommitUsesItOnlyWithinOneRegion() {
+    AsyncClient twoPhase = cluster.client(ClientOptions.of(FakeCluster.PD_ADDRESS));
+    for (String value : new String[] {"1", "2"}) {
+      PessimisticTransaction transaction = world.await(twoPhase.beginPessimistic());
+      transaction.enableOnePhaseCommit();
+      world.await(transaction.put(key("a"), key(value)));
+      world.await(transaction.put(key("b"), key(value)));
+      if (value.equals("2")) {
+        cluster.before("KvPrewrite", () -> cluster.split(KeySpace.TRANSACTIONAL, "b"));
+      }
+      world.await(transaction.commit());
+      world.await(twoPhase.transactions().idle());
+
+      assertThat(cluster.calls("KvCommit")).isEqualTo(value.equals("1") ? 0 : 2);
+      assertThat(cluster.locks()).isZero();
+      assertThat(read("a") + read("b")).isEqualTo(value + value);
+    }
+  }
+
+  @Test
   void usesAsyncCommitForMultiRegionTransaction() {
     cluster.split(KeySpace.TRANSACTIONAL, "b");
     put("1", "a", "b");
