@@ -258,7 +258,6 @@ public final class ChBench implements Callable<Integer> {
     add(setup, "Queries, geometric mean (ms)", "%,.0f", Math.exp(logSum / times.size()));
     times.forEach(
         (number, time) -> add(setup, "Q" + number + " (ms)", "%,.0f", time.medianMillis()));
-    print("tpmC: %.0f without queries, %.0f with queries", alone.tpmC(), mixed.tpmC());
     return freshness;
   }
 
@@ -267,6 +266,7 @@ public final class ChBench implements Callable<Integer> {
   }
 
   private void check(ChDatabase database) throws Exception {
+    print("Checking the consistency conditions");
     driver.check(database.driverOptions());
     print("All %d consistency conditions hold.", GoTpc.CONDITIONS);
   }
@@ -300,6 +300,7 @@ public final class ChBench implements Callable<Integer> {
   }
 
   private void add(Setup setup, String row, String format, Object value) {
+    print("  %s: " + format, row, value);
     report
         .computeIfAbsent(row, name -> new EnumMap<>(Setup.class))
         .put(setup, String.format(Locale.ROOT, format, value));
