@@ -102,6 +102,11 @@ public final class AlignedRangesRule extends OptionalRule {
         || broadcastsRight(join)) {
       return List.of();
     }
+    // With this setting, Spark treats tasks that are partitioned by (k, n) as partitioned by n
+    // alone, and computes a window over n separately in each task.
+    if (keys.get()._2().size() > 1 && conf().v2BucketingAllowJoinKeysSubsetOfPartitionKeys()) {
+      return List.of();
+    }
     List<KeyedScan> left = scans(Trees.list(keys.get()._2()), join.left());
     return left.isEmpty() ? left : both(left, scans(Trees.list(keys.get()._3()), join.right()));
   }

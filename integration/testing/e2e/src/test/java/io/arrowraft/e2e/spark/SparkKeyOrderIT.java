@@ -27,6 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SparkKeyOrderIT extends ParquetComparisonTestBase {
   private static final int LINES = 4_000;
 
+  private static final String SUBSET_OF_KEYS =
+      "spark.sql.sources.v2.bucketing.allowJoinKeysSubsetOfPartitionKeys.enabled";
+
   private static final String HAVING =
       "SELECT k, sum(q) s FROM lines GROUP BY k HAVING sum(q) > 300";
 
@@ -104,6 +107,12 @@ class SparkKeyOrderIT extends ParquetComparisonTestBase {
         "SELECT h.k, n FROM heads h FULL JOIN (SELECT * FROM lines WHERE k < "
             + key.formatted("300")
             + ") l ON h.k = l.k");
+
+    // A window over the second key column needs a shuffle, whatever Spark is allowed to assume.
+    stored.conf().set(SUBSET_OF_KEYS, true);
+    checked(
+        "SELECT k, n, row_number() OVER (PARTITION BY n ORDER BY k) FROM lines JOIN lines b USING (k, n)");
+    stored.conf().unset(SUBSET_OF_KEYS);
 
     stored.conf().set("spark.sql.autoBroadcastJoinThreshold", "10MB");
     assertThat(planOf(stored.sql(JOINS.get(0))))
