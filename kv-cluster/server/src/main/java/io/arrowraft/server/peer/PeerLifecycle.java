@@ -2,9 +2,11 @@ package io.arrowraft.server.peer;
 
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.store.CommitMergeCommand;
+import io.arrowraft.proto.store.DamagedReplica;
 import io.arrowraft.raft.log.LogStore;
 import io.arrowraft.server.merge.MergeSource;
 import io.arrowraft.server.replica.Replica;
+import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.EngineException;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +56,14 @@ final class PeerLifecycle implements Replica.Lifecycle {
   }
 
   @Override
+  public boolean isFenced() {
+    return peer.context().corruptReplicas().contains(peer.regionId())
+        && RegionRecords.stopMarker(peer.context().engine(), peer.regionId(), peer.peerId())
+            .filter(DamagedReplica::getFenced)
+            .isPresent();
+  }
+
+  @Override
   public void close() {
     if (!closed) {
       closeRequests();
@@ -81,6 +91,12 @@ final class PeerLifecycle implements Replica.Lifecycle {
   @Override
   public void destroy(Region last) {
     if (closed) {
+      return;
+    }
+    if (isFenced()) {
+      LOG.atInfo()
+          .addKeyValue("region", peer.regionId())
+          .log("Keeping a replica that is fenced until unsafe recovery removes it");
       return;
     }
     leaving = true;

@@ -339,7 +339,7 @@ final class RegionControl implements PeerEvents {
             .map(sender -> sender.filter(p -> p.getStoreId() == envelope.fromStore()).isPresent())
             .orElse(true);
     if (trusted) {
-      older.loop().execute(() -> features.stale().destroyUnlessFenced(older));
+      older.loop().execute(() -> older.lifecycle().destroy(older.lastKnown()));
     } else {
       features.stale().check(older);
     }

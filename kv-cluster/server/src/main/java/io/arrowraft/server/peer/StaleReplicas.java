@@ -4,7 +4,6 @@ import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.server.merge.RegionMerges;
 import io.arrowraft.server.replica.PeerChanges;
-import io.arrowraft.server.state.RegionRecords;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,32 +37,12 @@ final class StaleReplicas {
                 logFailure(peer, failure);
               } else if (peer.isClosed()) {
                 LOG.debug("Replica closed during the membership check: region={}", peer.regionId());
-              } else if (isFenced(peer)) {
-                LOG.debug("Keeping a fenced replica for the recovery: region={}", peer.regionId());
               } else if (found.isPresent()) {
                 destroyIfRemoved(peer, found.get().meta());
               } else if (peer.region() != null) {
                 merges.checkMissed(peer);
               }
             });
-  }
-
-  /** Destroys a replica that is known to be removed. Runs on the replica's event loop. */
-  void destroyUnlessFenced(RegionPeer peer) {
-    if (!isFenced(peer)) {
-      peer.lifecycle().destroy(peer.lastKnown());
-    }
-  }
-
-  /**
-   * A fenced replica is open again after a restart. It may have the last copy of a range, even if
-   * it is no longer a member, so only unsafe recovery removes it.
-   */
-  private boolean isFenced(RegionPeer peer) {
-    return peer.isCorrupt()
-        && RegionRecords.stopMarker(context.engine(), peer.regionId(), peer.peerId())
-            .filter(marker -> marker.getFenced())
-            .isPresent();
   }
 
   private static void logFailure(RegionPeer peer, Throwable failure) {

@@ -124,6 +124,13 @@ public interface Replica {
 
     boolean isCorrupt();
 
+    /**
+     * Returns whether unsafe recovery has fenced the replica. It may have the last copy of a range,
+     * even if it is no longer a member or its region was merged, so only unsafe recovery removes
+     * it. May be called from any thread.
+     */
+    boolean isFenced();
+
     /** Returns whether the replica is being removed from the store. */
     boolean isLeaving();
 
@@ -136,7 +143,10 @@ public interface Replica {
      */
     CompletableFuture<Void> logWritesDrained();
 
-    /** Permanently removes the replica, deleting its data, records and log. */
+    /**
+     * Permanently removes the replica, deleting its data, records and log. Does nothing if the
+     * replica is closed or {@linkplain #isFenced fenced}.
+     */
     void destroy(Region last);
 
     /**
