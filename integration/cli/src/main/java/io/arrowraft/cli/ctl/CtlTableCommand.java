@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.arrowraft.dashboard.page.Formats;
 import io.arrowraft.dashboard.page.PageRoute;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,6 +25,10 @@ import picocli.CommandLine.Spec;
       "Sizes and rows are estimates for one replica, and include old versions. <= marks an upper bound."
     })
 final class CtlTableCommand implements Callable<Integer> {
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+  private final Duration catalogTimeout;
+
   @Parameters(arity = "0..1", paramLabel = "NAME", description = "A table, such as tpch.lineitem.")
   private String name;
 
@@ -35,10 +41,18 @@ final class CtlTableCommand implements Callable<Integer> {
   @Mixin private CtlRequests pd;
   @Spec private CommandSpec spec;
 
+  CtlTableCommand() {
+    this(Duration.ofSeconds(10));
+  }
+
+  CtlTableCommand(Duration catalogTimeout) {
+    this.catalogTimeout = catalogTimeout;
+  }
+
   @Override
   public Integer call() {
     String path = name == null ? PageRoute.url("/tables") : PageRoute.tableUrl(name);
-    JsonNode view = pd.get(path + "?format=json&offset=" + offset);
+    JsonNode view = awaitCatalog(path + "?format=json&offset=" + offset);
     JsonNode paged = view.path(name == null ? "tables" : "regions");
     pd.print(view, all -> tables(name == null ? paged.path("items") : List.of(view.path("table"))));
     if (name != null && !pd.isJsonOutput()) {
@@ -50,7 +64,18 @@ final class CtlTableCommand implements Callable<Integer> {
       out.flush();
     }
     warn(view, paged);
-    return 0;
+    return view.hasNonNull("catalog") ? 1 : 0;
+  }
+
+  /** A page does not wait for a slow read of the catalog, but the read continues in the background. */
+  private JsonNode awaitCatalog(String path) {
+    long deadline = System.nanoTime() + catalogTimeout.toNanos();
+    JsonNode view = pd.get(path);
+    while (view.hasNonNull("catalog") && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(RETRY_DELAY.toNanos());
+      view = pd.get(path);
+    }
+    return view;
   }
 
   private void warn(JsonNode view, JsonNode paged) {
