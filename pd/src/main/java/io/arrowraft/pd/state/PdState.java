@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 public final class PdState {
   private Meta meta = Meta.newBuilder().setNextId(1).build();
   private final TreeMap<Long, Store> stores = new TreeMap<>();
-  private final TreeMap<Long, Region> regions = new TreeMap<>();
+  private final PersistedRegions regions = new PersistedRegions();
   private final TreeMap<Long, MemberRecord> members = new TreeMap<>();
   private final TreeMap<ByteString, ServiceSafePointRecord> serviceSafePoints =
       new TreeMap<>(ByteString.unsignedLexicographicalComparator());
@@ -53,7 +53,7 @@ public final class PdState {
 
           @Override
           public void region(Region region) {
-            regions.put(region.getId(), region);
+            regions.put(region);
           }
 
           @Override
@@ -83,7 +83,7 @@ public final class PdState {
     List<StateWrite> records = new ArrayList<>();
     records.add(StateRecords.put(meta));
     stores.values().forEach(store -> records.add(StateRecords.put(store)));
-    regions.values().forEach(region -> records.add(StateRecords.put(region)));
+    regions.byId().forEach(region -> records.add(StateRecords.put(region)));
     members.values().forEach(member -> records.add(StateRecords.put(member)));
     serviceSafePoints.values().forEach(hold -> records.add(StateRecords.put(hold)));
     settings.all().forEach((name, value) -> records.add(StateRecords.put(name, value)));
@@ -95,7 +95,7 @@ public final class PdState {
   public void replaceWith(PdState other) {
     meta = other.meta;
     replace(stores, other.stores);
-    replace(regions, other.regions);
+    regions.replaceWith(other.regions);
     replace(members, other.members);
     replace(serviceSafePoints, other.serviceSafePoints);
     settings.replaceWith(other.settings);
@@ -263,10 +263,10 @@ public final class PdState {
   }
 
   /**
-   * Returns all persisted regions, ordered by id. Ranges may overlap if a record is out of date.
+   * Returns all persisted regions, ordered by start key. Ranges may overlap if a record is out of date.
    */
   public Collection<Region> regions() {
-    return Collections.unmodifiableCollection(regions.values());
+    return regions.byKey();
   }
 
   private Applied initialise(PdCommand.InitialiseCluster c) {
@@ -287,7 +287,7 @@ public final class PdState {
     }
     meta = meta.toBuilder().setBootstrapped(true).build();
     stores.put(c.store().getId(), c.store());
-    regions.put(c.region().getId(), c.region());
+    regions.put(c.region());
     return new Applied(
         new PdResult.Done(),
         List.of(StateRecords.put(meta), StateRecords.put(c.store()), StateRecords.put(c.region())));
@@ -361,14 +361,14 @@ public final class PdState {
   private Applied putRegions(PdCommand.PutRegions c) {
     List<StateWrite> writes = new ArrayList<>();
     for (long id : c.removed()) {
-      if (regions.remove(id) != null) {
+      if (regions.remove(id)) {
         writes.add(StateRecords.deleteRegion(id));
       }
     }
     for (Region region : c.regions()) {
       Region known = regions.get(region.getId());
       if (known == null || !regresses(region.getRegionEpoch(), known.getRegionEpoch())) {
-        regions.put(region.getId(), region);
+        regions.put(region);
         writes.add(StateRecords.put(region));
       }
     }

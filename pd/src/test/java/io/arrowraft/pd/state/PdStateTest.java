@@ -299,6 +299,23 @@ class PdStateTest {
   }
 
   @Test
+  void listsRegionsInKeyOrderAfterChangesAndReplacement() {
+    Region first = region(3, 1, 1);
+    Region overlapping = region(4, 1, 1);
+    Region removed = region(2, 1, 1);
+    state.apply(
+        new PdCommand.PutRegions(List.of(region(1, 1, 1), overlapping, removed, first), List.of()));
+    Region moved = region(1, 1, 2).toBuilder().setStartKey(ByteString.copyFromUtf8("m")).build();
+    state.apply(new PdCommand.PutRegions(List.of(moved), List.of(removed.getId())));
+    assertThat(state.regions()).containsExactly(first, overlapping, moved);
+
+    PdState follower = new PdState();
+    follower.apply(new PdCommand.PutRegions(List.of(removed), List.of()));
+    follower.replaceWith(state);
+    assertThat(follower.regions()).containsExactly(first, overlapping, moved);
+  }
+
+  @Test
   void returnsLowestUnexpiredServiceSafePoint() {
     assertThat(
             state
