@@ -42,6 +42,8 @@ public final class Benchmarks {
               "NestedBench",
               "sql-olap",
               "SqlOlapBench",
+              "scale",
+              "scale.ScaleBench",
               "scale-pd",
               "scale.PlacementBench",
               "scale-planning",

@@ -12,6 +12,7 @@ import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
 import io.arrowraft.pd.state.PdState;
 import io.arrowraft.pd.state.StateLog;
+import io.arrowraft.pd.state.StateWrite;
 import io.arrowraft.pd.tso.TimestampMeters;
 import io.arrowraft.pd.tso.TimestampService;
 import io.arrowraft.proto.pdpb.RegionHeartbeatRequest;
@@ -24,6 +25,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +47,7 @@ public final class PlacementBench {
   private final InlineLeader ports = new InlineLeader();
   private final PdState state = new PdState();
   private final LeaderState leader;
+  private int copied;
 
   private PlacementBench(int regions) {
     table = SimulatedTable.of(1, regions, 1_000);
@@ -83,13 +87,12 @@ public final class PlacementBench {
       state.apply(new PdCommand.PutStore(table.store(i)));
     }
     for (int i = 0; i < table.regions(); i++) {
-      state.apply(new PdCommand.PutRegions(List.of(table.region(i)), List.of()));
+      state.apply(new PdCommand.PutRegions(List.of(table.region(scattered(i))), List.of()));
     }
     costs.add(
         "Takeover: load regions (CPU ms)",
         CpuTimes.ofTask(() -> leader.regions().reset(state.regions())));
     costs.add("Takeover: first heartbeats (CPU ms)", heartbeats());
-    heartbeats();
     costs.add("Heartbeats per CPU second", table.regions() * 1e3 / heartbeats());
     if (leader.regions().size() != table.regions()
         || leader.regions().all().stream().anyMatch(region -> region.leader().isEmpty())) {
@@ -97,12 +100,23 @@ public final class PlacementBench {
     }
     costs.add("Live heap (MiB)", (liveHeap() - heapBefore) / (double) (1 << 20));
     leader.ids().prepare();
-    costs.add("Scheduling round (CPU ms)", rounds(false));
+    costs.add("Mean scheduling round (CPU ms)", rounds(false).getAverage());
     ports.nanos += Duration.ofHours(1).toNanos();
-    costs.add("Round with a zone down (CPU ms)", rounds(true));
+    costs.add("Longest round, zone down (CPU ms)", rounds(true).getMax());
     if (leader.controller().count(Operator.Kind.REPLICA) == 0) {
       throw new IllegalStateException(
           "The placement driver started no repair for the failed zone.");
+    }
+    costs.add(
+        "Copy regions for metrics (CPU ms)",
+        CpuTimes.ofTask(() -> copied = new ArrayList<>(leader.regions().all()).size()));
+    List<StateWrite> records = state.records();
+    PdState restarted = new PdState();
+    costs.add(
+        "Start of a member (CPU ms)",
+        CpuTimes.ofTask(() -> records.forEach(each -> restarted.load(each.key(), each.value()))));
+    if (copied != table.regions() || restarted.regions().size() != table.regions()) {
+      throw new IllegalStateException("A copy of the regions is incomplete.");
     }
   }
 
@@ -115,13 +129,17 @@ public final class PlacementBench {
               .mapToObj(
                   i ->
                       table
-                          .heartbeat((int) (i * 1_000_000_007L % table.regions()))
+                          .heartbeat(scattered(i))
                           .build()
                           .toByteArray())
               .toList();
       millis += CpuTimes.ofTask(() -> batch.forEach(this::heartbeat));
     }
     return millis;
+  }
+
+  private int scattered(int index) {
+    return (int) (index * 1_000_000_007L % table.regions());
   }
 
   private void heartbeat(byte[] encoded) {
@@ -132,9 +150,9 @@ public final class PlacementBench {
     }
   }
 
-  /** Returns the mean CPU time of a round. Operators start, but no store executes them. */
-  private double rounds(boolean zoneDown) {
-    double millis = 0;
+  /** Returns the CPU times of the rounds. Operators start, but no store executes them. */
+  private DoubleSummaryStatistics rounds(boolean zoneDown) {
+    DoubleSummaryStatistics millis = new DoubleSummaryStatistics();
     for (int round = 0; round < ROUNDS; round++) {
       ports.nanos += leader.config().interval().toNanos();
       for (int i = 0; i < table.stores(); i++) {
@@ -144,9 +162,9 @@ public final class PlacementBench {
           leader.scheduling().onHeartbeat(stats);
         }
       }
-      millis += CpuTimes.ofTask(leader.scheduling()::round);
+      millis.accept(CpuTimes.ofTask(leader.scheduling()::round));
     }
-    return millis / ROUNDS;
+    return millis;
   }
 
   private static long liveHeap() {
