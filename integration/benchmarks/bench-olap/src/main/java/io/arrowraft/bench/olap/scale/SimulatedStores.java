@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +26,8 @@ import java.util.stream.Stream;
  */
 final class SimulatedStores implements AutoCloseable {
   private static final int HEARTBEAT_WINDOW = 1_000;
+  private static final int POLLS_PER_ATTEMPT = 20;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Path directory;
@@ -79,32 +82,41 @@ final class SimulatedStores implements AutoCloseable {
     for (; stores < table.stores(); stores++) {
       client.await(client.placement().putStore(table.store(stores)));
     }
-    for (int i = regions - 1; i >= 0; i--) {
-      heartbeats.report(table.heartbeat(i).build());
-      if (i % HEARTBEAT_WINDOW == 0) {
-        long id = table.regionId(i);
-        awaitRegion(table.start(i), region -> region.id() == id);
-      }
+    for (int end = regions; end > 0; end -= HEARTBEAT_WINDOW) {
+      report(table, Math.max(0, end - HEARTBEAT_WINDOW), end);
     }
     return table;
   }
 
-  private void awaitRegion(Bytes start) {
-    awaitRegion(start, region -> region.startKey().equals(KeySpace.TRANSACTIONAL.regionKey(start)));
+  /** Repeats heartbeats until all have arrived, because the client drops them during a reconnect. */
+  private void report(SimulatedTable table, int from, int end) {
+    List<Long> ids = IntStream.range(from, end).mapToObj(table::regionId).toList();
+    repeat(
+        () -> IntStream.range(from, end).forEach(i -> heartbeats.report(table.heartbeat(i).build())),
+        table.start(from),
+        ids.size(),
+        found -> found.stream().map(PdRegion::id).toList().equals(ids));
   }
 
-  private void awaitRegion(Bytes key, Predicate<PdRegion> expected) {
+  private void awaitRegion(Bytes start) {
+    Bytes key = KeySpace.TRANSACTIONAL.regionKey(start);
+    repeat(() -> {}, start, 1, found -> !found.isEmpty() && found.get(0).startKey().equals(key));
+  }
+
+  /** Repeats an action until the placement driver lists the expected regions from {@code start}. */
+  private void repeat(Runnable action, Bytes start, int count, Predicate<List<PdRegion>> expected) {
+    Bytes key = KeySpace.TRANSACTIONAL.regionKey(start);
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (client
-        .await(client.placement().region(KeySpace.TRANSACTIONAL.regionKey(key)))
-        .filter(expected)
-        .isEmpty()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new IllegalStateException(
-            "The region at " + key + " was not reported within " + TIMEOUT);
+    for (int poll = 0; System.nanoTime() - deadline < 0; poll++) {
+      if (poll % POLLS_PER_ATTEMPT == 0) {
+        action.run();
       }
-      LockSupport.parkNanos(5_000_000);
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      if (expected.test(client.await(client.placement().scanRegions(key, Bytes.EMPTY, count)))) {
+        return;
+      }
     }
+    throw new IllegalStateException("The regions at " + start + " were not reported within " + TIMEOUT);
   }
 
   @Override

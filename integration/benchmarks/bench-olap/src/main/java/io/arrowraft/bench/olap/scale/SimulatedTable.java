@@ -50,7 +50,7 @@ record SimulatedTable(long tableId, int regions, int stores, long version) {
 
   /** As after many splits, the order of the ids is unrelated to the order of the keys. */
   long regionId(int index) {
-    return FIRST_ID * (1 + tableId) + 4 * (index * 2_654_435_761L % regions);
+    return FIRST_ID * (2 + tableId % 1_000_000) + 4 * (index * 2_654_435_761L % regions);
   }
 
   Region region(int index) {
