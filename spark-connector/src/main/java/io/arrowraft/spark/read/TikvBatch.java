@@ -87,7 +87,7 @@ final class TikvBatch implements Batch {
   /** Returns the region plan. It is computed once, so that statistics, EXPLAIN and tasks agree. */
   synchronized RegionPlan plan() {
     if (plan == null) {
-      List<RegionSlice> shares = cluster.regions(ranges, spec.options().routing());
+      List<RegionSlice> shares = estimates.regions(ranges, spec.options().routing());
       plan = TaskSizes.divide(spec, shares, cluster.host().parallelism());
     }
     return plan;

@@ -15,6 +15,8 @@ import io.arrowraft.table.IndexEntries;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
+import io.arrowraft.keys.KeyRange;
 import java.util.List;
 import java.util.function.LongPredicate;
 
@@ -41,6 +43,7 @@ public final class ScanEstimates {
   private final TableSchema schema;
   private final KeySelection keys;
   private RangeSize scanned;
+  private List<RegionSlice> regionsOfKeys;
 
   /**
    * Creates the estimates for one scan.
@@ -95,8 +98,22 @@ public final class ScanEstimates {
     return scanned;
   }
 
+  /**
+   * Returns the regions of some ranges. The estimates and the tasks of a scan usually need the same
+   * regions, and loading them is most of the planning time of a large table.
+   */
+  public synchronized List<RegionSlice> regions(List<KeyRange> ranges, ReplicaRouting routing) {
+    if (!ranges.equals(keys.ranges()) || routing.replica() != ReplicaRouting.Replica.AUTO) {
+      return cluster.regions(ranges, routing);
+    }
+    if (regionsOfKeys == null) {
+      regionsOfKeys = cluster.regions(ranges, routing);
+    }
+    return regionsOfKeys;
+  }
+
   private RangeSize sizeOfRanges() {
-    List<RegionSlice> regions = cluster.regions(keys.ranges());
+    List<RegionSlice> regions = regions(keys.ranges(), ReplicaRouting.AUTO);
     if (keys.points()) {
       return RangeSize.reported(regions).withRows(keys.ranges().size());
     }

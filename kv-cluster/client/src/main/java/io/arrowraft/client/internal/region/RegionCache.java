@@ -109,14 +109,15 @@ public final class RegionCache {
 
   private List<Region> overlapped(Region region) {
     List<Region> overlapped = new ArrayList<>();
-    Map.Entry<Bytes, Region> before = byStart.lowerEntry(region.startKey());
-    if (before != null && before.getValue().contains(region.startKey())) {
-      overlapped.add(before.getValue());
+    Map.Entry<Bytes, Region> entry =
+        region.endKey().isEmpty() ? byStart.lastEntry() : byStart.lowerEntry(region.endKey());
+    while (entry != null && entry.getKey().compareTo(region.startKey()) > 0) {
+      overlapped.add(entry.getValue());
+      entry = byStart.lowerEntry(entry.getKey());
     }
-    overlapped.addAll(
-        region.endKey().isEmpty()
-            ? byStart.tailMap(region.startKey(), true).values()
-            : byStart.subMap(region.startKey(), true, region.endKey(), false).values());
+    if (entry != null && entry.getValue().contains(region.startKey())) {
+      overlapped.add(entry.getValue());
+    }
     return overlapped;
   }
 
