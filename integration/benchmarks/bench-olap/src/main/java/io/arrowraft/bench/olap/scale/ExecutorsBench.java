@@ -2,11 +2,9 @@ package io.arrowraft.bench.olap.scale;
 
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.coprocessor.RegionRanges;
-import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.KeyRange;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +20,7 @@ import java.util.stream.IntStream;
  */
 public final class ExecutorsBench {
   private static final int REGIONS_PER_TASK = 16;
-  private static final int REGIONS = 100_000;
+  private static final int REGIONS = 1_000 * REGIONS_PER_TASK;
   private static final int TIMESTAMPS = 20;
   private static final long TABLE_ID = 1_000;
 
@@ -42,16 +40,10 @@ public final class ExecutorsBench {
 
   private static void measure(
       SimulatedStores stores, SimulatedTable table, int executors, CostTable costs) {
-    List<AsyncClient> clients = new ArrayList<>();
-    try {
+    try (SimulatedExecutors simulated = new SimulatedExecutors(stores.pdAddress(), executors)) {
+      List<AsyncClient> clients = simulated.clients();
       costs.add(
-          "Connect (PD CPU ms)",
-          inDriver(
-              () -> {
-                while (clients.size() < executors) {
-                  clients.add(AsyncClient.connect(ClientOptions.of(stores.pdAddress())));
-                }
-              }));
+          "Connect (PD CPU ms)", atOnce(clients, i -> clients.get(i).placement().clusterId()));
       Set<Long> seen = Collections.synchronizedSet(new TreeSet<>());
       costs.add(
           TIMESTAMPS + " timestamps each (PD CPU ms)",
@@ -59,8 +51,6 @@ public final class ExecutorsBench {
       costs.add(
           "Routes of one task each (PD CPU ms)",
           atOnce(clients, i -> routes(clients.get(i), table, i * REGIONS_PER_TASK % REGIONS)));
-    } finally {
-      clients.forEach(AsyncClient::close);
     }
   }
 
