@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /**
  * The region records of the state, by id and in key order. Every member maintains the key order, so
- * that a new leader does not spend most of its takeover on searches in random order.
+ * that a new leader builds its region tree without searches in random order.
  */
 final class PersistedRegions {
   private static final Comparator<Region> KEY_ORDER =
