@@ -263,7 +263,8 @@ public final class PdState {
   }
 
   /**
-   * Returns all persisted regions, ordered by start key. Ranges may overlap if a record is out of date.
+   * Returns all persisted regions, ordered by start key. Ranges may overlap if a record is out of
+   * date.
    */
   public Collection<Region> regions() {
     return regions.byKey();

@@ -16,7 +16,8 @@ import java.util.function.ToDoubleFunction;
 /**
  * Compares sysbench on the SQL server with the same operations through the Java API, and with
  * sysbench on MariaDB. Three stores and the Java client run in this process. Options: {@code
- * --rows=100000 --clients=16 --warmup=90 --seconds=10 --rounds=3 --workloads=oltp_point_select,... --launcher=./arrowraft}.
+ * --rows=100000 --clients=16 --warmup=90 --seconds=10 --rounds=3 --workloads=oltp_point_select,...
+ * --launcher=./arrowraft}.
  */
 public final class SysbenchBench {
   private static final String NAMESPACE = "sbtest";
@@ -43,7 +44,8 @@ public final class SysbenchBench {
     options.put("rows", "100000");
     options.put("clients", "16");
     options.put("warmup", "90");
-    options.put("workloads", "oltp_point_select,oltp_update_non_index,oltp_write_only,oltp_read_write");
+    options.put(
+        "workloads", "oltp_point_select,oltp_update_non_index,oltp_write_only,oltp_read_write");
     options.put("seconds", "10");
     options.put("rounds", "3");
     options.put("launcher", "./arrowraft");
@@ -79,7 +81,8 @@ public final class SysbenchBench {
       Map<String, ClosedLoop.Operation> known = api.byWorkload();
       for (String workload : options.get("workloads").split(",", -1)) {
         if (!known.containsKey(workload)) {
-          throw new IllegalArgumentException("Unknown workload " + workload + "; workloads: " + known.keySet());
+          throw new IllegalArgumentException(
+              "Unknown workload " + workload + "; workloads: " + known.keySet());
         }
         compare(workload, sql, known.get(workload), reference);
       }
@@ -99,7 +102,8 @@ public final class SysbenchBench {
     int seconds = number("seconds");
     int warmUp = number("warmup");
     if (warmUp > 0) {
-      // On two busy cores, the SQL server's JIT compiler needs more than a minute. The Java API then
+      // On two busy cores, the SQL server's JIT compiler needs more than a minute. The Java API
+      // then
       // finds the stores warm, and its loop itself waits until the compiler is idle.
       sql.run(workload, warmUp);
       javaApi(api, Math.min(warmUp, seconds), 1);

@@ -67,7 +67,9 @@ final class CtlTableCommand implements Callable<Integer> {
     return view.hasNonNull("catalog") ? 1 : 0;
   }
 
-  /** A page does not wait for a slow read of the catalog, but the read continues in the background. */
+  /**
+   * A page does not wait for a slow read of the catalog, but the read continues in the background.
+   */
   private JsonNode awaitCatalog(String path) {
     long deadline = System.nanoTime() + catalogTimeout.toNanos();
     JsonNode view = pd.get(path);

@@ -67,13 +67,14 @@ public final class SnapshotRanges implements IncomingSnapshot.Reservations {
 
   /**
    * A fenced replica blocks the snapshot even if its region was merged into the incoming one,
-   * because the snapshot may cover only part of its range. A snapshot that reserved its range before
-   * the fence proceeds, and the store rejects the rebuild of that range meanwhile.
+   * because the snapshot may cover only part of its range. A snapshot that reserved its range
+   * before the fence proceeds, and the store rejects the rebuild of that range meanwhile.
    */
   @Override
   public CompletionStage<Boolean> reserve(SnapshotManifest incoming) {
     LongPredicate covered =
-        regionId -> MergedRegions.contains(incoming.getMergedList(), regionId) && !isFenced(regionId);
+        regionId ->
+            MergedRegions.contains(incoming.getMergedList(), regionId) && !isFenced(regionId);
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     loop.execute(
         () -> {

@@ -43,7 +43,11 @@ class FencedReplicaTest {
         .receiver()
         .receive(
             new RaftEnvelope(
-                left, 9, node.id, new Message.HeartbeatRequest(999, 1L << 40, 6, 0, 1), Bytes.EMPTY));
+                left,
+                9,
+                node.id,
+                new Message.HeartbeatRequest(999, 1L << 40, 6, 0, 1),
+                Bytes.EMPTY));
     cluster.world.run(SECOND);
     assertThat(state().getPhase()).isNotEqualTo(RegionPhase.TOMBSTONE);
   }

@@ -1,7 +1,9 @@
 package io.arrowraft.spark.read.access;
 
+import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.read.RegionSlice;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.cluster.RowSizes;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.read.pushdown.KeySelection;
@@ -15,8 +17,6 @@ import io.arrowraft.table.IndexEntries;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
-import io.arrowraft.keys.KeyRange;
 import java.util.List;
 import java.util.function.LongPredicate;
 

@@ -71,7 +71,8 @@ public final class SqlOlapBench implements Callable<Integer> {
       testbed.start(Set.of(SystemName.DUCKDB));
       try (SqlEngineTarget engine = new SqlEngineTarget(testbed.stores().pdAddress(), dialect)) {
         print("%nScale %s: median ms of %d rounds%n", scale, rounds);
-        print("| Query | SQL engine | DuckDB | Ratio (target for Q1 and Q6: 4) | From chunks | Route |");
+        print(
+            "| Query | SQL engine | DuckDB | Ratio (target for Q1 and Q6: 4) | From chunks | Route |");
         print("|---|---|---|---|---|---|");
         boolean correct = true;
         for (OlapQuery query : chosen) {

@@ -126,12 +126,7 @@ public final class PlacementBench {
     for (int from = 0; from < table.regions(); from += BATCH) {
       List<byte[]> batch =
           IntStream.range(from, Math.min(table.regions(), from + BATCH))
-              .mapToObj(
-                  i ->
-                      table
-                          .heartbeat(scattered(i))
-                          .build()
-                          .toByteArray())
+              .mapToObj(i -> table.heartbeat(scattered(i)).build().toByteArray())
               .toList();
       millis += CpuTimes.ofTask(() -> batch.forEach(this::heartbeat));
     }

@@ -3,7 +3,9 @@ package io.arrowraft.bench.olap.scale;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Runs the three benchmarks of this package at their default sizes. Option: {@code --plots=DIR}. */
+/**
+ * Runs the three benchmarks of this package at their default sizes. Option: {@code --plots=DIR}.
+ */
 public final class ScaleBench {
   private static final String PLOTS = "--plots=";
 

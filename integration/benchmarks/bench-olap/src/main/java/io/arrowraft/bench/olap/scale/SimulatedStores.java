@@ -88,11 +88,14 @@ final class SimulatedStores implements AutoCloseable {
     return table;
   }
 
-  /** Repeats heartbeats until all have arrived, because the client drops them during a reconnect. */
+  /**
+   * Repeats heartbeats until all have arrived, because the client drops them during a reconnect.
+   */
   private void report(SimulatedTable table, int from, int end) {
     List<Long> ids = IntStream.range(from, end).mapToObj(table::regionId).toList();
     repeat(
-        () -> IntStream.range(from, end).forEach(i -> heartbeats.report(table.heartbeat(i).build())),
+        () ->
+            IntStream.range(from, end).forEach(i -> heartbeats.report(table.heartbeat(i).build())),
         table.start(from),
         ids.size(),
         found -> found.stream().map(PdRegion::id).toList().equals(ids));
@@ -116,7 +119,8 @@ final class SimulatedStores implements AutoCloseable {
         return;
       }
     }
-    throw new IllegalStateException("The regions at " + start + " were not reported within " + TIMEOUT);
+    throw new IllegalStateException(
+        "The regions at " + start + " were not reported within " + TIMEOUT);
   }
 
   @Override
