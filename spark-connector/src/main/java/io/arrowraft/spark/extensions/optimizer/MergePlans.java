@@ -16,6 +16,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Range;
 import org.apache.spark.sql.catalyst.plans.logical.Union;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
+import org.apache.spark.sql.execution.datasources.PartitioningAwareFileIndex;
 import org.apache.spark.sql.execution.datasources.LogicalRelation;
 
 /** Recognizes the parts of a {@code MERGE} that decide whether its target can be read by key. */
@@ -55,6 +56,8 @@ final class MergePlans {
             || node instanceof OneRowRelation
             || node instanceof Range
             || (node instanceof LogicalRelation files
-                && files.relation() instanceof HadoopFsRelation));
+                && files.relation() instanceof HadoopFsRelation listed
+                // Other indexes query the catalog for their partitions on each run.
+                && listed.location() instanceof PartitioningAwareFileIndex));
   }
 }
