@@ -15,6 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Properties;
 import java.util.StringJoiner;
@@ -64,7 +66,10 @@ public final class DemoTables {
       TpchLoader loader = new TpchLoader(database, scale);
       StringJoiner found = new StringJoiner(", ");
       try (ProgressBar bar = loader.progress()) {
-        for (TpchTable<?> table : TpchTables.all()) {
+        // Load the largest table first, so that its column chunks are built while the others load.
+        List<TpchTable<?>> tables = new ArrayList<>(TpchTables.all());
+        Collections.reverse(tables);
+        for (TpchTable<?> table : tables) {
           String name = TpchTables.NAMESPACE + "." + TpchTables.name(table);
           boolean interrupted = LOADING.equals(known.getProperty(name));
           if (present.contains(name) && !interrupted) {

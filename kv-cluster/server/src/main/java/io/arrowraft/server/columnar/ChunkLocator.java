@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds a follower that has the chunks for a scan when the leader has none. It queries the
- * followers for every such scan, so the result is current and names a store that responds.
- * Thread-safe.
+ * Finds the follower that has the most rows in chunks for a scan, when the leader's chunks are
+ * incomplete. It queries the followers for every such scan, so the result is current and names a
+ * store that responds. Thread-safe.
  */
 public final class ChunkLocator {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkLocator.class);
@@ -37,6 +38,9 @@ public final class ChunkLocator {
   public interface OtherStores {
     CompletionStage<ListChunksResponse> listChunks(long storeId, ListChunksRequest request);
   }
+
+  /** A follower, or else this replica, and the number of rows in its chunks. */
+  private record Holder(Optional<Peer> follower, long rows) {}
 
   private final ColumnarTier tier;
   private final OtherStores stores;
@@ -62,8 +66,11 @@ public final class ChunkLocator {
   public CompletableFuture<Optional<Peer>> locate(
       RegionView replica, PlanRequest plan, ReadView view, KeyRange range) {
     long regionId = replica.region().getId();
-    if (!replica.isLeader()
-        || !tier.lacksChunks(plan, view, regionId, replica.approximateKeys(), range)) {
+    OptionalLong local =
+        replica.isLeader()
+            ? tier.rowsIfIncomplete(plan, view, replica, range)
+            : OptionalLong.empty();
+    if (local.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     timedOut.values().removeIf(at -> time.nanos() - at > SKIP_AFTER_TIMEOUT.toNanos());
@@ -79,45 +86,46 @@ public final class ChunkLocator {
             .filter(peer -> peer.getId() != replica.peer().getId())
             .filter(peer -> !timedOut.containsKey(peer.getStoreId()))
             .toList();
-    // Prefer the first follower in the region's order, so that repeated scans use the same one.
-    CompletableFuture<Optional<Peer>> found = CompletableFuture.completedFuture(Optional.empty());
+    // A tie goes to the earlier replica, so that repeated scans use the same one.
+    CompletableFuture<Holder> best =
+        CompletableFuture.completedFuture(new Holder(Optional.empty(), local.getAsLong()));
     for (Peer follower : followers) {
-      CompletableFuture<Optional<Peer>> next = query(follower, request);
-      found =
-          found.thenCompose(
-              earlier -> earlier.isPresent() ? CompletableFuture.completedFuture(earlier) : next);
+      best =
+          best.thenCombine(
+              chunkRows(follower.getStoreId(), request),
+              (earlier, rows) ->
+                  rows > earlier.rows ? new Holder(Optional.of(follower), rows) : earlier);
     }
-    return found;
+    return best.thenApply(Holder::follower);
   }
 
-  private CompletableFuture<Optional<Peer>> query(Peer follower, ListChunksRequest request) {
-    CompletableFuture<Optional<Peer>> result = new CompletableFuture<>();
+  /** Returns the number of rows in a store's chunks, or 0 if it does not respond. */
+  private CompletableFuture<Long> chunkRows(long storeId, ListChunksRequest request) {
+    CompletableFuture<Long> rows = new CompletableFuture<>();
     Timer timer =
         timers.schedule(
             TIMEOUT,
             () -> {
-              timedOut.put(follower.getStoreId(), time.nanos());
-              result.complete(Optional.empty());
+              timedOut.put(storeId, time.nanos());
+              rows.complete(0L);
             });
     stores
-        .listChunks(follower.getStoreId(), request)
+        .listChunks(storeId, request)
         .whenComplete(
             (response, failure) -> {
               timer.cancel();
               if (failure != null) {
-                LOG.debug("Failed to list the chunks of store {}", follower.getStoreId(), failure);
-              } else {
-                timedOut.remove(follower.getStoreId());
+                LOG.debug("Failed to list the chunks of store {}", storeId, failure);
+                rows.complete(0L);
+                return;
               }
-              result.complete(
-                  Optional.of(follower)
-                      .filter(any -> failure == null && hasRows(response, request)));
+              timedOut.remove(storeId);
+              rows.complete(
+                  response
+                      .getRegionsOrDefault(
+                          request.getRegionIds(0), ChunkSummary.getDefaultInstance())
+                      .getRows());
             });
-    return result;
-  }
-
-  private static boolean hasRows(ListChunksResponse response, ListChunksRequest request) {
-    long regionId = request.getRegionIds(0);
-    return response.getRegionsOrDefault(regionId, ChunkSummary.getDefaultInstance()).getRows() > 0;
+    return rows;
   }
 }

@@ -2,11 +2,13 @@ package io.arrowraft.server.columnar;
 
 import io.arrowraft.coprocessor.columnar.delta.Overlay;
 import io.arrowraft.coprocessor.columnar.directory.Chunk;
+import io.arrowraft.coprocessor.columnar.directory.ChunkDirectory;
 import io.arrowraft.coprocessor.columnar.directory.ChunkPart;
 import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.coprocessor.plan.TableScan;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.store.ListChunksRequest;
@@ -14,8 +16,10 @@ import io.arrowraft.proto.store.ListChunksResponse;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.server.region.RegionSnapshot;
+import io.arrowraft.server.region.RegionView;
 import io.arrowraft.server.stream.ChangeStreams;
 import io.arrowraft.server.stream.StreamPosition;
+import io.arrowraft.server.txn.RegionBounds;
 import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.mvcc.ReadView;
 import io.arrowraft.table.TableKeys;
@@ -23,6 +27,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
@@ -86,27 +91,37 @@ public final class ColumnarTier {
   }
 
   /**
-   * Returns whether a plan would benefit from chunks, but this replica has none with rows of its
-   * table.
+   * Returns the number of a plan's table's rows in this replica's chunks, if another replica may
+   * serve the plan better. Returns empty if the chunks are complete, or the plan does not benefit
+   * from chunks.
    *
    * @param range the plan's first range of unencoded keys
-   * @param regionKeys the approximate number of keys in the region
    */
-  boolean lacksChunks(
-      PlanRequest request, ReadView view, long regionId, long regionKeys, KeyRange range) {
+  OptionalLong rowsIfIncomplete(
+      PlanRequest request, ReadView view, RegionView replica, KeyRange range) {
     long tableId = request.plan().scan().tableId();
-    if (regionKeys < config.scanRowsMin()
+    Optional<KeyRange> rows =
+        ChunkDirectory.plainPart(
+            TableKeys.tableRange(tableId), RegionBounds.of(replica.region()).range());
+    if (replica.approximateKeys() < config.scanRowsMin()
         || ColumnarRead.isPoint(range)
         || !ColumnarPlans.mayUseChunks(request, view)
-        || TableKeys.tableRange(tableId).intersection(range).isEmpty()) {
-      return false;
+        || rows.flatMap(range::intersection).isEmpty()
+        || regions.isDisabled(tableId)) {
+      return OptionalLong.empty();
     }
+    List<Chunk> chunks;
     synchronized (regions) {
-      return !regions.isDisabled(tableId)
-          && regions.find(regionId).stream()
-              .flatMap(region -> region.directory.chunks().stream())
-              .noneMatch(chunk -> chunk.header().tableId() == tableId && chunk.header().rows() > 0);
+      chunks =
+          regions.find(replica.region().getId()).map(at -> at.directory.chunks()).orElse(List.of());
     }
+    long count = 0;
+    Bytes covered = rows.get().start();
+    for (Chunk chunk : chunks) {
+      count += chunk.header().tableId() == tableId ? chunk.header().rows() : 0;
+      covered = chunk.range().contains(covered) ? chunk.range().end() : covered;
+    }
+    return rows.get().contains(covered) ? OptionalLong.of(count) : OptionalLong.empty();
   }
 
   /**

@@ -247,8 +247,8 @@ final class FollowedRegions {
   }
 
   /**
-   * Drops the chunks that an import has changed. Those that were never read are left to {@link
-   * ChunkPolicies}, because the load that is still running may overwrite them repeatedly.
+   * Drops the chunks that an import has changed. A chunk that was never read is left to {@link
+   * ChunkPolicies}, because the load that is still running may overwrite it repeatedly.
    */
   private static void dropImported(FollowedRegion region, KeyRange encoded) {
     for (Chunk chunk : region.directory.chunks()) {
