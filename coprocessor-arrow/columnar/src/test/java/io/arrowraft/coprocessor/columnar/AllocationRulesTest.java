@@ -59,7 +59,8 @@ class AllocationRulesTest {
               + " InList.doubles InList.byteStrings VariantCast.json",
           "a constant of the plan, or an index of its columns",
           "LiteralVectors.bytesOf Expressions.columnsOf Like.bytesOf Like.parse CaseTable.decode"
-              + " CaseTable.<init> ZoneRulesCodec.decode LambdaFunction.<init>",
+              + " CaseTable.<init> ZoneRulesCodec.decode LambdaFunction.<init>"
+              + " CompleteGroupFilter.<init>",
           "the size of a number, a digest or a time unit name",
           "RowFunctionEvaluator.set HllRegister.hash DateTrunc.nameOf Envelope.begin Envelope.open",
           "one scalar of a stored variant",

@@ -132,7 +132,8 @@ class SparkRouteIT {
 
       assertThat(reader.rows("SELECT n.v, o.v FROM t n, t VERSION AS OF " + first + " o"))
           .containsExactly("20|10");
-      assertThat(reader.rows("SELECT _change_type, v FROM t CHANGES FROM VERSION " + first))
+      // The range includes its start, and a one-phase commit can have exactly that timestamp.
+      assertThat(reader.rows("SELECT _change_type, v FROM t CHANGES FROM VERSION " + (first + 1)))
           .containsExactlyInAnyOrder("update_preimage|10", "update_postimage|20");
     }
   }
