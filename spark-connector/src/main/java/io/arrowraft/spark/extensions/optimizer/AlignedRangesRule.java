@@ -175,8 +175,9 @@ public final class AlignedRangesRule extends OptionalRule {
                 && isLeft != (join.joinType() instanceof RightOuter$));
     var equal = ExtractEquiJoinKeys.unapply(join);
     List<KeyedScan> own = preserved ? scans(keys, isLeft ? join.left() : join.right()) : List.of();
-    if (own.isEmpty() || (isLeft ? broadcastsRight(join) : broadcastsLeft(join))) {
-      return own;
+    // Adaptive execution in Spark 4.1 fails on a broadcast below a storage-partitioned join.
+    if (own.isEmpty() || broadcastsLeft(join) || broadcastsRight(join)) {
+      return List.of();
     }
     if (equal.isEmpty() || !join.hint().equals(JoinHint.NONE())) {
       return List.of();
