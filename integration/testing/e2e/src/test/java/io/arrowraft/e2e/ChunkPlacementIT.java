@@ -46,20 +46,24 @@ import org.junit.jupiter.api.io.TempDir;
 class ChunkPlacementIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int ROWS = 12_000;
+  private static final String MOVE =
+      "{\"name\":\"transfer-peer\",\"region_id\":%d,\"from_store_id\":%d,\"to_store_id\":%d}";
 
   /** Too few rows for a scan to start a build, so no scan in this test can cause one. */
   private static final int SCANNED = 3000;
 
   private record Scan(long sum, ReadStatistics statistics) {}
 
+  private final HttpClient http = HttpClient.newHttpClient();
   private AsyncClient client;
   private TableReaders readers;
   private TableSchema schema;
 
   @Test
-  void scansReadChunksOfLoadBeforeAndAfterLeaderChange(@TempDir Path data) {
+  void scansReadChunksAfterLoadLeaderChangeAndReplicaMove(@TempDir Path data) {
     try (BufferAllocator allocator = new RootAllocator();
-        EmbeddedCluster cluster = EmbeddedCluster.start(EmbeddedOptions.defaults(data));
+        EmbeddedCluster cluster =
+            EmbeddedCluster.start(EmbeddedOptions.defaults(data).withStores(4));
         AsyncClient connected = AsyncClient.connect(cluster.clientOptions())) {
       client = connected;
       readers = new TableReaders(client.coprocessor(), SystemTime.INSTANCE, allocator);
@@ -74,6 +78,10 @@ class ChunkPlacementIT {
       Scan onLeader = scan(ReplicaRouting.Replica.LEADER);
       assertThat(onLeader.sum()).isEqualTo(routed.sum());
       assertThat(onLeader.statistics().replicaRegions()).isZero();
+
+      moveAllReplicas(cluster);
+      awaitChunks("chunks on a new replica");
+      assertThat(scan(ReplicaRouting.Replica.AUTO).sum()).isEqualTo(routed.sum());
       cluster.check();
     }
   }
@@ -100,17 +108,53 @@ class ChunkPlacementIT {
       client.await(writer.add(id, 2L));
     }
     List<Long> runs = client.await(writer.finish(), TIMEOUT);
-    ConditionPoller.awaitCondition(
-        "chunks before the table is published",
-        TIMEOUT,
-        () ->
-            Optional.of(scan(ReplicaRouting.Replica.AUTO).statistics())
-                .filter(read -> read.rowsFromChunks() < SCANNED)
-                .map(String::valueOf));
+    awaitChunks("chunks before the table is published");
     client.await(stage.seal(runs));
     TableHandle table = client.tables().handle(client.await(stage.create()));
     client.await(stage.release());
     return table;
+  }
+
+  private void awaitChunks(String description) {
+    ConditionPoller.awaitCondition(
+        description,
+        TIMEOUT,
+        () ->
+            Optional.of(scan(ReplicaRouting.Replica.AUTO).statistics())
+                .filter(read -> read.rowsFromChunks() < SCANNED - 1)
+                .map(String::valueOf));
+  }
+
+  /** Replaces each replica with one on the store that has none. */
+  private void moveAllReplicas(EmbeddedCluster cluster) {
+    for (Peer old : region().peers()) {
+      ConditionPoller.awaitCondition(
+          "the removal of peer " + old.getId(),
+          TIMEOUT,
+          () -> {
+            PdRegion region = region();
+            if (region.peers().stream().noneMatch(peer -> peer.getId() == old.getId())) {
+              return Optional.empty();
+            }
+            return client.await(client.placement().stores()).stream()
+                .map(store -> store.id())
+                .filter(id -> region.peers().stream().noneMatch(peer -> peer.getStoreId() == id))
+                .findFirst()
+                .map(
+                    free ->
+                        addOperator(cluster, MOVE.formatted(region.id(), old.getStoreId(), free)))
+                .or(() -> Optional.of("a move is in progress"));
+          });
+    }
+  }
+
+  /** Submits an operator to the placement driver, and returns the response. */
+  private String addOperator(EmbeddedCluster cluster, String body) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + cluster.pdAddress() + "/pd/api/v1/operators"))
+            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    return client.await(http.sendAsync(request, HttpResponse.BodyHandlers.ofString())).body();
   }
 
   private PdRegion region() {
@@ -142,8 +186,7 @@ class ChunkPlacementIT {
 
   /** Moves the leader away from the chunks, and waits until a scan is redirected to them. */
   private void awaitRedirect(EmbeddedCluster cluster) {
-    HttpClient http = HttpClient.newHttpClient();
-    URI operators = URI.create("http://" + cluster.pdAddress() + "/pd/api/v1/operators");
+
     ConditionPoller.awaitCondition(
         "a scan on a follower",
         TIMEOUT,
@@ -163,12 +206,7 @@ class ChunkPlacementIT {
           String body =
               "{\"name\":\"transfer-leader\",\"region_id\":%d,\"to_store_id\":%d}"
                   .formatted(region.id(), target);
-          HttpRequest request =
-              HttpRequest.newBuilder(operators)
-                  .POST(HttpRequest.BodyPublishers.ofString(body))
-                  .build();
-          return Optional.of(
-              client.await(http.sendAsync(request, HttpResponse.BodyHandlers.ofString())).body());
+          return Optional.of(addOperator(cluster, body));
         });
   }
 }

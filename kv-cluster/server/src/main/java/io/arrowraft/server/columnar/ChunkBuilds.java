@@ -149,7 +149,7 @@ final class ChunkBuilds {
   private boolean hasSpaceFor(Job job, BuildStep step) {
     synchronized (regions) {
       // Tables that exceed the disk limit together would otherwise evict each other forever.
-      if (!job.demand().forQuery && regions.sum(Chunk::storedBytes) >= config.diskBytesMax()) {
+      if (!job.demand().forQuery && regions.isDiskFull()) {
         return false;
       }
       return wiring.acceptsWrites().getAsBoolean()

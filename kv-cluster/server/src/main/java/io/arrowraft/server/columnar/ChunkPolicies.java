@@ -5,16 +5,12 @@ import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.server.columnar.RecentImports.ImportedRows;
-import io.arrowraft.server.stream.ChangeStream;
-import io.arrowraft.server.stream.StreamEvent;
-import io.arrowraft.server.stream.StreamPosition;
 import io.arrowraft.server.txn.RegionBounds;
 import io.arrowraft.table.ColumnarPolicy;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -34,15 +30,15 @@ record ChunkPolicies(
     BiConsumer<Long, ImportedRows> completed) {
 
   /** Requests the builds of eager and imported tables and drops the chunks of disabled tables. */
-  void apply(FollowedRegions regions, ColumnarTier.Wiring wiring, boolean mayBuild) {
+  void apply(FollowedRegions regions, long now) {
+    boolean mayBuild = !regions.isDiskFull();
     Set<Long> disabled = new TreeSet<>();
     for (TableSchema table : tables.published()) {
       ColumnarPolicy.Mode mode = ColumnarPolicy.of(table).mode();
       if (mode == ColumnarPolicy.Mode.OFF) {
         disabled.add(table.tableId());
       }
-      boolean pending =
-          mayBuild && request(regions, wiring, table, mode == ColumnarPolicy.Mode.EAGER);
+      boolean pending = mayBuild && request(regions, now, table, mode == ColumnarPolicy.Mode.EAGER);
       if (!pending && imported.containsKey(table.tableId())) {
         completed.accept(table.tableId(), imported.get(table.tableId()));
       }
@@ -51,14 +47,14 @@ record ChunkPolicies(
     for (TableSchema table : tables.staged()) {
       // Each run of unsorted input invalidates the chunks of earlier runs, so wait for the last.
       if (mayBuild && !imported.get(table.tableId()).overlapping()) {
-        request(regions, wiring, table, false);
+        request(regions, now, table, false);
       }
     }
   }
 
   /** Requests a table's missing builds, and returns whether there may be any. */
   private boolean request(
-      FollowedRegions regions, ColumnarTier.Wiring wiring, TableSchema table, boolean everywhere) {
+      FollowedRegions regions, long now, TableSchema table, boolean everywhere) {
     ColumnarPolicy policy = ColumnarPolicy.of(table);
     ImportedRows rows = imported.get(table.tableId());
     if (policy.mode() == ColumnarPolicy.Mode.OFF || (!everywhere && rows == null)) {
@@ -75,45 +71,9 @@ record ChunkPolicies(
       if (ChunkDirectory.plainPart(all, RegionBounds.of(replica).range())
           .filter(part -> everywhere || rows.overlaps(part))
           .isPresent()) {
-        pending |= request(regions, wiring, replica, table.tableId(), columns);
+        pending |= regions.requestBackgroundBuild(replica, table.tableId(), columns, now);
       }
     }
     return pending;
-  }
-
-  private static boolean request(
-      FollowedRegions regions,
-      ColumnarTier.Wiring wiring,
-      Region replica,
-      long tableId,
-      List<ScanColumn> columns) {
-    synchronized (regions) {
-      Optional<FollowedRegion> found =
-          regions.find(replica.getId()).or(() -> position(wiring, replica).map(regions::follow));
-      if (found.isEmpty()) {
-        return false;
-      }
-      FollowedRegion region = found.get();
-      boolean behind = regions.feed(region, Long.MAX_VALUE);
-      region.directory.requestColumns(tableId, columns, wiring.time().nanos());
-      boolean missing =
-          region.nextStep(tableId, TableKeys.tableRange(tableId), replica).isPresent();
-      if (missing) {
-        region.requestBackgroundBuild(tableId);
-      }
-      return missing || behind;
-    }
-  }
-
-  /** Returns a replica's current position, or empty if it has been removed. */
-  private static Optional<StreamPosition> position(ColumnarTier.Wiring wiring, Region replica) {
-    try (ChangeStream stream =
-        wiring.streams().subscribe(replica.getId(), ChunkBuilds.SUBSCRIBER)) {
-      if (stream.poll().orElse(null) instanceof StreamEvent.Snapshot snapshot) {
-        snapshot.data().close();
-        return stream.position();
-      }
-      return Optional.empty();
-    }
   }
 }

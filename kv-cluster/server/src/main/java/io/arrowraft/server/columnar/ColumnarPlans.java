@@ -28,12 +28,15 @@ final class ColumnarPlans {
   private ColumnarPlans() {}
 
   static boolean mayUseChunks(PlanRequest request, ReadView view) {
-    TableScan scan = request.plan().scan();
+    return readsStoredColumns(request.plan().scan())
+        && !request.rowsOnly()
+        && view.isolation() == ReadView.Isolation.SNAPSHOT;
+  }
+
+  static boolean readsStoredColumns(TableScan scan) {
     // Compare with a plain scan, so that any other scan option falls back to reading rows.
     boolean plain = scan.equals(new TableScan(scan.tableId(), scan.columns(), false));
     return plain
-        && !request.rowsOnly()
-        && view.isolation() == ReadView.Isolation.SNAPSHOT
         && scan.columns().stream().map(ScanColumn::source).allMatch(ColumnarPlans::isStored);
   }
 

@@ -48,6 +48,7 @@ public final class ColumnarTier {
       Engine engine,
       ChunkFiles files,
       ChangeStreams streams,
+      ChunkHandover handover,
       Executor background,
       EventLoop timers,
       TimeSource time,
@@ -83,6 +84,18 @@ public final class ColumnarTier {
   /** Stops background work and writes checkpoints for the next start. May block on disk I/O. */
   public void stop() {
     worker.stop();
+  }
+
+  /**
+   * Starts to build the chunks that a removed replica of the region had. May wait for the delta
+   * feed.
+   */
+  public void takeOver(Region replica, TableScan scan) {
+    if (ColumnarPlans.readsStoredColumns(scan)) {
+      regions.requestBackgroundBuild(
+          replica, scan.tableId(), ColumnarPlans.columnsOf(scan), time.nanos());
+      worker.wakeUp(replica.getId());
+    }
   }
 
   /** Applies policies in the background. */

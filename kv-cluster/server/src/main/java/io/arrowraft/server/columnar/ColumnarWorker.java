@@ -52,9 +52,7 @@ final class ColumnarWorker {
     this.config = config;
     this.wiring = wiring;
     this.store = store;
-    this.regions =
-        new FollowedRegions(
-            config, wiring.streams(), new DeltaFeed(wiring.engine()), store, this::wakeUp);
+    this.regions = new FollowedRegions(config, wiring, store, this::wakeUp);
     this.builds = new ChunkBuilds(config, wiring, regions, store, meters);
     this.checkpoints = new ChunkCheckpoints(regions, wiring.streams(), store, wiring.time());
   }
@@ -144,7 +142,7 @@ final class ColumnarWorker {
     boolean behind = feedWoken();
     ChunkPolicies latest = policies.getAndSet(null);
     if (latest != null) {
-      latest.apply(regions, wiring, regions.sum(Chunk::storedBytes) < config.diskBytesMax());
+      latest.apply(regions, wiring.time().nanos());
     }
     OptionalLong built = builds.step();
     built.ifPresent(woken::add);

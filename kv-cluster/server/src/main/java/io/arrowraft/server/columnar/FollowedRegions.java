@@ -3,15 +3,18 @@ package io.arrowraft.server.columnar;
 import io.arrowraft.coprocessor.columnar.directory.Chunk;
 import io.arrowraft.coprocessor.columnar.directory.ChunkDirectory;
 import io.arrowraft.coprocessor.columnar.directory.ChunkEviction;
+import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.proto.metapb.Region;
+import io.arrowraft.server.stream.ChangeStream;
 import io.arrowraft.server.stream.ChangeStreams;
 import io.arrowraft.server.stream.StreamEvent;
 import io.arrowraft.server.stream.StreamPosition;
 import io.arrowraft.server.stream.Subscriber;
 import io.arrowraft.server.txn.RegionBounds;
 import io.arrowraft.storage.engine.CorruptDataException;
+import io.arrowraft.table.TableKeys;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -44,6 +47,7 @@ final class FollowedRegions {
   private final NavigableMap<Long, FollowedRegion> regions = new TreeMap<>();
   private final ColumnarConfig config;
   private final ChangeStreams streams;
+  private final ChunkHandover handover;
   private final DeltaFeed feed;
   private final ChunkStore store;
   private final LongConsumer wakeUp;
@@ -56,14 +60,11 @@ final class FollowedRegions {
    * @param wakeUp schedules a region for the background worker; must not block
    */
   FollowedRegions(
-      ColumnarConfig config,
-      ChangeStreams streams,
-      DeltaFeed feed,
-      ChunkStore store,
-      LongConsumer wakeUp) {
+      ColumnarConfig config, ColumnarTier.Wiring wiring, ChunkStore store, LongConsumer wakeUp) {
     this.config = config;
-    this.streams = streams;
-    this.feed = feed;
+    this.streams = wiring.streams();
+    this.handover = wiring.handover();
+    this.feed = new DeltaFeed(wiring.engine());
     this.store = store;
     this.wakeUp = wakeUp;
   }
@@ -86,6 +87,11 @@ final class FollowedRegions {
 
   synchronized long sum(ToLongFunction<Chunk> measure) {
     return ChunkEviction.sum(directories(), measure);
+  }
+
+  /** Returns whether the chunks have reached their disk limit. */
+  boolean isDiskFull() {
+    return sum(Chunk::storedBytes) >= config.diskBytesMax();
   }
 
   /** Sets the tables that must have no chunks, and drops those that they have. */
@@ -125,6 +131,38 @@ final class FollowedRegions {
     regions.put(id, region);
     wakeUp.accept(id);
     return region;
+  }
+
+  /**
+   * Requests a table's missing chunks and columns in a replica, and returns whether there may be
+   * any.
+   */
+  synchronized boolean requestBackgroundBuild(
+      Region replica, long tableId, List<ScanColumn> columns, long now) {
+    Optional<FollowedRegion> found =
+        find(replica.getId()).or(() -> position(replica).map(this::follow));
+    if (found.isEmpty()) {
+      return false;
+    }
+    FollowedRegion region = found.get();
+    boolean behind = feed(region, Long.MAX_VALUE);
+    region.directory.requestColumns(tableId, columns, now);
+    boolean missing = region.nextStep(tableId, TableKeys.tableRange(tableId), replica).isPresent();
+    if (missing) {
+      region.requestBackgroundBuild(tableId);
+    }
+    return missing || behind;
+  }
+
+  /** Returns a replica's current position, or empty if it has been removed. */
+  private Optional<StreamPosition> position(Region replica) {
+    try (ChangeStream stream = streams.subscribe(replica.getId(), ChunkBuilds.SUBSCRIBER)) {
+      if (stream.poll().orElse(null) instanceof StreamEvent.Snapshot snapshot) {
+        snapshot.data().close();
+        return stream.position();
+      }
+      return Optional.empty();
+    }
   }
 
   /** Drops a region's chunks and closes its stream. Idempotent. */
@@ -220,6 +258,9 @@ final class FollowedRegions {
       find(merged.source().getId()).ifPresent(source -> mergeChunks(region, source, merged));
     } else if (event instanceof StreamEvent.Ended ended) {
       find(ended.mergedInto()).ifPresent(target -> feed(target, Long.MAX_VALUE));
+      if (ended.mergedInto() == 0 && !region.directory.requestedScans().isEmpty()) {
+        handover.handOver(region.id, region.directory.requestedScans());
+      }
       unfollow(region);
     }
   }

@@ -12,6 +12,7 @@ import io.arrowraft.server.activity.StoreActivity;
 import io.arrowraft.server.batch.BatchStreams;
 import io.arrowraft.server.changes.RecentChanges;
 import io.arrowraft.server.columnar.ChunkFiles;
+import io.arrowraft.server.columnar.ChunkHandover;
 import io.arrowraft.server.columnar.ChunkLocator;
 import io.arrowraft.server.columnar.ColumnarConfig;
 import io.arrowraft.server.columnar.ColumnarTier;
@@ -73,7 +74,8 @@ public final class StoreServices implements AutoCloseable {
       ChunkFiles chunks,
       MemoryLocks memoryLocks,
       GrantGuard grants,
-      ChunkLocator.OtherStores otherStores) {}
+      ChunkLocator.OtherStores otherStores,
+      ChunkHandover handover) {}
 
   /**
    * Creates the services.
@@ -169,6 +171,7 @@ public final class StoreServices implements AutoCloseable {
             served.engine(),
             served.chunks(),
             served.streams(),
+            served.handover(),
             environment.loops().newPool("columnar", 1, 2),
             timers,
             environment.time(),

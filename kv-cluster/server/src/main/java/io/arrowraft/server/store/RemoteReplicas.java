@@ -1,5 +1,10 @@
 package io.arrowraft.server.store;
 
+import com.google.protobuf.ByteString;
+import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanCodec;
+import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.store.CheckConsistencyRequest;
 import io.arrowraft.proto.store.HandOverRegionRequest;
@@ -10,6 +15,7 @@ import io.arrowraft.proto.store.ListChunksRequest;
 import io.arrowraft.proto.store.ListChunksResponse;
 import io.arrowraft.proto.store.RegionHashAtRequest;
 import io.arrowraft.proto.store.RegionHashAtResponse;
+import io.arrowraft.proto.store.ReportRemovedChunksRequest;
 import io.arrowraft.raft.grpc.RaftAddressResolver;
 import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.server.consistency.ReplicaHash;
@@ -83,6 +89,19 @@ final class RemoteReplicas implements OtherReplicas {
         .addressOf(storeId)
         .thenCompose(
             address -> client.call(address, StoreReportService.LIST_CHUNKS, request, TIMEOUT));
+  }
+
+  CompletionStage<Void> reportRemovedChunks(long storeId, long regionId, TableScan table) {
+    ReportRemovedChunksRequest request =
+        ReportRemovedChunksRequest.newBuilder()
+            .setRegionId(regionId)
+            .setScan(ByteString.copyFrom(PlanCodec.encode(PlanRequest.of(Plan.of(table)))))
+            .build();
+    return addresses
+        .addressOf(storeId)
+        .thenCompose(
+            address -> client.call(address, StoreReportService.REMOVED_CHUNKS, request, TIMEOUT))
+        .thenApply(response -> null);
   }
 
   private static ReplicaHash hash(RegionHashAtResponse response) {

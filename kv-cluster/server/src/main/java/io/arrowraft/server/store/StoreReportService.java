@@ -1,10 +1,15 @@
 package io.arrowraft.server.store;
 
+import io.arrowraft.coprocessor.plan.PlanCodec;
+import io.arrowraft.coprocessor.plan.PlanException;
+import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.proto.store.ListChunksRequest;
 import io.arrowraft.proto.store.ListChunksResponse;
 import io.arrowraft.proto.store.MetricValue;
 import io.arrowraft.proto.store.ReadLoadRequest;
 import io.arrowraft.proto.store.ReadLoadResponse;
+import io.arrowraft.proto.store.ReportRemovedChunksRequest;
+import io.arrowraft.proto.store.ReportRemovedChunksResponse;
 import io.arrowraft.proto.store.StoreReportsGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.Environment;
@@ -25,11 +30,15 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Serves the statistics that the dashboard shows, and reports its chunks to other stores. */
+/**
+ * Serves the statistics that the dashboard shows, and exchanges chunk reports with other stores.
+ */
 final class StoreReportService {
   static final RpcMethod<ListChunksRequest, ListChunksResponse> LIST_CHUNKS =
       RpcMethods.of(StoreReportsGrpc.getListChunksMethod());
 
+  static final RpcMethod<ReportRemovedChunksRequest, ReportRemovedChunksResponse> REMOVED_CHUNKS =
+      RpcMethods.of(StoreReportsGrpc.getReportRemovedChunksMethod());
   private static final int QUEUE_MAX = 1024;
 
   private final Environment environment;
@@ -50,6 +59,7 @@ final class StoreReportService {
             RpcMethods.of(StoreReportsGrpc.getReadLoadMethod()),
             (request, call) -> onPool(() -> load(request)))
         .unary(LIST_CHUNKS, (request, call) -> onPool(() -> chunks(request)))
+        .unary(REMOVED_CHUNKS, (request, call) -> onPool(() -> rebuild(request)))
         .build();
   }
 
@@ -82,6 +92,19 @@ final class StoreReportService {
       }
     }
     return response.build();
+  }
+
+  private ReportRemovedChunksResponse rebuild(ReportRemovedChunksRequest request) {
+    PlanRequest plan;
+    try {
+      plan = PlanCodec.decode(request.getScan().toByteArray());
+    } catch (PlanException invalid) {
+      throw new RpcException(RpcStatus.INVALID_ARGUMENT, invalid.getMessage(), invalid);
+    }
+    regions
+        .region(request.getRegionId())
+        .ifPresent(replica -> services.columnar().takeOver(replica.region(), plan.plan().scan()));
+    return ReportRemovedChunksResponse.getDefaultInstance();
   }
 
   private ListChunksResponse chunks(ListChunksRequest request) {

@@ -114,7 +114,15 @@ final class ColumnarFixture {
         new ColumnarTier(
             config,
             new ColumnarTier.Wiring(
-                store.engine, files, store.streams, loop, loop, loop, this::onBuild, meters));
+                store.engine,
+                files,
+                store.streams,
+                (region, tables) -> {},
+                loop,
+                loop,
+                loop,
+                this::onBuild,
+                meters));
     tier.start();
     loop.advance(Duration.ZERO);
   }

@@ -78,7 +78,8 @@ public final class TikvFixture implements AutoCloseable {
                 GrantGuard.NONE,
                 (store, request) ->
                     CompletableFuture.failedFuture(
-                        new IllegalStateException("the fixture has only one store"))),
+                        new IllegalStateException("the fixture has only one store")),
+                (region, tables) -> {}),
             config,
             () ->
                 placementStopped

@@ -3,9 +3,11 @@ package io.arrowraft.coprocessor.columnar.directory;
 import io.arrowraft.coprocessor.columnar.delta.Change;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -179,6 +181,18 @@ public final class ChunkDirectory {
         requestedAt.put(requested, now);
       }
     }
+  }
+
+  /** Returns a scan of the requested columns of each table that has chunks or requested columns. */
+  public List<TableScan> requestedScans() {
+    Map<Long, List<ScanColumn>> tables = new TreeMap<>();
+    byStart.values().forEach(chunk -> tables.put(chunk.header().tableId(), new ArrayList<>()));
+    for (RequestedColumn each : requestedAt.keySet()) {
+      tables.computeIfAbsent(each.tableId(), id -> new ArrayList<>()).add(each.column());
+    }
+    return tables.entrySet().stream()
+        .map(table -> new TableScan(table.getKey(), table.getValue(), false))
+        .toList();
   }
 
   private long variantColumns() {
