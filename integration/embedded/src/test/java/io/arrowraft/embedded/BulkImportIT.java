@@ -19,6 +19,7 @@ import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,9 +31,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -106,6 +109,35 @@ class BulkImportIT {
     client.await(table.importRows(rows.iterator(), SLICES.ofSortedPairs(), done -> {}));
 
     assertThat(names(table)).containsExactly("a", "b", "c", "d", "e");
+  }
+
+  @Test
+  void uploadsEachSliceOnceAlthoughItSplitsRegions(@TempDir Path directory) {
+    AtomicReference<MeterRegistry> meters = new AtomicReference<>();
+    HostedServices probe =
+        new HostedServices(List.of((host, unused) -> meters.set(host.environment().meters())));
+    ImportOptions regionPerSlice =
+        new ImportOptions(
+            true,
+            64 << 10,
+            2,
+            8 << 10,
+            64 << 10,
+            1,
+            Optional.empty(),
+            Duration.ofMinutes(2),
+            false);
+    try (EmbeddedCluster single =
+            EmbeddedCluster.start(EmbeddedOptions.defaults(directory).withStores(1), probe);
+        AsyncClient own = AsyncClient.connect(single.clientOptions())) {
+      TableHandle table = table(own, "split", true);
+
+      own.await(table.importRows(rows(table, numbers()), regionPerSlice, done -> {}));
+
+      assertThat(meters.get().get("arrowraft_import_staged_files_total").counter().count())
+          .isGreaterThan(3)
+          .isEqualTo(meters.get().get("arrowraft_import_ingested_files_total").counter().count());
+    }
   }
 
   @Test
@@ -399,6 +431,10 @@ class BulkImportIT {
   }
 
   private TableHandle table(String name, boolean withKey) {
+    return table(client, name, withKey);
+  }
+
+  private static TableHandle table(AsyncClient client, String name, boolean withKey) {
     TableDefinition.Builder definition =
         TableDefinition.named("imports." + name)
             .required("id", DataType.BIGINT)

@@ -50,6 +50,9 @@ public final class BulkImport {
   private Throwable failure;
   private long imported;
 
+  /** A slice that starts a new region and waits for the earlier slices; null if there is none. */
+  private List<KeyValue> awaitingSplit;
+
   // Accessed only by the thread that is currently reading a slice.
   private Bytes lastKey;
   private Bytes lastSplit;
@@ -134,10 +137,14 @@ public final class BulkImport {
    */
   private void advance() {
     boolean read = false;
+    List<KeyValue> splitting = null;
     boolean end = false;
     synchronized (this) {
       boolean over = exhausted || failure != null;
-      if (!over && !reading && sending < options.slicesInFlight()) {
+      if (awaitingSplit != null && sending == 0) {
+        splitting = awaitingSplit;
+        awaitingSplit = null;
+      } else if (!over && !reading && sending < options.slicesInFlight()) {
         reading = true;
         read = true;
       } else if (over && !reading && sending == 0 && !closed) {
@@ -145,7 +152,9 @@ public final class BulkImport {
         end = true;
       }
     }
-    if (read) {
+    if (splitting != null) {
+      splitAndSend(splitting);
+    } else if (read) {
       after(
           source::prepare,
           failed -> {
@@ -260,30 +269,31 @@ public final class BulkImport {
   private void sliceRead(List<KeyValue> slice, boolean end, boolean split) {
     synchronized (this) {
       exhausted |= end;
-      if (!slice.isEmpty()) {
-        sending++;
-      }
-      if (!split) {
-        reading = false;
-      }
+      // A split changes the region's epoch, which would invalidate the files that are in flight.
+      awaitingSplit = split ? slice : null;
     }
-    if (slice.isEmpty()) {
+    if (split) {
       advance();
-    } else if (split) {
-      // Do not read the next slice until the split at this key has completed.
-      after(
-          () -> splitAt(calls, kind.space(), slice.get(0).key()),
-          failed -> {
-            synchronized (this) {
-              reading = false;
-            }
-            send(slice);
-            advance();
-          });
     } else {
-      send(slice);
-      advance();
+      sendAndReadOn(slice);
     }
+  }
+
+  private void splitAndSend(List<KeyValue> slice) {
+    after(() -> splitAt(calls, kind.space(), slice.get(0).key()), failed -> sendAndReadOn(slice));
+  }
+
+  private void sendAndReadOn(List<KeyValue> slice) {
+    boolean sends;
+    synchronized (this) {
+      reading = false;
+      sends = !slice.isEmpty() && failure == null;
+      sending += sends ? 1 : 0;
+    }
+    if (sends) {
+      send(slice);
+    }
+    advance();
   }
 
   /**
