@@ -36,7 +36,20 @@ public final class RegionTree {
 
   /** Adds further persisted regions after a {@link #reset}. */
   public void load(Collection<Region> recorded) {
-    recorded.forEach(region -> report(RegionInfo.shape(region, Optional.empty())));
+    for (Region meta : recorded) {
+      RegionInfo region = RegionInfo.shape(meta, Optional.empty());
+      // Records arrive in key order, so they rarely need the search for overlapping regions.
+      if (followsAll(region) && !byId.containsKey(region.id())) {
+        add(region);
+      } else {
+        report(region);
+      }
+    }
+  }
+
+  private boolean followsAll(RegionInfo region) {
+    return byStart.isEmpty()
+        || !RegionKeyOrder.endsAfter(byStart.lastEntry().getValue().endKey(), region.startKey());
   }
 
   /** Applies a report from a region's leader, unless it is stale. */
@@ -123,15 +136,15 @@ public final class RegionTree {
         removed.add(other.id());
       }
     }
-    byStart.put(reported.startKey(), reported);
-    byId.put(reported.id(), reported);
-    ids.add(reported.id());
-    addPeers(reported);
+    add(reported);
     boolean shapeChanged = known == null || !known.meta().equals(reported.meta());
     return new ReportOutcome.Accepted(shapeChanged, removed);
   }
 
-  private void addPeers(RegionInfo region) {
+  private void add(RegionInfo region) {
+    byStart.put(region.startKey(), region);
+    byId.put(region.id(), region);
+    ids.add(region.id());
     for (Peer peer : region.peers()) {
       peersByStore.computeIfAbsent(peer.getStoreId(), id -> new StorePeers()).add(region, peer);
     }

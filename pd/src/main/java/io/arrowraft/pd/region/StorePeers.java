@@ -35,8 +35,10 @@ public final class StorePeers {
       mib += region.mib();
       leaderMib += kind == Kind.LEADER ? region.mib() : 0;
     }
-    if (region.pending().stream().anyMatch(p -> p.getId() == peer.getId())) {
-      pending.add(region.id());
+    for (Peer behind : region.pending()) {
+      if (behind.getId() == peer.getId()) {
+        pending.add(region.id());
+      }
     }
   }
 
