@@ -34,7 +34,7 @@ public final class RestartBench {
         long killed = System.nanoTime();
         Duration serving = cluster.restartFirstStore();
         System.out.printf(
-            "serving %.2f s and ready %.2f s after the kill, including the 1 s that `up` waits; CPU time %.2f s%n",
+            "serving %.2f s and ready %.2f s after the kill; CPU time %.2f s%n",
             serving.toMillis() / 1e3,
             (System.nanoTime() - killed) / 1e9,
             ClosedLoop.cpuNanos(List.of(cluster.stores().get(0))) / 1e9);

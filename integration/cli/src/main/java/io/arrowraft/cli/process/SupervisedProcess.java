@@ -2,6 +2,8 @@ package io.arrowraft.cli.process;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -158,7 +160,8 @@ final class SupervisedProcess {
         if (result.isConfigurationError() && !startResult.isDone()) {
           startResult.completeExceptionally(new IllegalStateException(result.startError()));
         } else if (result.startError() == null) {
-          pause = BACKOFF_MIN;
+          // The process had become ready, so its startup time already limits the rate of restarts.
+          pause = Duration.ZERO;
           statusListener.accept(
               "%s exited with code %d; restarting it".formatted(name, result.code()));
         } else {
@@ -172,7 +175,9 @@ final class SupervisedProcess {
           return;
         }
         pause =
-            pause.multipliedBy(2).compareTo(BACKOFF_MAX) < 0 ? pause.multipliedBy(2) : BACKOFF_MAX;
+            pause.isZero()
+                ? BACKOFF_MIN
+                : Collections.min(List.of(pause.multipliedBy(2), BACKOFF_MAX));
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
