@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.expressions.TransformExpression;
 import org.apache.spark.sql.catalyst.planning.ExtractEquiJoinKeys;
 import org.apache.spark.sql.catalyst.plans.FullOuter$;
@@ -26,7 +27,12 @@ import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.JoinHint;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.plans.logical.Repartition;
 import org.apache.spark.sql.catalyst.plans.logical.Subquery;
+import org.apache.spark.sql.catalyst.plans.physical.Partitioning;
+import org.apache.spark.sql.execution.LogicalRDD;
+import org.apache.spark.sql.execution.adaptive.AdaptiveSparkPlanExec;
+import org.apache.spark.sql.execution.columnar.InMemoryRelation;
 import scala.Option;
 
 /**
@@ -43,13 +49,56 @@ public final class AlignedRangesRule extends OptionalRule {
 
   @Override
   protected LogicalPlan rewrite(LogicalPlan plan) {
+    LogicalPlan aligned = alignScans(plan);
+    return settingsAllowAlignment() && !conf().v2BucketingAllowJoinKeysSubsetOfPartitionKeys()
+        ? aligned
+        : aligned.transformUp(Trees.everywhere(AlignedRangesRule::hideStoredRanges));
+  }
+
+  private boolean settingsAllowAlignment() {
+    return conf().v2BucketingEnabled()
+        && !conf().v2BucketingShuffleEnabled() // Spark would evaluate the transform
+        && !conf().v2BucketingPartiallyClusteredDistributionEnabled();
+  }
+
+  /**
+   * Hides the partitioning of a cache or checkpoint that was aligned under other settings.
+   * Coalescing to the same number of partitions moves no data.
+   */
+  private static LogicalPlan hideStoredRanges(LogicalPlan node) {
+    if (node instanceof Repartition outer
+        && outer.child() instanceof Repartition inner
+        && !outer.shuffle()
+        && outer.numPartitions() == inner.numPartitions()) {
+      return inner; // Spark repeats the rule until the plan no longer changes.
+    }
+    Partitioning partitioning = null;
+    if (node instanceof InMemoryRelation cache) {
+      partitioning =
+          cache.cachedPlan() instanceof AdaptiveSparkPlanExec adaptive
+              ? adaptive.executedPlan().outputPartitioning()
+              : cache.cachedPlan().outputPartitioning();
+    } else if (node instanceof LogicalRDD checkpoint) {
+      partitioning = checkpoint.outputPartitioning();
+    }
+    return isByKeyRange(partitioning)
+        ? new Repartition(partitioning.numPartitions(), false, node)
+        : node;
+  }
+
+  /** Inspects a partitioning without naming its class, which differs between Spark versions. */
+  private static boolean isByKeyRange(Partitioning partitioning) {
+    return partitioning instanceof Expression keys
+        && Trees.nodes(keys, TransformExpression.class).stream()
+            .anyMatch(transform -> transform.function() instanceof KeyRangeFunction);
+  }
+
+  private LogicalPlan alignScans(LogicalPlan plan) {
     // Dynamic pruning reuses a broadcast only if its copy of the build side equals the original.
     if ((plan instanceof Subquery subquery && subquery.correlated())
         || DynamicPruningFilters.existIn(plan)
         || plan.isStreaming()
-        || !conf().v2BucketingEnabled()
-        || conf().v2BucketingShuffleEnabled() // Spark would evaluate the transform
-        || conf().v2BucketingPartiallyClusteredDistributionEnabled()) {
+        || !settingsAllowAlignment()) {
       return plan;
     }
     IdentityHashMap<LogicalPlan, LogicalPlan> aligned = new IdentityHashMap<>();
@@ -70,20 +119,22 @@ public final class AlignedRangesRule extends OptionalRule {
     if (scans.isEmpty() || scans.stream().anyMatch(each -> aligned.containsKey(each.relation()))) {
       return;
     }
+    long group = NamedExpression.newExprId().id();
     AlignedRanges.of(scans.stream().map(KeyedScan::scan).toList(), scans.get(0).order().size())
         .ifPresent(
             ranges ->
-                scans.forEach(each -> aligned.put(each.relation(), partitioned(each, ranges))));
+                scans.forEach(
+                    each -> aligned.put(each.relation(), partitioned(each, ranges, group))));
   }
 
-  private static LogicalPlan partitioned(KeyedScan keyed, AlignedRanges ranges) {
+  private static LogicalPlan partitioned(KeyedScan keyed, AlignedRanges ranges, long group) {
     ScanRewrite scan = keyed.scan().rewrite();
     List<Expression> transforms = new ArrayList<>();
     for (int index : scan.keyPrefix().subList(0, ranges.columns())) {
       Attribute key = keyed.relation().output().apply(index);
       KeyRangeFunction function =
           transforms.isEmpty()
-              ? KeyRangeFunction.of(key.dataType(), ranges)
+              ? KeyRangeFunction.of(key.dataType(), ranges, group)
               : KeyRangeFunction.undivided(key.dataType());
       transforms.add(Trees.create(TransformExpression.class, function, Trees.seq(List.of(key))));
     }

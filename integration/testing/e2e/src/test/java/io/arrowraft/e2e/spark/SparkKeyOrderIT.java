@@ -30,9 +30,15 @@ class SparkKeyOrderIT extends ParquetComparisonTestBase {
   private static final String SUBSET_OF_KEYS =
       "spark.sql.sources.v2.bucketing.allowJoinKeysSubsetOfPartitionKeys.enabled";
 
+  private static final String SHUFFLE_ONE_SIDE = "spark.sql.sources.v2.bucketing.shuffle.enabled";
   private static final String HAVING =
       "SELECT k, sum(q) s FROM lines GROUP BY k HAVING sum(q) > 300";
 
+  private static final String ABOVE_BROADCAST =
+      """
+      SELECT k, v, s, c FROM (
+        SELECT /*+ BROADCAST(heads) */ k, v, s FROM (SELECT k, sum(q) s FROM lines GROUP BY k) JOIN heads USING (k)
+      ) JOIN (SELECT k, count(b) c FROM lines GROUP BY k) USING (k)""";
   private static final List<String> JOINS =
       List.of(
           "SELECT h.k, v, n, q FROM heads h JOIN lines l ON h.k = l.k",
@@ -113,6 +119,9 @@ class SparkKeyOrderIT extends ParquetComparisonTestBase {
     checked(
         "SELECT k, n, row_number() OVER (PARTITION BY n ORDER BY k) FROM lines JOIN lines b USING (k, n)");
     stored.conf().unset(SUBSET_OF_KEYS);
+    checkStoredJoins();
+    // Spark 4.1 fails if a storage-partitioned join has a broadcast join below it.
+    assertThat(planOf(checked(ABOVE_BROADCAST))).contains("BroadcastHashJoin", "hashpartitioning");
 
     stored.conf().set("spark.sql.autoBroadcastJoinThreshold", "10MB");
     assertThat(planOf(stored.sql(JOINS.get(0))))
@@ -135,6 +144,27 @@ class SparkKeyOrderIT extends ParquetComparisonTestBase {
     assertThat(total(both, "joinKeys")).isPositive();
     stored = onCluster(Map.of("pushdown.join-keys", "false"));
     assertThat(total(both, "rowsSent")).isLessThan(total(checked(selective), "rowsSent"));
+  }
+
+  /** Changes Spark's settings after an aligned join has been cached or checkpointed. */
+  private void checkStoredJoins() {
+    String join = "SELECT k, n FROM lines JOIN lines b USING (k, n)";
+    plain.sql(join).createOrReplaceTempView("joined");
+    for (boolean checkpoint : List.of(false, true)) {
+      stored.conf().set("spark.sql.adaptive.enabled", !checkpoint);
+      Dataset<Row> kept =
+          checkpoint ? stored.sql(join).localCheckpoint() : stored.sql(join).cache();
+      assertThat(kept.count()).isPositive();
+      kept.createOrReplaceTempView("joined");
+      stored.conf().set(SUBSET_OF_KEYS, true);
+      checked("SELECT k, n, row_number() OVER (PARTITION BY n ORDER BY k) FROM joined");
+      stored.conf().unset(SUBSET_OF_KEYS);
+      stored.conf().set(SHUFFLE_ONE_SIDE, true);
+      checked(
+          "SELECT k, n, v FROM joined JOIN (SELECT k, v, int(v % 4) n FROM heads) USING (k, n)");
+      stored.conf().unset(SHUFFLE_ONE_SIDE);
+      kept.unpersist();
+    }
   }
 
   private void create(String key, long seed) {
