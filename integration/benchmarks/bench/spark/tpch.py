@@ -6,6 +6,7 @@ import importlib.util
 import math
 import os
 import statistics
+import sys
 import tempfile
 import time
 from collections import Counter, defaultdict
@@ -143,8 +144,10 @@ def measure(spark: SparkSession, queries: dict[int, str], warmups: int, rounds: 
                 start = time.perf_counter()
                 query = spark.sql(text)
                 rows = query.collect()
+                elapsed = time.perf_counter() - start
+                print(f"round {turn}: Q{number} {system.name} {elapsed:.2f} s", file=sys.stderr)
                 if turn >= warmups:
-                    seconds[system, number].append(time.perf_counter() - start)
+                    seconds[system, number].append(elapsed)
                 if not same_rows(rows, expected.setdefault(number, rows)):
                     raise SystemExit(f"Q{number} on {system.name} differs from {BASELINE.name}.")
                 if turn == warmups + rounds - 1:
