@@ -141,6 +141,10 @@ public final class BulkImport {
     boolean end = false;
     synchronized (this) {
       boolean over = exhausted || failure != null;
+      if (awaitingSplit != null && failure != null) {
+        awaitingSplit = null;
+        reading = false;
+      }
       if (awaitingSplit != null && sending == 0) {
         splitting = awaitingSplit;
         awaitingSplit = null;
