@@ -3,6 +3,7 @@ package io.arrowraft.server.columnar;
 import io.arrowraft.coprocessor.columnar.directory.BuildStep;
 import io.arrowraft.coprocessor.columnar.directory.Chunk;
 import io.arrowraft.coprocessor.columnar.directory.ChunkDirectory;
+import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.proto.metapb.Region;
@@ -101,6 +102,16 @@ final class FollowedRegion {
     long tableId = dropped.header().tableId();
     directory.requestColumns(tableId, dropped.columns().keySet(), dropped.usedAt());
     requestBackgroundBuild(tableId);
+  }
+
+  /** Continues the pending builds of a region that was split into or merged into this one. */
+  void inheritBuilds(FollowedRegion predecessor, long now) {
+    for (TableScan table : predecessor.directory.requestedScans()) {
+      if (predecessor.buildRequests.containsKey(table.tableId())) {
+        directory.requestColumns(table.tableId(), table.columns(), now);
+        requestBackgroundBuild(table.tableId());
+      }
+    }
   }
 
   /** Returns the next build step for the part of a table's row range that is in the region. */

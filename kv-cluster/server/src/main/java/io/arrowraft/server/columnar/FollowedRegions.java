@@ -4,9 +4,11 @@ import io.arrowraft.coprocessor.columnar.directory.Chunk;
 import io.arrowraft.coprocessor.columnar.directory.ChunkDirectory;
 import io.arrowraft.coprocessor.columnar.directory.ChunkEviction;
 import io.arrowraft.coprocessor.plan.ScanColumn;
+import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.proto.metapb.Region;
+import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.server.stream.ChangeStream;
 import io.arrowraft.server.stream.ChangeStreams;
 import io.arrowraft.server.stream.StreamEvent;
@@ -48,6 +50,7 @@ final class FollowedRegions {
   private final ColumnarConfig config;
   private final ChangeStreams streams;
   private final ChunkHandover handover;
+  private final TimeSource time;
   private final DeltaFeed feed;
   private final ChunkStore store;
   private final LongConsumer wakeUp;
@@ -64,6 +67,7 @@ final class FollowedRegions {
     this.config = config;
     this.streams = wiring.streams();
     this.handover = wiring.handover();
+    this.time = wiring.time();
     this.feed = new DeltaFeed(wiring.engine());
     this.store = store;
     this.wakeUp = wakeUp;
@@ -258,8 +262,9 @@ final class FollowedRegions {
       find(merged.source().getId()).ifPresent(source -> mergeChunks(region, source, merged));
     } else if (event instanceof StreamEvent.Ended ended) {
       find(ended.mergedInto()).ifPresent(target -> feed(target, Long.MAX_VALUE));
-      if (ended.mergedInto() == 0 && !region.directory.requestedScans().isEmpty()) {
-        handover.handOver(region.id, region.directory.requestedScans());
+      List<TableScan> tables = region.directory.requestedScans();
+      if (ended.mergedInto() == 0 && !tables.isEmpty()) {
+        handover.handOver(region.id, tables);
       }
       unfollow(region);
     }
@@ -270,6 +275,7 @@ final class FollowedRegions {
       FollowedRegion followed = follow(StreamPosition.startOf(child));
       parent.directory.moveTo(followed.directory, RegionBounds.of(child).range());
       replaceOverlapping(parent, followed, child);
+      followed.inheritBuilds(parent, time.nanos());
     }
   }
 
@@ -308,6 +314,7 @@ final class FollowedRegions {
     if (source.index() == merged.sourceIndex()) {
       source.directory.moveTo(target.directory, RegionBounds.of(merged.source()).range());
     }
+    target.inheritBuilds(source, time.nanos());
     unfollow(source);
   }
 }

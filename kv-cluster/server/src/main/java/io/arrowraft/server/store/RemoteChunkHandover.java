@@ -28,21 +28,24 @@ record RemoteChunkHandover(PdClient pd, RemoteReplicas replicas) implements Chun
                         .max(Comparator.comparingLong(Peer::getId))
                         .map(newest -> report(newest.getStoreId(), regionId, tables))
                         .orElseGet(() -> CompletableFuture.completedFuture(null)))
-            .exceptionally(
-                failure -> {
-                  LOG.atInfo()
-                      .addKeyValue("region", regionId)
-                      .addKeyValue("problem", failure.toString())
-                      .log("Failed to hand over column chunks; the next scan will rebuild them");
-                  return null;
-                });
+            .exceptionally(failure -> logged(regionId, failure));
   }
 
   private CompletableFuture<Void> report(long storeId, long regionId, List<TableScan> tables) {
     CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
     for (TableScan table : tables) {
-      done = done.thenCompose(previous -> replicas.reportRemovedChunks(storeId, regionId, table));
+      done =
+          done.thenCompose(previous -> replicas.reportRemovedChunks(storeId, regionId, table))
+              .exceptionally(failure -> logged(regionId, failure));
     }
     return done;
+  }
+
+  private static Void logged(long regionId, Throwable failure) {
+    LOG.atInfo()
+        .addKeyValue("region", regionId)
+        .addKeyValue("problem", failure.toString())
+        .log("Failed to hand over column chunks; the next scan will rebuild them");
+    return null;
   }
 }

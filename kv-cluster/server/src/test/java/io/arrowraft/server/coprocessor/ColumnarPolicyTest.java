@@ -65,6 +65,16 @@ class ColumnarPolicyTest {
   }
 
   @Test
+  void buildsOnlyHandedOverColumnsEvenIfRegionSplitsFirst() {
+    table.tier.takeOver(region(1), ColumnarFixture.scan(2).plan().scan());
+    table.split(1550);
+    table.finishBuilds();
+
+    assertThat(fromChunks(2)).isEqualTo(300);
+    assertThat(fromChunks(3)).isZero();
+  }
+
+  @Test
   void buildsListedColumnsEagerlyAndOthersAfterScan() {
     apply("eager(NUMBER, dropped)");
 

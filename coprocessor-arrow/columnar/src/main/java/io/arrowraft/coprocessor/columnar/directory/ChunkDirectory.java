@@ -7,13 +7,14 @@ import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -183,15 +184,19 @@ public final class ChunkDirectory {
     }
   }
 
-  /** Returns a scan of the requested columns of each table that has chunks or requested columns. */
+  /** Returns, for each table, a scan of the columns that are in chunks or have been requested. */
   public List<TableScan> requestedScans() {
-    Map<Long, List<ScanColumn>> tables = new TreeMap<>();
-    byStart.values().forEach(chunk -> tables.put(chunk.header().tableId(), new ArrayList<>()));
+    Map<Long, Set<ScanColumn>> tables = new TreeMap<>();
+    for (Chunk chunk : byStart.values()) {
+      tables
+          .computeIfAbsent(chunk.header().tableId(), id -> new LinkedHashSet<>())
+          .addAll(chunk.columns().keySet());
+    }
     for (RequestedColumn each : requestedAt.keySet()) {
-      tables.computeIfAbsent(each.tableId(), id -> new ArrayList<>()).add(each.column());
+      tables.computeIfAbsent(each.tableId(), id -> new LinkedHashSet<>()).add(each.column());
     }
     return tables.entrySet().stream()
-        .map(table -> new TableScan(table.getKey(), table.getValue(), false))
+        .map(table -> new TableScan(table.getKey(), List.copyOf(table.getValue()), false))
         .toList();
   }
 
