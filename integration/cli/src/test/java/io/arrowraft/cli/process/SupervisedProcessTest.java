@@ -40,7 +40,7 @@ class SupervisedProcessTest {
     try {
       assertThat(next()).startsWith("store-1: pid");
       assertThat(next()).startsWith("store-1 exited with code 0");
-      assertThat(next()).startsWith("store-1 cannot be started").contains("next attempt in 2 s");
+      assertThat(next()).startsWith("store-1 cannot be started").contains("next attempt in 1 s");
       assertThat(next()).startsWith("store-1: pid");
     } finally {
       process.stop();
