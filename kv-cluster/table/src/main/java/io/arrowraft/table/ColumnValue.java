@@ -45,8 +45,16 @@ public final class ColumnValue {
       case BOOLEAN -> value instanceof Boolean ? value : reject(column, type, value);
       case TINYINT -> (byte) integer(column, type, value, Byte.MIN_VALUE, Byte.MAX_VALUE);
       case SMALLINT -> (short) integer(column, type, value, Short.MIN_VALUE, Short.MAX_VALUE);
-      case INTEGER -> (int) integer(column, type, value, Integer.MIN_VALUE, Integer.MAX_VALUE);
-      case BIGINT -> integer(column, type, value, Long.MIN_VALUE, Long.MAX_VALUE);
+      // A value that already has the right class is not boxed a second time.
+      case INTEGER ->
+          value instanceof Integer
+              ? value
+              : Integer.valueOf(
+                  (int) integer(column, type, value, Integer.MIN_VALUE, Integer.MAX_VALUE));
+      case BIGINT ->
+          value instanceof Long
+              ? value
+              : Long.valueOf(integer(column, type, value, Long.MIN_VALUE, Long.MAX_VALUE));
       case FLOAT -> floatValue(column, type, value);
       case DOUBLE -> doubleValue(column, type, value);
       case DECIMAL -> decimal(column, (DataType.Decimal) type, value);

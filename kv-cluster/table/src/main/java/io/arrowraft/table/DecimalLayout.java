@@ -16,6 +16,7 @@ import java.nio.ByteOrder;
  */
 public final class DecimalLayout {
   private static final int DIGITS_PER_WORD = 9;
+  private static final int LONG_DIGITS_MAX = 18;
   private static final int WORD_BASE = 1_000_000_000;
   private static final int[] BYTES_OF_DIGITS = {0, 1, 1, 2, 2, 3, 3, 4, 4, 4};
   private static final int[] POWERS = {
@@ -25,6 +26,18 @@ public final class DecimalLayout {
 
   /** The maximum precision that MySQL's format supports. */
   static final int PRECISION_MAX = 65;
+
+  /** All layouts, by precision and scale. One is needed for every value that is written. */
+  private static final DecimalLayout[][] LAYOUTS = new DecimalLayout[PRECISION_MAX + 1][];
+
+  static {
+    for (int precision = 1; precision <= PRECISION_MAX; precision++) {
+      LAYOUTS[precision] = new DecimalLayout[precision + 1];
+      for (int scale = 0; scale <= precision; scale++) {
+        LAYOUTS[precision][scale] = new DecimalLayout(precision, scale);
+      }
+    }
+  }
 
   private final int precision;
   private final int scale;
@@ -57,7 +70,7 @@ public final class DecimalLayout {
       throw new CorruptRowException(
           "Invalid decimal precision " + precision + " and scale " + scale);
     }
-    return new DecimalLayout(precision, scale);
+    return LAYOUTS[precision][scale];
   }
 
   public int precision() {
@@ -78,7 +91,7 @@ public final class DecimalLayout {
    * long.
    */
   public boolean fitsLong() {
-    return precision <= 18;
+    return precision <= LONG_DIGITS_MAX;
   }
 
   /**
@@ -201,6 +214,14 @@ public final class DecimalLayout {
     return (raw ^ (int) mask) & bits;
   }
 
+  /** Like {@link #write(BigInteger, byte[], int)}, but avoids a BigInteger for up to 18 digits. */
+  int write(BigDecimal value, byte[] target, int at) {
+    BigDecimal scaled = value.setScale(scale);
+    return scaled.precision() <= LONG_DIGITS_MAX
+        ? write(scaled.scaleByPowerOfTen(scale).longValue(), target, at)
+        : write(scaled.unscaledValue(), target, at);
+  }
+
   /**
    * Writes the precision, the scale and the digits, and returns the end offset.
    *
@@ -208,7 +229,7 @@ public final class DecimalLayout {
    *     ValueException}
    */
   int write(BigInteger unscaled, byte[] target, int at) {
-    if (fitsLong() && unscaled.bitLength() < Long.SIZE) {
+    if (fitsLong() && unscaled.bitLength() < Long.SIZE - 1) {
       return write(unscaled.longValue(), target, at);
     }
     BigInteger rest = unscaled.abs();
@@ -223,7 +244,10 @@ public final class DecimalLayout {
       position = putWord(target, position, BYTES_OF_DIGITS[digits], parts[1].intValue());
       rest = parts[0];
     }
-    finish(target, at, end, unscaled.signum() < 0, rest.signum() == 0, unscaled);
+    if (rest.signum() != 0) {
+      throw tooManyDigits(unscaled);
+    }
+    finish(target, at, end, unscaled.signum() < 0);
     return end;
   }
 
@@ -242,7 +266,10 @@ public final class DecimalLayout {
       position = putWord(target, position, BYTES_OF_DIGITS[digits], (int) (rest % power));
       rest /= power;
     }
-    finish(target, at, end, unscaled < 0, rest == 0, unscaled);
+    if (rest != 0) {
+      throw tooManyDigits(unscaled);
+    }
+    finish(target, at, end, unscaled < 0);
     return end;
   }
 
@@ -261,20 +288,13 @@ public final class DecimalLayout {
     return end - width;
   }
 
-  private void finish(
-      byte[] target, int at, int end, boolean negative, boolean fits, Object unscaled) {
-    if (!fits) {
-      throw new ValueException(
-          "The unscaled value "
-              + unscaled
-              + " has more than the "
-              + precision
-              + " digits of DECIMAL("
-              + precision
-              + ","
-              + scale
-              + ").");
-    }
+  private ValueException tooManyDigits(Number unscaled) {
+    return new ValueException(
+        "The unscaled value %s has more than the %s digits of DECIMAL(%s,%s)."
+            .formatted(unscaled, precision, precision, scale));
+  }
+
+  private static void finish(byte[] target, int at, int end, boolean negative) {
     if (negative) {
       for (int i = at + 2; i < end; i++) {
         target[i] = (byte) ~target[i];

@@ -96,9 +96,9 @@ final class ValueWriter {
       case FLOAT, DOUBLE -> floating(((Number) canonical).doubleValue());
       case DECIMAL -> {
         DataType.Decimal decimal = (DataType.Decimal) type;
-        decimal(
-            ((BigDecimal) canonical).setScale(decimal.scale()).unscaledValue(),
-            DecimalLayout.of(decimal.precision(), decimal.scale()));
+        DecimalLayout layout = DecimalLayout.of(decimal.precision(), decimal.scale());
+        reserve(layout.size() + 2);
+        length = layout.write((BigDecimal) canonical, data, length);
       }
       case STRING, JSON, BINARY -> bytes(RowValues.bytesOf(canonical));
       case DATE, TIMESTAMP, TIMESTAMP_NTZ -> unsigned(RowValues.packedTimeOf(type, canonical));

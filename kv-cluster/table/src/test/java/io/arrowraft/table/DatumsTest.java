@@ -93,6 +93,9 @@ class DatumsTest {
           ByteBuffer buffer = ByteBuffer.wrap(bytes);
           assertThat(layout.read(buffer, 3)).isEqualTo(new BigDecimal(value, scale));
           assertThat(read128(layout, buffer, 3)).isEqualTo(value);
+          byte[] inRow = new byte[bytes.length - 1];
+          layout.write(new BigDecimal(value, scale), inRow, 0);
+          assertThat(inRow).isEqualTo(Arrays.copyOfRange(bytes, 1, bytes.length));
           if (layout.fitsLong()) {
             assertThat(layout.readUnscaled(buffer, 3)).isEqualTo(value.longValueExact());
             ByteBuffer padded = ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length + 8));
@@ -106,6 +109,13 @@ class DatumsTest {
             .isInstanceOf(ValueException.class);
       }
     }
+  }
+
+  @Test
+  void rejectsSmallestLongAsTooManyDigits() {
+    assertThatThrownBy(() -> DecimalLayout.of(18, 2).write(Long.MIN_VALUE, new byte[16], 0))
+        .isInstanceOf(ValueException.class)
+        .hasMessageContaining("more than the 18 digits of DECIMAL(18,2)");
   }
 
   /** Uses the example from MySQL's documentation of its binary decimal format. */
