@@ -6,15 +6,21 @@ import io.arrowraft.server.state.Mutations;
 import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.engine.SortedFiles;
+import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 
 /** Writes the staged file for one column family of an import stream. Not thread-safe. */
 final class FamilyFile implements AutoCloseable {
+  private static final int CHECKSUM_BUFFER_BYTES = 8 << 10;
+
   private final Engine engine;
   private final SortedFiles.Name name;
   private final StagedFile identity;
   private final CRC32 checksum = new CRC32();
-  private final byte[] lengths = new byte[8];
+
+  /** The bytes that are not in the checksum yet. CRC32 is several times slower on short inputs. */
+  private final ByteBuffer unsummed = ByteBuffer.allocate(CHECKSUM_BUFFER_BYTES);
+
   private SortedFiles.Writer writer;
   private SortedFiles.Copy copy;
 
@@ -54,11 +60,26 @@ final class FamilyFile implements AutoCloseable {
     pairs++;
     deletes += delete ? 1 : 0;
     bytes += key.length + value.length;
-    putInt(key.length, 0);
-    putInt(value.length, 4);
-    checksum.update(lengths, 0, 8);
-    checksum.update(key, 0, key.length);
-    checksum.update(value, 0, value.length);
+    addToChecksum(key, value);
+  }
+
+  private void addToChecksum(byte[] key, byte[] value) {
+    if (unsummed.remaining() < 2 * Integer.BYTES) {
+      flushChecksum();
+    }
+    unsummed.putInt(key.length).putInt(value.length);
+    if (key.length + value.length <= unsummed.remaining()) {
+      unsummed.put(key).put(value);
+    } else {
+      flushChecksum();
+      checksum.update(key);
+      checksum.update(value);
+    }
+  }
+
+  private void flushChecksum() {
+    checksum.update(unsummed.flip());
+    unsummed.clear();
   }
 
   /** Starts to receive the bytes of the file that another store has built, instead of pairs. */
@@ -90,12 +111,6 @@ final class FamilyFile implements AutoCloseable {
     }
   }
 
-  private void putInt(int value, int at) {
-    for (int i = 0; i < 4; i++) {
-      lengths[at + i] = (byte) (value >>> (24 - 8 * i));
-    }
-  }
-
   String name() {
     return name.name();
   }
@@ -120,6 +135,7 @@ final class FamilyFile implements AutoCloseable {
       return original;
     }
     writer.finish();
+    flushChecksum();
     return identity.toBuilder()
         .setFamily(Mutations.familyOf(name.family()))
         .setFirstKey(ByteString.copyFrom(firstKey))
