@@ -66,6 +66,8 @@ jvm="-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-m
 jvm="$jvm -XX:+PerfDisableSharedMem"
 # Netty's allocator events would initialize the JDK Flight Recorder in every process, even without a recording.
 jvm="$jvm -Dio.netty.jfr.enabled=false -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false"
+# Netty's leak detector records stack traces for a sample of all buffers.
+jvm="$jvm -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled"
 
 # Sets `archive`, the path of the class archive in the directory $1, and the JVM options that use and create it. The
 # archive contains preloaded classes and, from JDK 25 on, method profiles. It is valid for one JVM build and one class

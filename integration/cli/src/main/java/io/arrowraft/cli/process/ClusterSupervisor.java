@@ -2,6 +2,7 @@ package io.arrowraft.cli.process;
 
 import io.arrowraft.cli.security.LocalTls;
 import io.arrowraft.config.JvmSizes;
+import io.arrowraft.config.MachineResources;
 import io.arrowraft.embedded.ClusterConfig;
 import io.arrowraft.pd.client.ColumnarLabel;
 import io.arrowraft.pd.settings.PdSettings;
@@ -26,14 +27,6 @@ import java.util.stream.IntStream;
  */
 public final class ClusterSupervisor implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
-
-  /**
-   * Maximum heap size for which a process uses the serial garbage collector. Up to this size, its
-   * pauses are short and it needs the least memory.
-   */
-  private static final long SERIAL_HEAP_BYTES_MAX = 1L << 30;
-
-  private static final long INITIAL_HEAP_MIB_MAX = 128;
 
   /**
    * Computes the cluster's settings for the given numbers of stores and placement drivers, which
@@ -65,6 +58,10 @@ public final class ClusterSupervisor implements AutoCloseable {
   private LocalStoreMembership roster;
   private ControlSocket control;
   private int firstStore;
+
+  /** The number of stores and placement drivers with which the cluster starts. */
+  private int servers;
+
   private boolean stopping;
 
   /**
@@ -101,7 +98,9 @@ public final class ClusterSupervisor implements AutoCloseable {
     firstStore = numbers.get(0);
     int existingColumnar =
         (int) numbers.stream().filter(store -> labels(store).contains(COLUMNAR)).count();
-    config = sizing.of(numbers.size() + Math.max(0, columnar - existingColumnar), pds.members());
+    int storeCount = numbers.size() + Math.max(0, columnar - existingColumnar);
+    servers = storeCount + pds.members();
+    config = sizing.of(storeCount, pds.members());
     boolean isNew = numbers.stream().map(layout::storeData).noneMatch(DataDirectory::isUsed);
     print(
         "starting %s and %d stores in %s",
@@ -486,13 +485,8 @@ public final class ClusterSupervisor implements AutoCloseable {
         layout.storeData(store));
   }
 
-  private static List<String> jvmOptions(JvmSizes sizes) {
-    List<String> options = new ArrayList<>(sizes.options());
-    options.add("-Xms" + Math.min(INITIAL_HEAP_MIB_MAX, (sizes.heapBytes() >> 20) / 4) + "m");
-    if (sizes.heapBytes() <= SERIAL_HEAP_BYTES_MAX) {
-      options.add("-XX:+UseSerialGC");
-    }
-    return options;
+  private List<String> jvmOptions(JvmSizes sizes) {
+    return LocalJvmOptions.of(sizes, servers, MachineResources.current().processors());
   }
 
   private String labels(int store) {

@@ -123,6 +123,8 @@ final class ServerProcess {
     // Netty's allocator events would initialize the JDK Flight Recorder, which delays the start.
     command.add("-Dio.netty.jfr.enabled=false");
     command.add("-Dio.grpc.netty.shaded.io.netty.jfr.enabled=false");
+    // Netty's leak detector records stack traces for a sample of all buffers.
+    command.add("-Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled");
     String added = System.getenv().getOrDefault(USER_OPTIONS, "").strip();
     if (!added.isEmpty()) {
       command.addAll(List.of(added.split("\\s+")));

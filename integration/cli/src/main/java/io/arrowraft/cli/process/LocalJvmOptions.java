@@ -1,0 +1,38 @@
+package io.arrowraft.cli.process;
+
+import io.arrowraft.config.JvmSizes;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Chooses the JVM options of the servers of a local cluster, which share one machine. */
+final class LocalJvmOptions {
+  /**
+   * Maximum heap size for which a process uses the serial garbage collector. Up to this size, its
+   * pauses are short and it needs the least memory.
+   */
+  private static final long SERIAL_HEAP_BYTES_MAX = 1L << 30;
+
+  private static final long INITIAL_HEAP_MIB_MAX = 128;
+
+  /**
+   * Limits inlining, which saves about 40% of C2's CPU time. Without spare cores, compilation
+   * otherwise takes half of the servers' CPU time in their first minute. See decision record 0056.
+   */
+  private static final List<String> LESS_INLINING =
+      List.of("-XX:MaxInlineLevel=6", "-XX:InlineSmallCode=500", "-XX:FreqInlineSize=100");
+
+  private LocalJvmOptions() {}
+
+  /** Returns the options for one of {@code servers} processes that share {@code processors}. */
+  static List<String> of(JvmSizes sizes, int servers, int processors) {
+    List<String> options = new ArrayList<>(sizes.options());
+    options.add("-Xms" + Math.min(INITIAL_HEAP_MIB_MAX, (sizes.heapBytes() >> 20) / 4) + "m");
+    if (sizes.heapBytes() <= SERIAL_HEAP_BYTES_MAX) {
+      options.add("-XX:+UseSerialGC");
+    }
+    if (servers > processors) {
+      options.addAll(LESS_INLINING);
+    }
+    return options;
+  }
+}
