@@ -134,8 +134,10 @@ def same_rows(actual: list[Row], expected: list[Row]) -> bool:
 def measure(spark: SparkSession, queries: dict[int, str], warmups: int, rounds: int):
     """Returns the seconds of each round by system and query, and the plan counts by system."""
     seconds, counts, expected = defaultdict(list), defaultdict(Counter), {}
-    for turn in range(warmups + rounds):
-        for number, text in queries.items():
+    # The rounds of a query are consecutive. Spark caches only 100 generated classes, so a pass over
+    # all queries would evict them, and every round would measure their compilation.
+    for number, text in queries.items():
+        for turn in range(warmups + rounds):
             # The baseline runs first in the first round. Later rounds rotate the order.
             first = turn % len(SYSTEMS)
             for system in SYSTEMS[first:] + SYSTEMS[:first]:
