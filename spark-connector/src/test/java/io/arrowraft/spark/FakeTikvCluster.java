@@ -88,6 +88,8 @@ public final class FakeTikvCluster implements TikvCluster {
 
   public final AtomicLong holdsTaken = new AtomicLong();
 
+  public final AtomicLong regionLookups = new AtomicLong();
+
   /** Runs on a task's thread when it starts reading. */
   public volatile Runnable onRead = () -> {};
 
@@ -373,6 +375,7 @@ public final class FakeTikvCluster implements TikvCluster {
 
   @Override
   public List<RegionSlice> regions(List<KeyRange> ranges, ReplicaRouting routing) {
+    regionLookups.incrementAndGet();
     List<RegionSlice> shares = new ArrayList<>();
     for (FakeTable table : tablesById.values()) {
       KeyRange all = TableKeys.tableRange(table.schema().tableId());

@@ -13,6 +13,7 @@ import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.read.access.AccessPath;
 import io.arrowraft.spark.read.access.AccessPlanner;
 import io.arrowraft.spark.read.access.FilteredRows;
+import io.arrowraft.spark.read.access.RegionLookups;
 import io.arrowraft.spark.read.access.ScanEstimates;
 import io.arrowraft.spark.read.columnar.ReadTask;
 import io.arrowraft.spark.read.pushdown.JoinKeys;
@@ -29,6 +30,7 @@ import org.apache.spark.sql.connector.read.PartitionReaderFactory;
 
 /** Plans the tasks of a scan: one per region, except that adjacent small regions share a task. */
 final class TikvBatch implements Batch {
+  private final RegionLookups lookups;
   private final TikvCluster cluster;
   private final ScanSpec spec;
   private final QueryTimestamp timestamp;
@@ -40,12 +42,17 @@ final class TikvBatch implements Batch {
   private RegionPlan plan;
 
   TikvBatch(TikvCluster cluster, ScanSpec spec, QueryTimestamp timestamp) {
-    this.cluster = cluster;
+    this(new RegionLookups(cluster), spec, timestamp);
+  }
+
+  private TikvBatch(RegionLookups lookups, ScanSpec spec, QueryTimestamp timestamp) {
+    this.lookups = lookups;
+    this.cluster = lookups.cluster();
     this.spec = spec;
     this.timestamp = timestamp;
     this.request = spec.request();
     List<Expression> conditions = spec.withSample(Optional.empty()).conditions();
-    this.estimates = new ScanEstimates(cluster, spec.schema(), conditions);
+    this.estimates = new ScanEstimates(lookups, spec.schema(), conditions);
     this.path =
         spec.hasFixedTasks()
             ? AccessPath.TABLE
@@ -87,7 +94,7 @@ final class TikvBatch implements Batch {
   /** Returns the region plan. It is computed once, so that statistics, EXPLAIN and tasks agree. */
   synchronized RegionPlan plan() {
     if (plan == null) {
-      List<RegionSlice> shares = estimates.regions(ranges, spec.options().routing());
+      List<RegionSlice> shares = lookups.regions(ranges, spec.options().routing());
       plan = TaskSizes.divide(spec, shares, cluster.host().parallelism());
     }
     return plan;
@@ -104,7 +111,7 @@ final class TikvBatch implements Batch {
    */
   TikvBatch with(ScanSpec other) {
     return new TikvBatch(
-        cluster,
+        lookups,
         order().length == 0
             ? other
             : other.withOptions(other.options().withIndex(IndexChoice.NONE)),

@@ -2,9 +2,6 @@ package io.arrowraft.spark.read.access;
 
 import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
 import io.arrowraft.coprocessor.plan.Expression;
-import io.arrowraft.coprocessor.read.RegionSlice;
-import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.cluster.RowSizes;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.read.pushdown.KeySelection;
 import io.arrowraft.spark.read.pushdown.TikvKeyRanges;
@@ -39,19 +36,20 @@ public final class ScanEstimates {
    */
   private static final double UNSEEN_MAX = 0.2;
 
+  private final RegionLookups lookups;
   private final TikvCluster cluster;
   private final TableSchema schema;
   private final KeySelection keys;
   private RangeSize scanned;
-  private List<RegionSlice> regionsOfKeys;
 
   /**
    * Creates the estimates for one scan.
    *
    * @param conditions the scan's filters, over the table's columns
    */
-  public ScanEstimates(TikvCluster cluster, TableSchema schema, List<Expression> conditions) {
-    this.cluster = cluster;
+  public ScanEstimates(RegionLookups lookups, TableSchema schema, List<Expression> conditions) {
+    this.lookups = lookups;
+    this.cluster = lookups.cluster();
     this.schema = schema;
     this.keys = TikvKeyRanges.rows(schema, conditions);
   }
@@ -98,26 +96,12 @@ public final class ScanEstimates {
     return scanned;
   }
 
-  /**
-   * Returns the regions of some ranges. The estimates and the tasks of a scan usually need the same
-   * regions, and loading them is most of the planning time of a large table.
-   */
-  public synchronized List<RegionSlice> regions(List<KeyRange> ranges, ReplicaRouting routing) {
-    if (!ranges.equals(keys.ranges()) || routing.replica() != ReplicaRouting.Replica.AUTO) {
-      return cluster.regions(ranges, routing);
-    }
-    if (regionsOfKeys == null) {
-      regionsOfKeys = cluster.regions(ranges, routing);
-    }
-    return regionsOfKeys;
-  }
-
   private RangeSize sizeOfRanges() {
-    List<RegionSlice> regions = regions(keys.ranges(), ReplicaRouting.AUTO);
     if (keys.points()) {
-      return RangeSize.reported(regions).withRows(keys.ranges().size());
+      return RangeSize.reported(lookups.regions(keys.ranges(), ReplicaRouting.AUTO))
+          .withRows(keys.ranges().size());
     }
-    RangeSize size = RowSizes.of(cluster, schema, regions);
+    RangeSize size = lookups.sizeOfRows(schema, keys.ranges());
     return isWholeTable() ? tableStatistics().scaledTo(size) : size;
   }
 

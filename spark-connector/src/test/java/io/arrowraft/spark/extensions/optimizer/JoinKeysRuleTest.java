@@ -37,6 +37,19 @@ class JoinKeysRuleTest extends RuleTestBase {
         .toList();
   }
 
+  @Test
+  void looksUpRegionsOncePerScanAlthoughRulesRewriteTheScans() {
+    long before = cluster.regionLookups.get();
+
+    String explained =
+        plan("SELECT * FROM lines l JOIN " + FEW + " c ON l.order_id = c.id")
+            .executedPlan()
+            .toString();
+
+    assertThat(explained).contains("BatchScan");
+    assertThat(cluster.regionLookups.get() - before).isEqualTo(2);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "INNER, true",

@@ -47,7 +47,10 @@ class AccessPlannerTest {
             TikvOrder.NONE,
             OptionalInt.empty());
     return new AccessPlanner(
-            schema, conditions, PlanRequest.of(plan), new ScanEstimates(null, schema, conditions))
+            schema,
+            conditions,
+            PlanRequest.of(plan),
+            new ScanEstimates(new RegionLookups(null), schema, conditions))
         .choose(new IndexChoice(choice));
   }
 
@@ -56,7 +59,11 @@ class AccessPlannerTest {
     for (int column = 0; column < 2; column++) {
       AccessPath path = choose(PEOPLE, isFive(column), "auto");
       assertThat(path.index().isPresent()).isEqualTo(column == 1);
-      assertThat(new ScanEstimates(null, PEOPLE, isFive(column)).filtered(path, 1).size().rows())
+      assertThat(
+              new ScanEstimates(new RegionLookups(null), PEOPLE, isFive(column))
+                  .filtered(path, 1)
+                  .size()
+                  .rows())
           .isOne();
     }
   }

@@ -1,0 +1,45 @@
+package io.arrowraft.spark.read.access;
+
+import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
+import io.arrowraft.coprocessor.read.RegionSlice;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.spark.cluster.RowSizes;
+import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.statistics.RangeSize;
+import io.arrowraft.table.TableSchema;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Looks up the regions and sizes of a scan's key ranges, each at most once. The optimizer derives
+ * many variants of a scan, and they share one instance, because every lookup costs several round
+ * trips. An instance lives only as long as the plan of one query. Thread-safe.
+ */
+public final class RegionLookups {
+  private record Lookup(List<KeyRange> ranges, ReplicaRouting.Replica replica) {}
+
+  private final TikvCluster cluster;
+  private final Map<Lookup, List<RegionSlice>> regions = new HashMap<>();
+  private final Map<List<KeyRange>, RangeSize> sizes = new HashMap<>();
+
+  public RegionLookups(TikvCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  public TikvCluster cluster() {
+    return cluster;
+  }
+
+  /** Returns the regions that overlap the ranges, in key order. */
+  public synchronized List<RegionSlice> regions(List<KeyRange> ranges, ReplicaRouting routing) {
+    return regions.computeIfAbsent(
+        new Lookup(ranges, routing.replica()), missing -> cluster.regions(ranges, routing));
+  }
+
+  /** Returns the estimated size of the rows in some ranges of a table. */
+  synchronized RangeSize sizeOfRows(TableSchema schema, List<KeyRange> ranges) {
+    return sizes.computeIfAbsent(
+        ranges, missing -> RowSizes.of(cluster, schema, regions(ranges, ReplicaRouting.AUTO)));
+  }
+}
