@@ -41,6 +41,14 @@ SYSTEMS = (
 )
 
 
+def select(spark: SparkSession, system: System) -> None:
+    """Configures the session. Only the connector's scans require Comet's native shuffle."""
+    on_parquet = system.namespace == BASELINE.namespace
+    spark.conf.set("spark.comet.enabled", system.comet)
+    spark.conf.set("spark.comet.shuffle.mode", "auto" if on_parquet else "native")
+    spark.sql(f"USE {system.namespace}")
+
+
 def start_spark(address: str, comet: Path, warehouse: str, cores: int) -> SparkSession:
     jars = sorted((HOME / "spark-connector/target").glob("*-shaded.jar"))
     if len(jars) != 1:
@@ -122,6 +130,14 @@ def prepare(spark: SparkSession) -> None:
             time.sleep(1)
 
 
+def check_repartition(spark: SparkSession) -> None:
+    """Checks a shuffle directly above a scan, which fails in Comet's default shuffle mode."""
+    for system in SYSTEMS:
+        select(spark, system)
+        if len(spark.table("region").repartition(2).collect()) != 5:
+            raise SystemExit(f"Repartitioning loses or repeats rows on {system.name}.")
+
+
 def same_rows(actual: list[Row], expected: list[Row]) -> bool:
     """Compares results in order. Floating-point sums depend on the order of their terms."""
     return len(actual) == len(expected) and all(
@@ -141,8 +157,7 @@ def measure(spark: SparkSession, queries: dict[int, str], warmups: int, rounds: 
             # The baseline runs first in the first round. Later rounds rotate the order.
             first = turn % len(SYSTEMS)
             for system in SYSTEMS[first:] + SYSTEMS[:first]:
-                spark.conf.set("spark.comet.enabled", system.comet)
-                spark.sql(f"USE {system.namespace}")
+                select(spark, system)
                 start = time.perf_counter()
                 query = spark.sql(text)
                 rows = query.collect()
@@ -250,6 +265,7 @@ def main() -> None:
     ):
         queries = query_texts(spark, options.queries)
         prepare(spark)
+        check_repartition(spark)
         seconds, counts = measure(spark, queries, options.warmups, options.rounds)
     report(seconds, counts, options.queries, options.rounds)
     if options.plot:
