@@ -69,10 +69,16 @@ record WarmProcedure(Function<String, AnalyzableTable> tables)
       throw TikvException.of(
           TikvException.Code.INVALID_REQUEST, "The arguments of procedure warm must not be NULL.");
     }
+    int seconds = arguments.getInt(2);
+    if (seconds < 1) {
+      throw TikvException.of(
+          TikvException.Code.INVALID_REQUEST,
+          "The argument 'timeout_seconds' must be at least 1, not " + seconds + ".");
+    }
     AnalyzableTable table = tables.apply(arguments.getString(0));
     ChunkWarmUp.Result result =
         new ChunkWarmUp(table.cluster(), table.tableSchema(), arguments.getString(1))
-            .run(Duration.ofSeconds(arguments.getInt(2)));
+            .run(Duration.ofSeconds(seconds));
     return List.<Scan>of(new Report(result)).iterator();
   }
 

@@ -43,7 +43,7 @@ public final class DdlCommands {
   public Optional<SqlCommand> parse(SqlText text) {
     TokenCursor tokens = text.cursor();
     if (tokens.accept("SHOW", "PARTITIONS")) {
-      return Optional.of(command(MaintenanceStatements.showPartitions(tokens), false));
+      return Optional.of(command(MaintenanceStatements.showPartitions(tokens)));
     }
     boolean isDdl = VERBS.contains(text.keyword(0)) || tokens.at("REPLACE", "TABLE");
     if (!isDdl || text.keyword(1).equals("USER")) {
@@ -53,10 +53,10 @@ public final class DdlCommands {
       throw SqlError.UNSUPPORTED.exception(
           "A DDL statement cannot have placeholders. Use literals.");
     }
-    return Optional.of(command(statement(text), true));
+    return Optional.of(command(statement(text)));
   }
 
-  private SqlCommand command(SchemaStatement statement, boolean commits) {
+  private SqlCommand command(SchemaStatement statement) {
     return new SqlCommand() {
       @Override
       public StatementResult execute(StatementContext context) {
@@ -66,7 +66,7 @@ public final class DdlCommands {
 
       @Override
       public boolean commitsTransaction() {
-        return commits;
+        return statement.commitsTransaction();
       }
     };
   }

@@ -70,12 +70,13 @@ final class MaintenanceStatements {
   static SchemaStatement showPartitions(TokenCursor tokens) {
     List<String> name = tokens.qualifiedName();
     String clause = tokens.atEnd() ? "" : SqlText.join(partition(tokens));
-    return schemas ->
-        onSpark(
-            schemas,
-            "SHOW PARTITIONS",
-            schemas.catalog().existingTable(schemas.resolve(name, Privilege.SELECT)),
-            clause);
+    return SchemaStatement.readOnly(
+        schemas ->
+            onSpark(
+                schemas,
+                "SHOW PARTITIONS",
+                schemas.catalog().existingTable(schemas.resolve(name, Privilege.SELECT)),
+                clause));
   }
 
   /** Returns the final {@code PARTITION} clause, in which Spark's grammar allows only literals. */
@@ -173,16 +174,19 @@ final class MaintenanceStatements {
                                   .resolve(table, Privilege.SELECT, Privilege.INSERT)
                                   .toString()),
                           SqlQuoting.string(arguments.getOrDefault("columns", "*"))));
-      case "warm" -> warm(table, arguments);
-      default -> schemas -> list(schemas, procedure, schemas.resolve(table, Privilege.SELECT));
+      case "warm" -> SchemaStatement.readOnly(warm(table, arguments));
+      default ->
+          SchemaStatement.readOnly(
+              schemas -> list(schemas, procedure, schemas.resolve(table, Privilege.SELECT)));
     };
   }
 
   private static SchemaStatement warm(List<String> table, Map<String, String> arguments) {
     Optional<String> timeout = Optional.ofNullable(arguments.get("timeout_seconds"));
-    if (timeout.isPresent() && !timeout.get().matches("[0-9]{1,9}")) {
+    if (timeout.isPresent() && !timeout.get().matches("[1-9][0-9]{0,8}")) {
       throw SqlError.INVALID_ARGUMENT.exception(
-          "The argument 'timeout_seconds' must be a whole number, not %s.", timeout.get());
+          "The argument 'timeout_seconds' must be an integer from 1 to 999999999, not %s.",
+          timeout.get());
     }
     return schemas ->
         schemas.executeOnSpark(

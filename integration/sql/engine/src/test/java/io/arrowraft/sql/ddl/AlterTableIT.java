@@ -268,6 +268,19 @@ class AlterTableIT {
   }
 
   @Test
+  void readOnlyProceduresDoNotCommitOpenTransaction() {
+    sql.run("CREATE TABLE undone (id INT PRIMARY KEY)");
+
+    for (String procedure : List.of("warm", "indexes", "statistics")) {
+      sql.run("BEGIN", "INSERT INTO undone VALUES (1)");
+      sql.rows("CALL system." + procedure + "('undone')");
+      sql.run("ROLLBACK");
+
+      assertThat(sql.rows("SELECT id FROM undone")).as(procedure).isEmpty();
+    }
+  }
+
+  @Test
   void revertsEarlierRenamesIfALaterOneFails() {
     try (TestSession session = SqlFixture.session()) {
       session.run("CREATE TABLE live (id INT)", "INSERT INTO live VALUES (1)");

@@ -67,6 +67,8 @@ class SparkCatalogIT extends ConcurrentCasesTestBase {
     assertSumOfChunks("if(s.t IS NULL, 0, 1)", 5000);
     assertThatThrownBy(() -> sql("CALL c.system.warm('ddl.warm', 'n')"))
         .hasMessageContaining("has no column 'n'");
+    assertThatThrownBy(() -> sql("CALL c.system.warm('ddl.warm', timeout_seconds => -1)"))
+        .hasMessageContaining("must be at least 1, not -1");
   }
 
   private void assertSumOfChunks(String value, long expected) {
