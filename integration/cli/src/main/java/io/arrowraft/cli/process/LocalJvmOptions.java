@@ -15,7 +15,7 @@ final class LocalJvmOptions {
   private static final long INITIAL_HEAP_MIB_MAX = 128;
 
   /**
-   * Limits inlining, which saves about 40% of C2's CPU time. Without spare cores, compilation
+   * Limits inlining, which saves a third of C2's CPU time. Without spare cores, compilation
    * otherwise takes half of the servers' CPU time in their first minute. See decision record 0056.
    */
   private static final List<String> LESS_INLINING =
