@@ -12,6 +12,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.apache.logging.log4j.Level;
+import org.apache.logging.log4j.core.config.Configurator;
 
 /**
  * Measures the placement driver while many executors start at once. Each executor is a client with
@@ -28,6 +30,8 @@ public final class ExecutorsBench {
 
   /** Runs the benchmark, prints a table and writes a plot. */
   public static void main(String[] args) throws IOException {
+    // A thousand clients share this machine, so each of them would log a slow operation.
+    Configurator.setLevel("io.arrowraft.client.internal.region.SlowOperations", Level.ERROR);
     CostTable costs = new CostTable("scale-executors", "executors", "10,100,1000", args);
     try (SimulatedStores stores = new SimulatedStores()) {
       SimulatedTable table = stores.simulate(TABLE_ID, REGIONS);
