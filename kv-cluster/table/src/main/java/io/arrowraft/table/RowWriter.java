@@ -1,6 +1,5 @@
 package io.arrowraft.table;
 
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -73,12 +72,6 @@ public final class RowWriter {
 
   /** Sets a DECIMAL column from its unscaled value. */
   public RowWriter setDecimal(long id, long unscaled, DecimalLayout layout) {
-    begin(id).decimal(unscaled, layout);
-    return finish();
-  }
-
-  /** Sets a DECIMAL column from its unscaled value. */
-  public RowWriter setDecimal(long id, BigInteger unscaled, DecimalLayout layout) {
     begin(id).decimal(unscaled, layout);
     return finish();
   }

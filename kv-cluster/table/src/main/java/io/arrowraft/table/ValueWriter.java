@@ -1,7 +1,6 @@
 package io.arrowraft.table;
 
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -68,9 +67,9 @@ final class ValueWriter {
     length = layout.write(unscaled, data, length);
   }
 
-  void decimal(BigInteger unscaled, DecimalLayout layout) {
+  private void decimal(BigDecimal value, DecimalLayout layout) {
     reserve(layout.size() + 2);
-    length = layout.write(unscaled, data, length);
+    length = layout.write(value, data, length);
   }
 
   void bytes(byte[] value) {
@@ -96,9 +95,7 @@ final class ValueWriter {
       case FLOAT, DOUBLE -> floating(((Number) canonical).doubleValue());
       case DECIMAL -> {
         DataType.Decimal decimal = (DataType.Decimal) type;
-        DecimalLayout layout = DecimalLayout.of(decimal.precision(), decimal.scale());
-        reserve(layout.size() + 2);
-        length = layout.write((BigDecimal) canonical, data, length);
+        decimal((BigDecimal) canonical, DecimalLayout.of(decimal.precision(), decimal.scale()));
       }
       case STRING, JSON, BINARY -> bytes(RowValues.bytesOf(canonical));
       case DATE, TIMESTAMP, TIMESTAMP_NTZ -> unsigned(RowValues.packedTimeOf(type, canonical));
