@@ -489,16 +489,13 @@
       </properties>
     </profile>
     <profile>
-      <!-- All of the above, tests tagged "nightly", many simulation seeds and the mutations. -->
+      <!-- Also permits the tests tagged "nightly", and many simulation seeds. .ci/nightly selects them in parts. -->
       <id>nightly</id>
       <properties>
-        <javac.plugin>${errorprone.plugin}</javac.plugin>
-        <javac.doclint>-Xdoclint:all,-missing</javac.doclint>
-        <analysis.skip>false</analysis.skip>
         <skipITs>false</skipITs>
         <test.tags.excluded/>
-        <test.timeout>3h</test.timeout>
-        <test.fork.timeout.seconds>43200</test.fork.timeout.seconds>
+        <test.timeout>1h</test.timeout>
+        <test.fork.timeout.seconds>7200</test.fork.timeout.seconds>
         <simulation.seeds>200</simulation.seeds>
       </properties>
     </profile>

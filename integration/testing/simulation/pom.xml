@@ -72,33 +72,6 @@
 
   <profiles>
     <profile>
-      <id>nightly</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>mutations</id>
-                <phase>verify</phase>
-                <goals><goal>run</goal></goals>
-                <configuration>
-                  <skip>${mutations.skip}</skip>
-                  <target>
-                    <exec executable="${project.basedir}/mutations/run" failonerror="true">
-                      <env key="MVN" value="${maven.home}/bin/mvn -B -ntp"/>
-                      <arg value="-t"/>
-                    </exec>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <!-- Measures the code coverage of simulation seeds. Used by the script `coverage`. -->
       <id>coverage</id>
       <properties>
