@@ -54,6 +54,7 @@ final class QuickstartCommand implements Callable<Integer> {
     Runtime.getRuntime().addShutdownHook(cleaner);
     if (!verbose) {
       ServingProcess.setLogLevel("error");
+      ServingProcess.discardAuditLog();
     }
     QuickstartOutput output = new QuickstartOutput(spec.commandLine().getOut(), verbose);
     return new Quickstart(scale, directory, output).run(keep) ? 0 : 1;

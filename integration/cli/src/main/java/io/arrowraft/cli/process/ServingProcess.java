@@ -1,5 +1,6 @@
 package io.arrowraft.cli.process;
 
+import io.arrowraft.runtime.security.AuditLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -35,6 +36,11 @@ public final class ServingProcess {
   /** Sets the log level of this process, such as {@code debug} or {@code info}. */
   public static void setLogLevel(String level) {
     Configurator.setRootLevel(Level.toLevel(level, Level.INFO));
+  }
+
+  /** Discards the audit log of this process, which would otherwise go to standard error. */
+  public static void discardAuditLog() {
+    Configurator.setLevel(AuditLog.LOGGER, Level.OFF);
   }
 
   /**

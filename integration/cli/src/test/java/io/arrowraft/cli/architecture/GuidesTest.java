@@ -47,6 +47,23 @@ class GuidesTest {
     assertThat(rules.stream().mapToInt(Integer::parseInt).max()).hasValue(rules.size());
   }
 
+  @Test
+  void indexLinksToEveryPageOfTheNavigation() throws IOException {
+    Set<String> pages = named("../mkdocs.yml", Pattern.compile("- [^:]+: (?!index)(\\S+\\.md)"));
+
+    assertThat(named("index.md", Pattern.compile("]\\(([^)#]+)"))).containsAll(pages);
+    assertThat(pages).contains("sql/index.md");
+  }
+
+  @Test
+  void everyModuleHasAReadme() throws IOException {
+    Set<String> modules = named("../../pom.xml", Pattern.compile("<module>(.+)</module>"));
+
+    assertThat(modules)
+        .isNotEmpty()
+        .allSatisfy(module -> assertThat(ROOT.resolve(module).resolve("README.md")).exists());
+  }
+
   private static Set<String> named(String guide, Pattern what) throws IOException {
     return what.matcher(Files.readString(GUIDES.resolve(guide)))
         .results()
