@@ -289,6 +289,26 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
         <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.14</version></plugin>
         <plugin>
+          <!-- Mutation analysis, run by hand; see integration/docs/project/testing.md. -->
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-maven</artifactId>
+          <version>1.30.2</version>
+          <dependencies>
+            <dependency><groupId>org.pitest</groupId><artifactId>pitest-junit5-plugin</artifactId><version>1.2.3</version></dependency>
+          </dependencies>
+          <configuration>
+            <excludedGroups>${test.tags.excluded}</excludedGroups>
+            <outputFormats>HTML,CSV</outputFormats>
+            <timeoutConstant>10000</timeoutConstant>
+            <avoidCallsTo>org.slf4j,io.micrometer</avoidCallsTo>
+            <jvmArgs>
+              <jvmArg>-Darrowraft.home=${maven.multiModuleProjectDirectory}</jvmArg>
+              <!-- A killed mutant needs no minimal counterexample. -->
+              <jvmArg>-Djqwik.shrinking.default=OFF</jvmArg>
+            </jvmArgs>
+          </configuration>
+        </plugin>
+        <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.3</version>

@@ -86,6 +86,39 @@ class IndexEntriesTest {
   }
 
   @Test
+  void decodesIndexAndKeyColumnsOfEveryEntryLayout() {
+    LocalDate born = LocalDate.of(2000, 2, 29);
+
+    assertThat(stored(NUMBERED, "by_mail", ROW, 5L, "a@b", null, null)).containsExactly("a@b", 5L);
+    assertThat(stored(NUMBERED, "by_mail", ROW, 5L, null, born, null)).containsExactly(null, 5L);
+    assertThat(stored(NUMBERED, "by_born", ROW, 5L, "x", null, -1.5))
+        .containsExactly(null, -1.5, 5L);
+    assertThat(stored(NAMED, "by_code", NAMED_ROW, "a b", 3, 9L)).containsExactly(9L, "a b", 3);
+    assertThat(stored(NAMED, "by_code", NAMED_ROW, "a b", 3, null)).containsExactly(null, "a b", 3);
+  }
+
+  @Test
+  void roundTripsKeysOfEveryLength() {
+    for (int length = 0; length < 300; length++) {
+      String part = "p".repeat(length);
+      byte[] rowKey = TableKeys.rowKey(NAMED, new Object[] {part, 3}, 0);
+
+      assertThat(stored(NAMED, "by_code", rowKey, part, 3, null)).containsExactly(null, part, 3);
+    }
+  }
+
+  private static Object[] stored(TableSchema schema, String name, byte[] rowKey, Object... row) {
+    IndexSchema index = schema.index(name).orElseThrow();
+    IndexEntry entry = entry(schema, name, rowKey, row);
+    return IndexEntries.storedValues(
+        schema,
+        index,
+        IndexEntries.storedColumns(schema, index),
+        entry.key().toByteArray(),
+        entry.value().toByteArray());
+  }
+
+  @Test
   void decodesRowKeyFromTidbEntryWithRestoredData() {
     IndexEntry entry = entry(NUMBERED, "by_mail", ROW, 5L, "a@b", null, null);
     // Layout: tail length, restored data (a one-column row), handle.

@@ -36,6 +36,20 @@ class SchemaStepTest {
         .isInstanceOf(SchemaException.class);
   }
 
+  /** A step that kept the version would leave clients with a cached schema that is out of date. */
+  @Test
+  void stepsOnTheWholeTableAdvanceTheSchemaVersion() {
+    assertThat(
+            List.of(
+                SchemaStep.renamed(BEFORE, TableName.parse("shop.other")),
+                SchemaStep.truncated(BEFORE, 99),
+                SchemaStep.replaced(BEFORE, BEFORE, 99),
+                SchemaStep.table(BEFORE, SchemaState.DELETE_ONLY),
+                SchemaStep.skippingIds(BEFORE, 0)))
+        .extracting(TableSchema::schemaVersion)
+        .containsOnly(BEFORE.schemaVersion() + 1);
+  }
+
   @Test
   void newColumnIsWrittenBeforeItIsVisible() {
     TableSchema added =
