@@ -3,6 +3,7 @@ package io.arrowraft.pd.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.pd.region.RegionInfo;
+import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -104,6 +105,18 @@ class RequestedSchedulersTest {
     cluster.slowScores.put(2L, 10L);
     cluster.run(60);
     assertThat(cluster.leadersOn(2)).isBetween(6L, 7L);
+  }
+
+  @Test
+  void evictsLeadersFromFullStoresWhileAnotherStoreHasSpace() {
+    ToyCluster cluster = cluster(3);
+    cluster.fullStores.addAll(List.of(1L, 2L));
+    cluster.run(30);
+    assertThat(cluster.leadersOn(3)).isEqualTo(20);
+
+    cluster.fullStores.add(3L);
+    cluster.run(60);
+    assertThat(cluster.leadersOn(3)).isBetween(6L, 8L);
   }
 
   @Test

@@ -41,6 +41,7 @@ final class ToyCluster {
   final RegionTree tree = new RegionTree();
   final TreeMap<Long, Duration> silence = new TreeMap<>();
   final TreeMap<Long, Long> slowScores = new TreeMap<>();
+  final TreeSet<Long> fullStores = new TreeSet<>();
   final PdState state = new PdState();
   final StoreRegistry stores = new StoreRegistry(state, loop);
   private final EffectiveSettings settings = new EffectiveSettings(state, PdSettings.fixed());
@@ -100,6 +101,7 @@ final class ToyCluster {
                 StoreStats.newBuilder()
                     .setStoreId(id)
                     .setSlowScore(slowScores.getOrDefault(id, 1L))
+                    .setIsDiskFull(fullStores.contains(id))
                     .build());
           }
         });

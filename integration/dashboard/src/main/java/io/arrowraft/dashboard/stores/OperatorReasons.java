@@ -12,6 +12,7 @@ final class OperatorReasons {
           Map.entry("balance-leader", "The stores lead different numbers of regions."),
           Map.entry("balance-region", "The stores hold different amounts of data."),
           Map.entry("evict-leader", "An administrator is moving all leaders off a store."),
+          Map.entry("evict-full-store", "The disk of the leader's store is nearly full."),
           Map.entry("evict-slow-store", "The leader's store is slow."),
           Map.entry("fix-peer-role", "A replica's role differs from its placement rule."),
           Map.entry("grant-leader", "An administrator is moving all leaders to one store."),

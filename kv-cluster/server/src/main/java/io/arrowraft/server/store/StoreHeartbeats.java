@@ -9,7 +9,7 @@ import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.Timer;
 import io.arrowraft.runtime.rpc.ProtocolVersion;
-import io.arrowraft.server.flow.SlowScore;
+import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.heartbeat.StoreStatistics;
 import io.arrowraft.server.peer.StoreRegions;
 import io.arrowraft.server.region.LoadCounts;
@@ -40,7 +40,7 @@ final class StoreHeartbeats {
   private final EventLoop loop;
   private final TimeSource time;
   private final Optional<DiskSpace> disk;
-  private final SlowScore slowness;
+  private final FlowController flow;
   private final Executor worker;
   private final Callbacks callbacks;
   private final long startSeconds;
@@ -69,7 +69,7 @@ final class StoreHeartbeats {
       long startSeconds,
       StoreRegions regions,
       Optional<DiskSpace> disk,
-      SlowScore slowness) {}
+      FlowController flow) {}
 
   /**
    * Callbacks for heartbeat responses. They may be called on any thread.
@@ -96,7 +96,7 @@ final class StoreHeartbeats {
     this.storeId = subject.storeId();
     this.regions = subject.regions();
     this.disk = subject.disk();
-    this.slowness = subject.slowness();
+    this.flow = subject.flow();
     this.worker = worker;
     this.callbacks = callbacks;
     this.pd = pd;
@@ -211,7 +211,7 @@ final class StoreHeartbeats {
     StoreStatistics activity = regions.takeStatistics();
     LoadCounts load = activity.load();
     int slowScore =
-        slowness.update(
+        flow.slowness().update(
             activity.logWrites(),
             activity.slowLogWrites(),
             Duration.ofSeconds(Math.max(0, now - lastSeconds)));
@@ -234,6 +234,7 @@ final class StoreHeartbeats {
             .addAllDamagedRegionsId(activity.corruptRegions())
             .addAllLeaderlessRegionIds(stillLeaderless(views))
             .setSlowScore(slowScore)
+            .setIsDiskFull(!flow.noSpace().isEmpty())
             .setInterval(
                 TimeInterval.newBuilder().setStartTimestamp(lastSeconds).setEndTimestamp(now));
     lastSeconds = now;

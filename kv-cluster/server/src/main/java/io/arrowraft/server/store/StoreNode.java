@@ -360,7 +360,7 @@ public final class StoreNode implements AutoCloseable {
                           store.getStartTimestamp(),
                           regions,
                           disk,
-                          services.flow().slowness()),
+                          services.flow()),
                       pd,
                       transportLoop,
                       environment.time(),

@@ -5,14 +5,17 @@ import io.arrowraft.pd.schedule.ClusterView;
 import io.arrowraft.pd.schedule.Scheduler;
 import io.arrowraft.pd.schedule.StoreView;
 import io.arrowraft.pd.settings.ClusterSettings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves leaders off a store that reports itself as slow, until it recovers. Eviction starts only if
- * exactly one store is slow, because moving leaders makes a general slowdown worse.
+ * Moves leaders off a store that reports a slow or nearly full disk, until it recovers. A slow store
+ * is evicted only if it is the only one, because moving leaders makes a general slowdown worse. Full
+ * stores are evicted as long as another store can accept their writes.
  */
 public final class EvictSlowStore implements Scheduler {
   private static final Logger LOG = LoggerFactory.getLogger(EvictSlowStore.class);
@@ -35,15 +38,32 @@ public final class EvictSlowStore implements Scheduler {
 
   @Override
   public List<Operator> propose(ClusterView view, int maxOperators) {
-    return view.store(slowStore)
-        .map(store -> LeaderMoves.outOf(view, store, maxOperators, kind(), "evict-slow-store"))
-        .orElse(List.of());
+    List<Operator> operators = new ArrayList<>();
+    for (StoreView store : evicted(view)) {
+      String reason = isFull(store) ? "evict-full-store" : "evict-slow-store";
+      operators.addAll(
+          LeaderMoves.outOf(view, store, maxOperators - operators.size(), kind(), reason));
+    }
+    return operators;
   }
 
   @Override
   public Set<Long> barredFromLeading(ClusterView view) {
     updateSlowStore(view);
-    return slowStore == 0 ? Set.of() : Set.of(slowStore);
+    return evicted(view).stream().map(StoreView::id).collect(Collectors.toSet());
+  }
+
+  private List<StoreView> evicted(ClusterView view) {
+    boolean anyFull = view.stores().stream().anyMatch(EvictSlowStore::isFull);
+    if (anyFull && view.stores().stream().anyMatch(s -> s.takesLeaders() && !isFull(s))) {
+      // A slow leader is better than one that rejects writes.
+      return view.stores().stream().filter(EvictSlowStore::isFull).toList();
+    }
+    return view.store(slowStore).stream().toList();
+  }
+
+  private static boolean isFull(StoreView store) {
+    return !store.isDisconnected() && store.status().stats().getIsDiskFull();
   }
 
   private void updateSlowStore(ClusterView view) {
