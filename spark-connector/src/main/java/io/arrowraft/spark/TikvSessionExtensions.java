@@ -1,6 +1,5 @@
 package io.arrowraft.spark;
 
-import io.arrowraft.spark.catalog.SupportedSpark;
 import io.arrowraft.spark.extensions.AnalyzeStrategy;
 import io.arrowraft.spark.extensions.ChangeFeedOptionRule;
 import io.arrowraft.spark.extensions.ChangeSequenceRule;
@@ -25,6 +24,7 @@ import io.arrowraft.spark.extensions.write.MergeStarRules;
 import io.arrowraft.spark.extensions.write.PlanTargetRule;
 import io.arrowraft.spark.extensions.write.RestoreTargetRule;
 import io.arrowraft.spark.extensions.write.RowCounts;
+import io.arrowraft.spark.version.SupportedSpark;
 import org.apache.spark.sql.SparkSessionExtensions;
 import org.apache.spark.sql.SparkSessionExtensionsProvider;
 import scala.runtime.AbstractFunction1;

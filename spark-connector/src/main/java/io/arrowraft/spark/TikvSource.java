@@ -2,15 +2,15 @@ package io.arrowraft.spark;
 
 import io.arrowraft.spark.catalog.ClusterTable;
 import io.arrowraft.spark.catalog.ConnectorCatalog;
-import io.arrowraft.spark.catalog.SupportedSpark;
 import io.arrowraft.spark.catalog.UnloadableTable;
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.extensions.catalyst.CatalogLookup;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.options.ChangelogOptions;
 import io.arrowraft.spark.options.ClusterLocation;
 import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.version.CatalogLookup;
+import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.table.SchemaException;
 import io.arrowraft.table.TableName;
 import java.util.List;

@@ -63,10 +63,11 @@
  *   <li>An unknown option causes an error that names it and lists the valid options.
  *   <li>Errors are created by {@code TikvException}; client errors are translated by {@code
  *       ClusterFailures}.
- *   <li>The connector is compiled against Spark 4.2 and also runs on Spark 4.1, which never loads
- *       the classes that implement newer interfaces: {@code TransactionalTikvCatalog}, {@code
- *       EvolvingTikvTable} and {@code TikvChangelog}. {@code SupportedSpark} replaces {@code
- *       ViewSupport} with an empty interface there.
+ *   <li>The connector is compiled against Spark 4.2 and runs on all versions that the package
+ *       {@link io.arrowraft.spark.version version} declares. Spark 4.1 never loads the classes that
+ *       implement newer interfaces: {@code TransactionalTikvCatalog}, {@code EvolvingTikvTable} and
+ *       {@code TikvChangelog}. {@code SupportedSpark} replaces {@code ViewSupport} with an empty
+ *       interface there.
  * </ol>
  *
  * <p>Threading: planning runs on driver threads and readers and writers run on task threads. Within

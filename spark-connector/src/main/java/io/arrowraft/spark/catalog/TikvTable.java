@@ -19,6 +19,7 @@ import io.arrowraft.spark.read.TikvScanBuilder;
 import io.arrowraft.spark.read.pushdown.HiddenColumn;
 import io.arrowraft.spark.statistics.analyze.AnalyzableTable;
 import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.spark.write.SinkMetrics;
 import io.arrowraft.spark.write.TikvRowLevelOperation;
 import io.arrowraft.spark.write.TikvWriteBuilder;

@@ -2,6 +2,7 @@ package io.arrowraft.spark.catalog;
 
 import io.arrowraft.client.internal.table.ViewDefinition;
 import io.arrowraft.spark.cluster.ClusterCatalog;
+import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.table.TableName;
 import java.util.Arrays;
 import java.util.Comparator;

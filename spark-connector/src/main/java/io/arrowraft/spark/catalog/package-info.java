@@ -14,8 +14,7 @@
  *   <li>{@code NameResolver} maps identifiers to stored names, and {@code ViewSupport} implements
  *       views.
  *   <li>{@code KeyValueView} exposes raw and transactional key-value pairs as a table.
- *   <li>{@code SupportedSpark} checks the Spark version. {@code ConnectorCatalog} identifies the
- *       catalog without a dependency on it.
+ *   <li>{@code ConnectorCatalog} identifies the catalog without a dependency on it.
  * </ol>
  *
  * <p>Invariants:

@@ -4,9 +4,9 @@ import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.changelog.ChangeFeed;
 import io.arrowraft.spark.changelog.reader.ChangeRows;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.spark.write.StreamUpserts;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.Alias;
@@ -62,9 +62,8 @@ public final class ChangeSequenceRule extends Rule<LogicalPlan> {
 
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
-    // The first field is read by position because its type differs between Spark versions.
     if (plan instanceof WriteToMicroBatchDataSource write
-        && write.productElement(0) instanceof DataSourceV2Relation sink
+        && SparkInternals.sinkOf(write) instanceof DataSourceV2Relation sink
         && sink.table() instanceof TikvTable) {
       return withSequence(write.child())
           .map(query -> plan.withNewChildren(Trees.seq(List.of(query))))
@@ -86,7 +85,7 @@ public final class ChangeSequenceRule extends Rule<LogicalPlan> {
           .map(child -> project(Trees.list(project.projectList()), child.output().last(), child));
     }
     if (plan instanceof WithCTE) {
-      LogicalPlan inlined = inliner().apply(plan);
+      LogicalPlan inlined = SparkInternals.create(InlineCTE.class).apply(plan);
       return inlined instanceof WithCTE ? Optional.empty() : withSequence(inlined);
     }
     List<LogicalPlan> children = Trees.list(plan.children());
@@ -98,16 +97,6 @@ public final class ChangeSequenceRule extends Rule<LogicalPlan> {
       return Optional.empty();
     }
     return withSequence(streams.get(0)).flatMap(child -> passThrough(plan, child));
-  }
-
-  /**
-   * Creates Spark's CTE inlining rule with all flags off. The number of flags differs between Spark
-   * versions.
-   */
-  private static InlineCTE inliner() {
-    Object[] flags = new Object[InlineCTE.class.getConstructors()[0].getParameterCount()];
-    Arrays.fill(flags, false);
-    return Trees.create(InlineCTE.class, flags);
   }
 
   private static Optional<LogicalPlan> passThrough(LogicalPlan plan, LogicalPlan stream) {

@@ -4,6 +4,7 @@ import io.arrowraft.spark.catalog.ClusterTable;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.read.pushdown.TikvSample;
+import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
@@ -95,7 +96,9 @@ public final class RandomSplitRule extends Rule<LogicalPlan> {
           Trees.seq(List.of(sort.withNewChildren(Trees.seq(List.of(shuffled))))));
     }
     // Vary the seed, so that splitting a split again with the same seed is an independent sample.
-    long seed = TikvSample.seedIn(schemaOf(source.orElseThrow()), seedOf(part) + filtersIn(rows));
+    long seed =
+        TikvSample.seedIn(
+            schemaOf(source.orElseThrow()), SparkInternals.seedOf(part) + filtersIn(rows));
     Expression draw =
         new ShiftRightUnsigned(
             new XxHash64(Trees.seq(key), seed),
@@ -139,15 +142,6 @@ public final class RandomSplitRule extends Rule<LogicalPlan> {
     return chain.children().isEmpty()
         ? 0
         : filtersIn(chain.children().head()) + (chain instanceof Filter ? 1 : 0);
-  }
-
-  /**
-   * Returns the seed, which is the fourth field. It is optional since Spark 4.2, but {@code
-   * randomSplit} always sets it.
-   */
-  private static long seedOf(Sample part) {
-    Object seed = part.productElement(3);
-    return (Long) (seed instanceof Option<?> given ? given.getOrElse(() -> 0L) : seed);
   }
 
   private static Literal bound(double fraction) {

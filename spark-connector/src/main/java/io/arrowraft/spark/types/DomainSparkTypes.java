@@ -1,5 +1,6 @@
 package io.arrowraft.spark.types;
 
+import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.IntervalType;
 import io.arrowraft.table.IntervalType.Unit;
@@ -21,9 +22,6 @@ final class DomainSparkTypes {
   private static final List<Unit> YEAR_MONTH = List.of(Unit.YEAR, Unit.MONTH);
 
   private static final List<Unit> DAY_TIME = List.of(Unit.DAY, Unit.HOUR, Unit.MINUTE, Unit.SECOND);
-
-  /** CHAR and VARCHAR have a collation from Spark 4.2 on. */
-  private static final boolean LENGTH_WITH_COLLATION = VarcharType.apply(1).productArity() > 1;
 
   private DomainSparkTypes() {}
 
@@ -48,10 +46,9 @@ final class DomainSparkTypes {
       return text.padded() ? CharType.apply(length) : VarcharType.apply(length);
     }
     String collation = text.collation().get();
-    if (text.length().isEmpty() || !LENGTH_WITH_COLLATION) {
-      return StringType.apply(collation);
-    }
-    return text.padded() ? CharType.apply(length, collation) : VarcharType.apply(length, collation);
+    return text.length().isEmpty()
+        ? StringType.apply(collation)
+        : SparkInternals.collatedString(length, text.padded(), collation);
   }
 
   /** Returns empty if the type is none of the above and not STRING. */

@@ -52,7 +52,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.trees.TreePattern;
 import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
 import org.apache.spark.sql.catalyst.util.DateTimeUtils;
-import org.apache.spark.sql.catalyst.util.GeneratedColumnAnalyzer$;
+import org.apache.spark.sql.catalyst.util.ResolveDefaultColumns;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.execution.datasources.ApplyCharTypePadding$;
 import org.apache.spark.sql.internal.SQLConf;
@@ -164,7 +164,7 @@ final class ExpressionTranslator {
                 .parseExpression(sql)
                 .transformUp(Trees.everywhere(ExpressionTranslator::spelledOut)),
             Option.empty());
-    Analyzer analyzer = GeneratedColumnAnalyzer$.MODULE$;
+    Analyzer analyzer = ResolveDefaultColumns.DefaultColumnAnalyzer$.MODULE$;
     LogicalPlan plan =
         analyzer.execute(
             new Project(

@@ -1,9 +1,9 @@
 package io.arrowraft.spark.extensions.cache;
 
-import io.arrowraft.spark.extensions.catalyst.OptionalRule;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.classic.SparkSession;
 import org.apache.spark.sql.execution.CacheManager;
 import org.apache.spark.sql.execution.CachedData;
@@ -19,9 +19,9 @@ import scala.jdk.javaapi.OptionConverters;
  * cache would fail because the timestamp is too old, for example after {@code cache()}, {@code
  * show()} and a long pause.
  */
-public final class ExpiredCacheRule extends OptionalRule {
+public final class ExpiredCacheRule extends Rule<LogicalPlan> {
   @Override
-  protected LogicalPlan rewrite(LogicalPlan plan) {
+  public LogicalPlan apply(LogicalPlan plan) {
     return plan.transformUp(
         Trees.everywhere(
             node ->

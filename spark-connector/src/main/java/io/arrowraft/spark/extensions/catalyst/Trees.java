@@ -1,8 +1,6 @@
 package io.arrowraft.spark.extensions.catalyst;
 
 import io.arrowraft.spark.read.TikvScan;
-import java.lang.reflect.Constructor;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +17,6 @@ import org.apache.spark.sql.catalyst.trees.TreeNode;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.Metadata;
-import scala.Option;
 import scala.PartialFunction;
 import scala.Product;
 import scala.collection.immutable.Seq;
@@ -85,35 +82,12 @@ public final class Trees {
         : Optional.empty();
   }
 
-  /**
-   * Creates a node from its leading fields. The remaining fields, which newer Spark versions add,
-   * are set to false or to empty options.
-   */
-  public static <T> T create(Class<T> kind, Object... first) {
-    Constructor<?> constructor = kind.getConstructors()[0];
-    Object[] fields = new Object[constructor.getParameterCount()];
-    Arrays.setAll(
-        fields,
-        i ->
-            i < first.length
-                ? first[i]
-                : constructor.getParameterTypes()[i] == boolean.class ? false : Option.empty());
-    try {
-      return kind.cast(constructor.newInstance(fields));
-    } catch (ReflectiveOperationException | IllegalArgumentException unknown) {
-      throw new LinkageError("Unexpected constructor parameters: " + constructor, unknown);
-    }
-  }
-
   /** Returns a copy of the relation with a different scan. */
   public static LogicalPlan withScan(LogicalPlan relation, TikvScan scan) {
     return copy(relation, Map.of("scan", old -> scan));
   }
 
-  /**
-   * Returns the value of a node's field, or empty if the field does not exist in this Spark
-   * version.
-   */
+  /** Returns the value of a node's field, or empty if the node has no such field. */
   public static Optional<Object> field(Product node, String name) {
     return IntStream.range(0, node.productArity())
         .filter(i -> node.productElementName(i).equals(name))
@@ -121,10 +95,7 @@ public final class Trees {
         .findFirst();
   }
 
-  /**
-   * Copies a node and transforms the named fields. Fields that do not exist in this Spark version
-   * are ignored.
-   */
+  /** Copies a node and transforms the named fields. Fields that the node lacks are ignored. */
   public static <N extends TreeNode<N>> N copy(N node, Map<String, UnaryOperator<Object>> changes) {
     return node.makeCopy(
         IntStream.range(0, node.productArity())

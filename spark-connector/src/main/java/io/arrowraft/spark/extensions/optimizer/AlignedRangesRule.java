@@ -1,11 +1,11 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
-import io.arrowraft.spark.extensions.catalyst.OptionalRule;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.read.AlignedRanges;
 import io.arrowraft.spark.read.ScanRewrite;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.version.SparkInternals;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -30,6 +30,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Repartition;
 import org.apache.spark.sql.catalyst.plans.logical.Subquery;
 import org.apache.spark.sql.catalyst.plans.physical.Partitioning;
+import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.LogicalRDD;
 import org.apache.spark.sql.execution.adaptive.AdaptiveSparkPlanExec;
 import org.apache.spark.sql.execution.columnar.InMemoryRelation;
@@ -43,14 +44,14 @@ import scala.Option;
  * <p>The declared partitioning is true whichever operators Spark chooses, so a wrong prediction of
  * the join strategy does not affect the result.
  */
-public final class AlignedRangesRule extends OptionalRule {
+public final class AlignedRangesRule extends Rule<LogicalPlan> {
   /** A scan whose leading primary key columns are exactly the given keys, in some order. */
   private record KeyedScan(LogicalPlan relation, TikvScan scan, List<Integer> order) {}
 
   @Override
-  protected LogicalPlan rewrite(LogicalPlan plan) {
+  public LogicalPlan apply(LogicalPlan plan) {
     LogicalPlan aligned = alignScans(plan);
-    return settingsAllowAlignment() && !conf().v2BucketingAllowJoinKeysSubsetOfPartitionKeys()
+    return settingsAllowAlignment() && !SparkInternals.allowsKeySubsets(conf())
         ? aligned
         : aligned.transformUp(Trees.everywhere(AlignedRangesRule::hideStoredRanges));
   }
@@ -136,7 +137,8 @@ public final class AlignedRangesRule extends OptionalRule {
           transforms.isEmpty()
               ? KeyRangeFunction.of(key.dataType(), ranges, group)
               : KeyRangeFunction.undivided(key.dataType());
-      transforms.add(Trees.create(TransformExpression.class, function, Trees.seq(List.of(key))));
+      transforms.add(
+          SparkInternals.create(TransformExpression.class, function, Trees.seq(List.of(key))));
     }
     scan.align(ranges);
     return Trees.copy(
@@ -155,7 +157,7 @@ public final class AlignedRangesRule extends OptionalRule {
     }
     // With this setting, Spark treats tasks that are partitioned by (k, n) as partitioned by n
     // alone, and computes a window over n separately in each task.
-    if (keys.get()._2().size() > 1 && conf().v2BucketingAllowJoinKeysSubsetOfPartitionKeys()) {
+    if (keys.get()._2().size() > 1 && SparkInternals.allowsKeySubsets(conf())) {
       return List.of();
     }
     List<KeyedScan> left = scans(Trees.list(keys.get()._2()), join.left());

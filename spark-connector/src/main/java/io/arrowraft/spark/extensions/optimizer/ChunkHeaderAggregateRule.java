@@ -1,6 +1,5 @@
 package io.arrowraft.spark.extensions.optimizer;
 
-import io.arrowraft.spark.extensions.catalyst.OptionalRule;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.read.TikvScan;
 import java.util.Comparator;
@@ -24,6 +23,7 @@ import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Subquery;
+import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.catalyst.util.TypeUtils;
 import org.apache.spark.sql.types.DataTypes;
 import scala.Option;
@@ -34,9 +34,9 @@ import scala.collection.immutable.Seq;
  * running a job. The driver fetches each region's partial result, performs the final aggregation
  * and replaces the subtree with a local relation.
  */
-public final class ChunkHeaderAggregateRule extends OptionalRule {
+public final class ChunkHeaderAggregateRule extends Rule<LogicalPlan> {
   @Override
-  protected LogicalPlan rewrite(LogicalPlan plan) {
+  public LogicalPlan apply(LogicalPlan plan) {
     if (plan instanceof Subquery) {
       return plan; // a subquery may not yet share the outer query's timestamp
     }

@@ -1,9 +1,9 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
-import io.arrowraft.spark.extensions.catalyst.OptionalRule;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.version.SparkInternals;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -20,6 +20,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Subquery;
+import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.internal.SQLConf;
 
 /**
@@ -32,9 +33,9 @@ import org.apache.spark.sql.internal.SQLConf;
  * cannot be broadcast, like the source of a {@code MERGE} that inserts rows, it runs a second time,
  * provided that it is repeatable.
  */
-public final class JoinKeysRule extends OptionalRule {
+public final class JoinKeysRule extends Rule<LogicalPlan> {
   @Override
-  protected LogicalPlan rewrite(LogicalPlan plan) {
+  public LogicalPlan apply(LogicalPlan plan) {
     List<Join> joins = Trees.nodes(plan, Join.class);
     if (joins.isEmpty() || (plan instanceof Subquery subquery && subquery.correlated())) {
       return plan;
@@ -99,7 +100,7 @@ public final class JoinKeysRule extends OptionalRule {
 
     private static Expression pruning(EquiJoin join, int key, KeyLineage.Origin target) {
       boolean onlyInBroadcast = !MergePlans.isRepeatable(join.build());
-      return Trees.create(
+      return SparkInternals.create(
           DynamicPruningSubquery.class,
           target.attribute(),
           join.build(),

@@ -1,9 +1,9 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
-import io.arrowraft.spark.extensions.catalyst.OptionalRule;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.rules.Rule;
 
 /**
  * Removes nested dynamic pruning filters from the connector's scans. Each such filter contains a
@@ -11,9 +11,9 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
  * the connector's scans offer all columns, so the plan would double in size with each join of a
  * chain (TPC-DS q64 joins 18 tables). This rule must precede all rules that traverse subqueries.
  */
-public final class NestedPruningRule extends OptionalRule {
+public final class NestedPruningRule extends Rule<LogicalPlan> {
   @Override
-  protected LogicalPlan rewrite(LogicalPlan plan) {
+  public LogicalPlan apply(LogicalPlan plan) {
     return DynamicPruningFilters.existIn(plan)
         ? plan.transformUp(
             Trees.everywhere(

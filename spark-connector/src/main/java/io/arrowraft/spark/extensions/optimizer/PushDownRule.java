@@ -1,7 +1,6 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.coprocessor.plan.SortKey;
-import io.arrowraft.spark.extensions.catalyst.OptionalRule;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.read.ScanRewrite;
 import io.arrowraft.spark.read.pushdown.NotPushableException;
@@ -30,6 +29,7 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.Subquery;
+import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
 import scala.collection.immutable.Seq;
 
@@ -43,9 +43,9 @@ import scala.collection.immutable.Seq;
  *     Scan columns=[name, price]                    aggregates=[MOMENTS(price)]
  * </pre>
  */
-public final class PushDownRule extends OptionalRule {
+public final class PushDownRule extends Rule<LogicalPlan> {
   @Override
-  protected LogicalPlan rewrite(LogicalPlan plan) {
+  public LogicalPlan apply(LogicalPlan plan) {
     if (plan instanceof Subquery subquery && subquery.correlated()) {
       return plan; // rewritten later, once Spark has decorrelated it into a join
     }

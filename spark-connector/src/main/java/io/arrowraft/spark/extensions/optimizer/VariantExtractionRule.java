@@ -1,7 +1,6 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.coprocessor.plan.Expression.PathReference;
-import io.arrowraft.spark.extensions.catalyst.OptionalRule;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.read.ScanRewrite;
 import io.arrowraft.spark.read.pushdown.NotPushableException;
@@ -32,6 +31,7 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.Subquery;
+import org.apache.spark.sql.catalyst.rules.Rule;
 
 /**
  * Makes scans return the parts of variants that Spark still needs after {@link PushDownRule},
@@ -46,9 +46,9 @@ import org.apache.spark.sql.catalyst.plans.logical.Subquery;
  * variants. Spark casts those where the query did, so it fails for exactly the same rows as without
  * this rule.
  */
-public final class VariantExtractionRule extends OptionalRule {
+public final class VariantExtractionRule extends Rule<LogicalPlan> {
   @Override
-  protected LogicalPlan rewrite(LogicalPlan plan) {
+  public LogicalPlan apply(LogicalPlan plan) {
     if (plan instanceof Subquery subquery && subquery.correlated()) {
       return plan;
     }
@@ -58,7 +58,7 @@ public final class VariantExtractionRule extends OptionalRule {
             Trees.everywhere(
                 part ->
                     part instanceof SubqueryExpression subquery
-                        ? subquery.withNewPlan(rewrite(subquery.plan()))
+                        ? subquery.withNewPlan(apply(subquery.plan()))
                         : part));
     LogicalPlan extracted = outer.transformUp(Trees.everywhere(VariantExtractionRule::extracted));
     // PushDownRule then removes the variants that are no longer used from the scans.

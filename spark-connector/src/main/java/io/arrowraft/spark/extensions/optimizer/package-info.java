@@ -23,8 +23,7 @@
  * <p>Invariants:
  *
  * <ol>
- *   <li>No query result depends on these rules. A rule is skipped if Spark's internal classes are
- *       incompatible with it.
+ *   <li>No query result depends on these rules.
  *   <li>Each rule reaches a fixed point, because Spark repeats it until the plan stops changing.
  * </ol>
  *

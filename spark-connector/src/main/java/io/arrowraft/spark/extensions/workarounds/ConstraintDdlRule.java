@@ -4,6 +4,7 @@ import io.arrowraft.spark.catalog.ConnectorCatalog;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.catalog.ddl.GeneratedColumns;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.version.SparkInternals;
 import java.util.Map;
 import org.apache.spark.sql.catalyst.analysis.ResolvedFieldName;
 import org.apache.spark.sql.catalyst.analysis.ResolvedIdentifier;
@@ -86,7 +87,7 @@ public final class ConstraintDdlRule extends Rule<LogicalPlan> {
       return value.mapChildren(child -> new Literal(null, child.dataType()));
     }
     if (part instanceof ColumnDefinition column
-        && column.generationExpression().isDefined()
+        && SparkInternals.generationSql(column).isPresent()
         && column.defaultValue().isEmpty()) {
       return Trees.copy(
           part,
@@ -97,7 +98,8 @@ public final class ConstraintDdlRule extends Rule<LogicalPlan> {
                       new MetadataBuilder()
                           .withMetadata(column.metadata())
                           .putString(
-                              GeneratedColumns.EXPRESSION_KEY, column.generationExpression().get())
+                              GeneratedColumns.EXPRESSION_KEY,
+                              SparkInternals.generationSql(column).get())
                           .build()));
     }
     if (part instanceof AlterColumnSpec spec

@@ -2,6 +2,7 @@ package io.arrowraft.spark.extensions.workarounds;
 
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.version.SupportedSpark;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Cast;
@@ -13,6 +14,8 @@ import org.apache.spark.sql.catalyst.expressions.Not;
 import org.apache.spark.sql.catalyst.expressions.Or;
 import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Count;
+import org.apache.spark.sql.catalyst.expressions.variant.VariantGet;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.UnaryNode;
 import org.apache.spark.sql.catalyst.rules.Rule;
@@ -32,9 +35,11 @@ import org.apache.spark.sql.types.DecimalType;
  *   <li>Spark translates the count of any constant to COUNT(*), even {@code count(DISTINCT 1)}.
  *   <li>Spark does not pass on the decimal precision settings with which a view or Dataset was
  *       created.
+ *   <li>Spark 4.3 moves a filter with {@code variant_get}, which can fail, in front of a guard that
+ *       it cannot translate.
  * </ul>
  *
- * <p>Affects Spark 4.1 and 4.2. No Spark ticket is known for these bugs.
+ * <p>Affects Spark 4.1 to 4.3. No Spark ticket is known for these bugs.
  */
 public final class MistranslationRule extends Rule<LogicalPlan> {
   @Override
@@ -53,7 +58,11 @@ public final class MistranslationRule extends Rule<LogicalPlan> {
   }
 
   private static LogicalPlan tagged(LogicalPlan node) {
-    return node.transformExpressionsUp(Trees.everywhere(MistranslationRule::guarded));
+    LogicalPlan tagged = node.transformExpressionsUp(Trees.everywhere(MistranslationRule::guarded));
+    return node instanceof Filter && SupportedSpark.OFFERS_VARIANT_GET
+        ? tagged.transformExpressionsUp(
+            Trees.everywhere(part -> part instanceof VariantGet ? tag(part) : part))
+        : tagged;
   }
 
   private static Expression guarded(Expression part) {

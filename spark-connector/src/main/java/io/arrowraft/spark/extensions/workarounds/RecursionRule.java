@@ -1,10 +1,10 @@
 package io.arrowraft.spark.extensions.workarounds;
 
 import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
-import io.arrowraft.spark.extensions.catalyst.OptionalRule;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.UnionLoop;
+import org.apache.spark.sql.catalyst.rules.Rule;
 
 /**
  * Removes dynamic pruning filters from the connector's scans in a recursive CTE. Spark re-analyzes
@@ -14,9 +14,9 @@ import org.apache.spark.sql.catalyst.plans.logical.UnionLoop;
  *
  * <p>Affects Spark 4.1 and 4.2. No Spark ticket is known.
  */
-public final class RecursionRule extends OptionalRule {
+public final class RecursionRule extends Rule<LogicalPlan> {
   @Override
-  protected LogicalPlan rewrite(LogicalPlan plan) {
+  public LogicalPlan apply(LogicalPlan plan) {
     return DynamicPruningFilters.existIn(plan)
         ? plan.transformUp(
             Trees.everywhere(node -> node instanceof UnionLoop ? unpruned(node) : node))

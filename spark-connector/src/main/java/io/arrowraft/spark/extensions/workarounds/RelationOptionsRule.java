@@ -2,12 +2,12 @@ package io.arrowraft.spark.extensions.workarounds;
 
 import io.arrowraft.spark.catalog.ClusterTable;
 import io.arrowraft.spark.catalog.ConnectorCatalog;
-import io.arrowraft.spark.extensions.catalyst.CatalogLookup;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.version.CatalogLookup;
+import io.arrowraft.spark.version.SparkInternals;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.catalyst.analysis.AnalysisContext;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedRelation;
 import org.apache.spark.sql.catalyst.plans.logical.InsertIntoStatement;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -69,7 +69,7 @@ public final class RelationOptionsRule extends Rule<LogicalPlan> {
 
   /** Resolves a reference without reading or filling the analyzer's cache of tables. */
   public static LogicalPlan resolveUncached(SparkSession session, UnresolvedRelation reference) {
-    var cache = AnalysisContext.get().relationCache();
+    var cache = SparkInternals.relationCache();
     var entries = cache.toList();
     cache.clear();
     try {

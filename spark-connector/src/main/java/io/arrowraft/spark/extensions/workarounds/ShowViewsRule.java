@@ -3,8 +3,9 @@ package io.arrowraft.spark.extensions.workarounds;
 import io.arrowraft.client.internal.table.ViewDefinition;
 import io.arrowraft.spark.catalog.ConnectorCatalog;
 import io.arrowraft.spark.catalog.NameResolver;
-import io.arrowraft.spark.catalog.SupportedSpark;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.version.SparkInternals;
+import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,7 @@ public final class ShowViewsRule extends Rule<LogicalPlan> {
             .ifPresent(view -> rows.add(row(catalog.name(), name, view)));
       }
     }
-    return Trees.create(LocalRelation.class, show.output(), Trees.seq(rows), false);
+    return SparkInternals.create(LocalRelation.class, show.output(), Trees.seq(rows), false);
   }
 
   private static InternalRow row(String catalog, TableName name, ViewDefinition view) {

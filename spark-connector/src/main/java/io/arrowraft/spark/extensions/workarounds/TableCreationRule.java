@@ -3,6 +3,7 @@ package io.arrowraft.spark.extensions.workarounds;
 import io.arrowraft.spark.catalog.ConnectorCatalog;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.version.SparkInternals;
 import java.util.Arrays;
 import java.util.Map;
 import org.apache.spark.sql.catalyst.analysis.ResolvedIdentifier;
@@ -68,6 +69,6 @@ public final class TableCreationRule extends Rule<LogicalPlan> {
             spec.productElementName(i).equals("provider")
                 ? Option.empty()
                 : spec.productElement(i));
-    return Trees.create(TableSpec.class, fields);
+    return SparkInternals.create(TableSpec.class, fields);
   }
 }

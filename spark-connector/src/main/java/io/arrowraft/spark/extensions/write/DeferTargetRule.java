@@ -2,11 +2,12 @@ package io.arrowraft.spark.extensions.write;
 
 import io.arrowraft.spark.catalog.ConnectorCatalog;
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.extensions.catalyst.CatalogLookup;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.extensions.workarounds.RelationOptionsRule;
 import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.options.TikvWriteOptions;
+import io.arrowraft.spark.version.CatalogLookup;
+import io.arrowraft.spark.version.SparkInternals;
 import java.util.Optional;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
@@ -116,7 +117,7 @@ public final class DeferTargetRule extends Rule<LogicalPlan> {
         .map(
             target ->
                 deferred(
-                    Trees.create(
+                    SparkInternals.create(
                         OverwriteByExpression.class,
                         target,
                         Literal.TrueLiteral(),

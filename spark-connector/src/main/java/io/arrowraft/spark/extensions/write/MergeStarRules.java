@@ -3,8 +3,9 @@ package io.arrowraft.spark.extensions.write;
 import io.arrowraft.spark.catalog.ConnectorCatalog;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.extensions.catalyst.CatalogLookup;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.version.CatalogLookup;
+import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -120,7 +121,8 @@ public final class MergeStarRules {
       UnaryOperator<Expression> expand =
           action -> {
             if (action instanceof UpdateStarAction update) {
-              return Trees.create(UpdateAction.class, update.condition(), Trees.seq(assignments));
+              return SparkInternals.create(
+                  UpdateAction.class, update.condition(), Trees.seq(assignments));
             }
             return action instanceof InsertStarAction insert
                 ? new InsertAction(insert.condition(), Trees.seq(assignments))

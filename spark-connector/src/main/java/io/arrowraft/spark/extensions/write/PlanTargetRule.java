@@ -7,6 +7,7 @@ import io.arrowraft.spark.catalog.ddl.TableProperties;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.options.TikvWriteOptions;
 import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.spark.write.SuppliedColumns;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
@@ -87,14 +88,14 @@ public final class PlanTargetRule extends Rule<LogicalPlan> {
     Identifier name = target.identifier().get();
     Map<String, String> options = WriteCommands.givenOptions(write, target);
     options.put(SupportsV1OverwriteWithSaveAsTable.OPTION_NAME, "true");
-    return Trees.create(
+    return SparkInternals.create(
         ReplaceTableAsSelect.class,
         new UnresolvedIdentifier(
             Trees.seq(List.of(target.catalog().get().name(), name.namespace()[0], name.name())),
             false),
         Trees.seq(List.of()),
         ((V2WriteCommand) write).query(),
-        Trees.create(
+        SparkInternals.create(
             UnresolvedTableSpec.class,
             WriteCommands.toScala(TableProperties.withoutKeys(table)),
             Option.empty(),

@@ -2,6 +2,7 @@ package io.arrowraft.spark.extensions.write;
 
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.spark.write.WriteMetrics;
 import java.util.Arrays;
 import java.util.List;
@@ -52,7 +53,7 @@ public final class RowCounts extends LogicalPlan implements Command {
   public static final class Request extends Rule<LogicalPlan> {
     @Override
     public LogicalPlan apply(LogicalPlan plan) {
-      boolean isInsertOnly = plan.nodeName().equals("InsertOnlyMerge");
+      boolean isInsertOnly = SparkInternals.isInsertOnlyMerge(plan);
       if (!(plan instanceof RowLevelWrite || isInsertOnly)
           || !plan.resolved()
           || !TikvTable.isTargetOf((V2WriteCommand) plan)

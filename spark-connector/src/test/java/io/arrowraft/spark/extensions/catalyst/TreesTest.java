@@ -1,11 +1,9 @@
 package io.arrowraft.spark.extensions.catalyst;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Or;
@@ -15,7 +13,6 @@ import org.apache.spark.sql.catalyst.plans.logical.OneRowRelation;
 import org.apache.spark.sql.types.DataTypes;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@link Trees} and {@link OptionalRule}, which keep rules working across Spark versions. */
 class TreesTest {
   private final Expression a = Trees.attribute("a", DataTypes.BooleanType, true);
   private final Expression b = Trees.attribute("b", DataTypes.BooleanType, true);
@@ -35,32 +32,10 @@ class TreesTest {
   }
 
   @Test
-  void ignoresFieldsThatThisVersionOfSparkLacks() {
+  void ignoresFieldsThatTheNodeLacks() {
     assertThat(Trees.copy(filter, Map.of("condition", old -> b, "unknown", old -> a)))
         .isEqualTo(new Filter(b, row));
     assertThat(Trees.field(filter, "condition")).contains(a);
     assertThat(Trees.field(filter, "unknown")).isEmpty();
-  }
-
-  @Test
-  void optionalRuleKeepsThePlanIfAConstructorHasChanged() {
-    assertThat(rule(plan -> Trees.create(Filter.class, b, plan)).apply(row))
-        .isEqualTo(new Filter(b, row));
-    assertThat(rule(plan -> Trees.create(Filter.class, plan, b)).apply(row)).isSameAs(row);
-  }
-
-  @Test
-  void optionalRuleDoesNotHideOtherFailures() {
-    assertThatThrownBy(() -> rule(plan -> (Filter) plan).apply(row))
-        .isInstanceOf(ClassCastException.class);
-  }
-
-  private static OptionalRule rule(UnaryOperator<LogicalPlan> body) {
-    return new OptionalRule() {
-      @Override
-      protected LogicalPlan rewrite(LogicalPlan plan) {
-        return body.apply(plan);
-      }
-    };
   }
 }

@@ -4,6 +4,7 @@ import static io.arrowraft.spark.extensions.catalyst.Trees.list;
 import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
 
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.sql.catalog.UnsizedTable;
 import io.arrowraft.sql.metadata.SystemRelation;
 import io.arrowraft.sql.session.StatementContext;
@@ -100,7 +101,7 @@ final class SystemTableRows {
           }
           List<InternalRow> rows =
               table.relation.rows(context, selected.getOrDefault(table, Map.of()));
-          return Trees.create(LocalRelation.class, leaf.output(), seq(rows));
+          return SparkInternals.create(LocalRelation.class, leaf.output(), seq(rows));
         });
   }
 

@@ -1,4 +1,4 @@
-package io.arrowraft.spark.extensions.catalyst;
+package io.arrowraft.spark.version;
 
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.connector.catalog.CatalogPlugin;
