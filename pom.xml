@@ -289,6 +289,24 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
         <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.14</version></plugin>
         <plugin>
+          <!-- Defines spark.oldest.version and spark.newest.version from the file that the connector reads too. -->
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>properties-maven-plugin</artifactId>
+          <version>1.3.1</version>
+          <executions>
+            <execution>
+              <id>spark-versions</id>
+              <phase>initialize</phase>
+              <goals><goal>read-project-properties</goal></goals>
+              <configuration>
+                <files>
+                  <file>${maven.multiModuleProjectDirectory}/spark-connector/src/main/resources/io/arrowraft/spark/version/supported.properties</file>
+                </files>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.3</version>

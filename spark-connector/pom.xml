@@ -33,6 +33,7 @@
 
   <build>
     <plugins>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>properties-maven-plugin</artifactId></plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
@@ -170,14 +171,68 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>compiled-class-path</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <skip>${skipITs}</skip>
+              <excludeGroupIds>io.arrowraft</excludeGroupIds>
+              <outputFile>${project.build.directory}/compiled-class-path.txt</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <shaded.jar>${project.build.directory}/${project.build.finalName}-shaded.jar</shaded.jar>
+            <compiled.class.path>${project.build.directory}/compiled-class-path.txt</compiled.class.path>
+            <compiled.spark.version>${spark.version}</compiled.spark.version>
+          </systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
             <id>integration-tests</id>
             <configuration>
-              <systemPropertyVariables>
-                <shaded.jar>${project.build.directory}/${project.build.finalName}-shaded.jar</shaded.jar>
-              </systemPropertyVariables>
+              <excludedGroups>linkage,${test.tags.excluded}</excludedGroups>
+            </configuration>
+          </execution>
+          <!-- LinkageIT runs with another Spark and its libraries in place of this module's dependencies. -->
+          <execution>
+            <id>oldest-spark</id>
+            <goals><goal>integration-test</goal><goal>verify</goal></goals>
+            <configuration>
+              <groups>linkage</groups>
+              <classpathDependencyScopeExclude>compile</classpathDependencyScopeExclude>
+              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+              <classpathDependencyExcludes>org.apache.spark:*</classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><version>${spark.oldest.version}</version></dependency>
+              </additionalClasspathDependencies>
+              <systemPropertyVariables><expected.spark.version>${spark.oldest.version}</expected.spark.version></systemPropertyVariables>
+              <reportsDirectory>${project.build.directory}/failsafe-reports/oldest-spark</reportsDirectory>
+              <summaryFile>${project.build.directory}/failsafe-reports/oldest-spark/failsafe-summary.xml</summaryFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>newest-spark</id>
+            <goals><goal>integration-test</goal><goal>verify</goal></goals>
+            <configuration>
+              <groups>linkage</groups>
+              <classpathDependencyScopeExclude>compile</classpathDependencyScopeExclude>
+              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+              <classpathDependencyExcludes>org.apache.spark:*</classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><version>${spark.newest.version}</version></dependency>
+              </additionalClasspathDependencies>
+              <systemPropertyVariables><expected.spark.version>${spark.newest.version}</expected.spark.version></systemPropertyVariables>
+              <reportsDirectory>${project.build.directory}/failsafe-reports/newest-spark</reportsDirectory>
+              <summaryFile>${project.build.directory}/failsafe-reports/newest-spark/failsafe-summary.xml</summaryFile>
             </configuration>
           </execution>
         </executions>

@@ -20,6 +20,8 @@
     <maven.source.skip>true</maven.source.skip>
     <!-- These tests spend much of their time waiting. Each JVM has its own shared cluster and Spark session. -->
     <e2e.forks>2</e2e.forks>
+    <newest.spark.tags>newest-spark</newest.spark.tags>
+    <newest.spark.forks>1</newest.spark.forks>
   </properties>
 
   <dependencies>
@@ -87,17 +89,60 @@
 
   <build>
     <plugins>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>properties-maven-plugin</artifactId></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${e2e.forks}</forkCount>
+          <systemPropertyVariables><expected.spark.version>${spark.version}</expected.spark.version></systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <!-- Repeats tests on the newest supported Spark. The libraries that both versions use stay unchanged. -->
+            <id>newest-spark</id>
+            <goals><goal>integration-test</goal><goal>verify</goal></goals>
+            <configuration>
+              <includes>**/spark/*IT.java,**/spark/*Test.java</includes>
+              <groups>${newest.spark.tags}</groups>
+              <forkCount>${newest.spark.forks}</forkCount>
+              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+              <classpathDependencyExcludes>org.apache.spark:*</classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <dependency><groupId>org.apache.spark</groupId><artifactId>spark-hive_${scala.binary.version}</artifactId><version>${spark.newest.version}</version></dependency>
+              </additionalClasspathDependencies>
+              <systemPropertyVariables><expected.spark.version>${spark.newest.version}</expected.spark.version></systemPropertyVariables>
+              <reportsDirectory>${project.build.directory}/failsafe-reports/newest-spark</reportsDirectory>
+              <summaryFile>${project.build.directory}/failsafe-reports/newest-spark/failsafe-summary.xml</summaryFile>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- Runs all Spark tests on the newest supported Spark, instead of the other integration tests. -->
+      <id>newest-spark</id>
+      <activation><property><name>newest.spark</name></property></activation>
+      <properties>
+        <!-- That class path has no Spark Connect server. -->
+        <newest.spark.tags>!spark-connect</newest.spark.tags>
+        <newest.spark.forks>${e2e.forks}</newest.spark.forks>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution><id>integration-tests</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>nightly</id>
       <properties>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.e2e.ClientProgram.Outcome;
 import io.arrowraft.examples.shop.ShopDemo;
+import io.arrowraft.spark.version.SupportedSpark;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -17,8 +18,12 @@ import java.util.Map;
  * package.
  */
 final class PySpark {
-  /** The Spark version that the connector is built with, and whose output the manual shows. */
-  static final String DOCUMENTED_VERSION = "4.2";
+  /** The version that the manual's commands install, and whose output the manual shows. */
+  static final String DOCUMENTED_VERSION = SupportedSpark.NEWEST;
+
+  /** The minor version that the connector is compiled against. */
+  static final String COMPILED_VERSION =
+      org.apache.spark.package$.MODULE$.SPARK_VERSION().replaceFirst("\\.\\d+$", "");
 
   private static final String DOCUMENTED_ADDRESS = "127.0.0.1:2379";
   private static final Path HOME = LocalCluster.launcher().getParent();

@@ -132,6 +132,7 @@ class ClusterBehindNatIT {
   }
 
   @Test
+  @Tag("spark-connect")
   void sparkDriverAndExecutorsReadTables() throws IOException {
     String catalog = "spark.sql.catalog.tikv";
     Map<String, String> settings =

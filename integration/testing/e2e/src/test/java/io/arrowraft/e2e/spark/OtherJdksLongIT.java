@@ -28,6 +28,7 @@ class OtherJdksLongIT {
   @TempDir private Path directory;
 
   @Test
+  @Tag("spark-connect")
   void readsTablesOnOtherJdks(SharedTestCluster cluster) throws IOException {
     Path here = Path.of(System.getProperty("java.home")).toRealPath();
     Map<String, Path> others = new TreeMap<>();

@@ -3,6 +3,7 @@ package io.arrowraft.e2e.spark;
 import io.arrowraft.e2e.SharedTestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ class SeparateExecutorsIT {
   @TempDir private Path directory;
 
   @Test
+  @Tag("spark-connect")
   void readsTablesFromSeparateExecutorsAndSparkConnect(SharedTestCluster cluster)
       throws IOException {
     StandaloneSparkCheck.assertRead(

@@ -91,6 +91,7 @@ class SparkCachesIT extends GuestTableTestBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void statementInCurrentCatalogRefreshesCachedDatasetLoadedWithFormatTikv() {
     sql("USE x");
     try {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +108,7 @@ class SparkChangesIT extends JavaDataFrameSuiteBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void returnsChangesBetweenTwoVersions() {
     upsert(1, "ink");
     long before = now();

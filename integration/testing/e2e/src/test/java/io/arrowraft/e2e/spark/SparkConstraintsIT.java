@@ -16,6 +16,7 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.streaming.Trigger;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ class SparkConstraintsIT extends GuestTableTestBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void statementsGenerateValuesAndEnforceChecks() throws Exception {
     createOrders();
     sql("INSERT INTO $t_o (id, price) VALUES (1, 10)");
@@ -203,6 +205,7 @@ class SparkConstraintsIT extends GuestTableTestBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void mergeWithStarsOmitsGeneratedAndIdentityColumns() {
     sql(
         "CREATE TABLE $t_m (id BIGINT GENERATED ALWAYS AS IDENTITY, twice INT NOT NULL GENERATED ALWAYS AS (n * 2), k STRING, n INT)");

@@ -9,6 +9,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,6 +50,7 @@ class SparkJoinKeysIT extends SparkClusterTestBase {
 
   @ParameterizedTest
   @ValueSource(strings = {"true", "false"})
+  @Tag("newest-spark")
   void passesJoinKeysFromCustomerThroughOrdersToLineitem(String adaptive) {
     set("spark.sql.adaptive.enabled", adaptive);
     Dataset<Row> query = checked(Tpch.Q3);

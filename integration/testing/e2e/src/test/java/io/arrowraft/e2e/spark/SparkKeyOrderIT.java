@@ -70,6 +70,7 @@ class SparkKeyOrderIT extends ParquetComparisonTestBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void matchesSparkWithIntegerKeys() {
     check("CAST(%s - 500 AS BIGINT)", 1, JOINS, AGGREGATES.subList(0, 1));
   }

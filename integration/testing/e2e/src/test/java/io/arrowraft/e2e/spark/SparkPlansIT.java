@@ -13,6 +13,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.apache.spark.sql.execution.exchange.BroadcastExchangeExec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -22,6 +23,13 @@ class SparkPlansIT extends SparkClusterTestBase {
   private static final int Q1_GROUPS = 4;
 
   @Test
+  @Tag("newest-spark")
+  void runsOnTheSparkVersionThatTheBuildSelected() {
+    assertThat(spark().version()).isEqualTo(System.getProperty("expected.spark.version"));
+  }
+
+  @Test
+  @Tag("newest-spark")
   void usesShadedJar() throws Exception {
     assertThat(
             Class.forName("io.arrowraft.spark.TikvCatalog")
@@ -60,6 +68,7 @@ class SparkPlansIT extends SparkClusterTestBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void pricingSummaryIsAggregatedInTheStores() {
     viewsOfCluster(Map.of());
     CoprocessorCounters.Values before = cluster().coprocessorCounters();

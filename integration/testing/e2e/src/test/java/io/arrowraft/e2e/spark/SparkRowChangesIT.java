@@ -51,6 +51,7 @@ class SparkRowChangesIT extends GuestTableTestBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void mergeUpdatesDeletesAndInserts() throws Exception {
     sql(
         """

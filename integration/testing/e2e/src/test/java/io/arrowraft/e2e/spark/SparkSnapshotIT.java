@@ -20,6 +20,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that all tables and subqueries of a query read one snapshot despite concurrent writes. */
@@ -131,6 +132,7 @@ class SparkSnapshotIT extends SparkClusterTestBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void scansOfOneQueryShareTimestampAndNextQueryGetsLaterOne() {
     String query =
         """

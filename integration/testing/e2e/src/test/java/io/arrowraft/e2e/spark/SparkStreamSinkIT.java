@@ -257,6 +257,7 @@ class SparkStreamSinkIT extends StreamingTestBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void updateModePreservesCommitOrderThroughWithClause() throws Exception {
     String source = keyedTable();
     String sink = keyedTable();

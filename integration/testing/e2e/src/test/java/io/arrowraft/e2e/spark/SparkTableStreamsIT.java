@@ -89,6 +89,7 @@ class SparkTableStreamsIT extends StreamingTestBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void formatStreamsFromVersionWithMetadataColumn() throws Exception {
     insert(1);
     long start = now();

@@ -97,6 +97,7 @@ class SparkTransactionsIT extends GuestTableTestBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void timeTravelSourcesKeepTheirTimestampInTransaction() throws Exception {
     long before = client.await(client.timestamp()).value();
     sql("DELETE FROM $x WHERE id > 0");

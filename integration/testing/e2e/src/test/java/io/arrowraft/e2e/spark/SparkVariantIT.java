@@ -16,6 +16,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -136,6 +137,7 @@ class SparkVariantIT extends ParquetComparisonTestBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void queriesGiveTheSameRowsAndErrorsAsWithoutPushdown() {
     SparkSession plain = newSession();
     plain.conf().set("spark.sql.variant.pushVariantIntoScan", false);

@@ -11,11 +11,13 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Tests views and the resolution of names. Each case uses its own namespace. */
 class SparkViewsAndNamesIT extends ConcurrentCasesTestBase {
   @TestFactory
+  @Tag("newest-spark")
   Stream<DynamicTest> viewsAndNames() {
     return runConcurrently(
         dynamicTest("creates, alters, shows and drops views", this::lifeCycle),

@@ -126,6 +126,7 @@ class SparkWriteOptionsIT extends StreamingTestBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void overwriteSchemaReplacesColumnsAndKeepsKey() throws Exception {
     String t = table("(id INT PRIMARY KEY, n INT) COMMENT 'kept'");
     write("SELECT 1 id, 'x' n, 2 m", "overwrite", "overwriteSchema", "true").save(t);
@@ -246,6 +247,7 @@ class SparkWriteOptionsIT extends StreamingTestBase {
   }
 
   @Test
+  @Tag("newest-spark")
   void partialUpsertKeepsOmittedColumns() throws Exception {
     String t =
         table(
@@ -274,6 +276,7 @@ class SparkWriteOptionsIT extends StreamingTestBase {
 
   @ParameterizedTest
   @ValueSource(strings = {"c.", "x."})
+  @Tag("newest-spark")
   void rowLevelOperationsReturnRowCounts(String catalog) {
     String t = catalog + table("(id INT PRIMARY KEY, n INT)");
     String merge =

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ class TlsExecutorsIT {
   @TempDir private Path directory;
 
   @Test
+  @Tag("spark-connect")
   void tablesAreReadWithCertificates() throws IOException {
     Path data = directory.resolve("data");
     int[] ports = LocalCluster.freePorts(2);
