@@ -42,7 +42,7 @@ import scala.Option;
  *       cannot be planned if the optimizer removes its scan.
  * </ul>
  *
- * <p>Affects Spark 4.1 and 4.2. No Spark ticket is known.
+ * <p>Affects Spark 4.1 to 4.3. No Spark ticket is known.
  */
 public final class ConstraintDdlRule extends Rule<LogicalPlan> {
   @Override

@@ -16,7 +16,7 @@ import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
  * rule, Spark replaces a cached target table with its cached rows and the statement fails with an
  * internal error.
  *
- * <p>Affects Spark 4.1 and 4.2. No Spark ticket is known.
+ * <p>Affects Spark 4.1 to 4.3. No Spark ticket is known.
  */
 public final class DeleteAllRule extends Rule<LogicalPlan> {
   @Override

@@ -26,8 +26,8 @@ import scala.Option;
  *       It searches by object identity, so this rule gives the write a separate table object.
  * </ul>
  *
- * <p>Affects Spark 4.1 and 4.2. SPARK-56729 covers the first bug for the source of a merge. No
- * Spark ticket is known for the second.
+ * <p>Affects Spark 4.1 to 4.3. SPARK-56729 covers the first bug for the source of a merge. No Spark
+ * ticket is known for the second.
  */
 public final class GroupFilterRule extends Rule<LogicalPlan> {
   @Override

@@ -25,7 +25,7 @@ import scala.Option;
  * This rule moves them into a projection below it, where Spark evaluates them once for each joined
  * row.
  *
- * <p>Affects Spark 4.1 and 4.2. SPARK-57685 covers non-deterministic functions. No Spark ticket is
+ * <p>Affects Spark 4.1 to 4.3. SPARK-57685 covers non-deterministic functions. No Spark ticket is
  * known for subqueries.
  */
 public final class MergeValuesRule extends Rule<LogicalPlan> {

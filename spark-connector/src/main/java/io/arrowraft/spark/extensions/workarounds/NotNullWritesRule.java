@@ -27,7 +27,7 @@ import scala.Option;
  * <p>Spark has the same bug when it rewrites a correlated subquery as an outer join, and by then it
  * has removed its own NOT NULL check. The rule therefore adds a check, not just an annotation.
  *
- * <p>Affects Spark 4.1 and 4.2. No Spark ticket is known.
+ * <p>Affects Spark 4.1 to 4.3. No Spark ticket is known.
  */
 public final class NotNullWritesRule extends Rule<LogicalPlan> {
   @Override

@@ -12,7 +12,7 @@ import org.apache.spark.sql.catalyst.rules.Rule;
  * are also re-optimized, and receive their join keys then. This rule must follow all rules that add
  * dynamic pruning.
  *
- * <p>Affects Spark 4.1 and 4.2. No Spark ticket is known.
+ * <p>Affects Spark 4.1 to 4.3. No Spark ticket is known.
  */
 public final class RecursionRule extends Rule<LogicalPlan> {
   @Override

@@ -25,7 +25,7 @@ import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
  *
  * <p>An insert whose target is resolved here commits by itself, even in a transactional catalog.
  *
- * <p>Affects Spark 4.1 and 4.2. The Spark ticket is SPARK-58330.
+ * <p>Affects Spark 4.1 and 4.2. Spark 4.3 has the fix, SPARK-58330.
  */
 public final class RelationOptionsRule extends Rule<LogicalPlan> {
   private final SparkSession session;

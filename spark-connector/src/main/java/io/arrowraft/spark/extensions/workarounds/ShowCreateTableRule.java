@@ -31,7 +31,7 @@ import org.apache.spark.sql.types.DataTypes;
  * TABLE}. Spark formats a table in which each clause is a marked default, and the rule removes the
  * keyword {@code DEFAULT} and the mark.
  *
- * <p>Affects Spark 4.1 and 4.2. No Spark ticket is known.
+ * <p>Affects Spark 4.1 to 4.3. No Spark ticket is known.
  */
 public final class ShowCreateTableRule extends Rule<LogicalPlan> {
   private static final String MARK = "\0";

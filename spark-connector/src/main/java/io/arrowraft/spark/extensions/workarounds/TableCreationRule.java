@@ -29,7 +29,7 @@ import scala.Option;
  *       requests the option, because older versions of Spark must be able to load that class.
  * </ul>
  *
- * <p>Affects Spark 4.1 and 4.2. SPARK-33638 covers {@code writeStream.toTable}. No Spark ticket is
+ * <p>Affects Spark 4.1 to 4.3. SPARK-33638 covers {@code writeStream.toTable}. No Spark ticket is
  * known for the other methods.
  */
 public final class TableCreationRule extends Rule<LogicalPlan> {

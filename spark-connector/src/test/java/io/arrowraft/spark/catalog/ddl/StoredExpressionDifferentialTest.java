@@ -53,7 +53,7 @@ import org.apache.spark.sql.catalyst.parser.CatalystSqlParser;
 import org.apache.spark.sql.catalyst.plans.logical.LocalRelation$;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
-import org.apache.spark.sql.catalyst.util.GeneratedColumnAnalyzer$;
+import org.apache.spark.sql.catalyst.util.ResolveDefaultColumns;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.StructType;
 import org.junit.jupiter.api.Test;
@@ -305,9 +305,9 @@ class StoredExpressionDifferentialTest {
     NamedExpression parsed =
         new UnresolvedAlias(new CatalystSqlParser().parseExpression(sql), Option.empty());
     LogicalPlan plan =
-        GeneratedColumnAnalyzer$.MODULE$.execute(
+        ResolveDefaultColumns.DefaultColumnAnalyzer$.MODULE$.execute(
             new Project(Trees.seq(List.of(parsed)), LocalRelation$.MODULE$.apply(SPARK_ROW)));
-    GeneratedColumnAnalyzer$.MODULE$.checkAnalysis(plan);
+    ResolveDefaultColumns.DefaultColumnAnalyzer$.MODULE$.checkAnalysis(plan);
     return ReplaceExpressions$.MODULE$
         .apply(plan)
         .expressions()
