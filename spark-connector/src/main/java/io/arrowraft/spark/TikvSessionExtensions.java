@@ -11,6 +11,7 @@ import io.arrowraft.spark.extensions.StreamStartRule;
 import io.arrowraft.spark.extensions.workarounds.CharPaddingRule;
 import io.arrowraft.spark.extensions.workarounds.ConstraintDdlRule;
 import io.arrowraft.spark.extensions.workarounds.DeleteAllRule;
+import io.arrowraft.spark.extensions.workarounds.FilterOrderRule;
 import io.arrowraft.spark.extensions.workarounds.GroupFilterRule;
 import io.arrowraft.spark.extensions.workarounds.MergeValuesRule;
 import io.arrowraft.spark.extensions.workarounds.MistranslationRule;
@@ -67,6 +68,7 @@ public final class TikvSessionExtensions
     extensions.injectPostHocResolutionRule(session -> new ShowCreateTableRule());
     // Pre-CBO rules are the last extension point that runs before Spark's pushdown.
     extensions.injectPreCBORule(session -> new MistranslationRule());
+    extensions.injectPreCBORule(session -> new FilterOrderRule());
     extensions.injectPreCBORule(session -> new NotNullWritesRule());
     extensions.injectPlannerStrategy(session -> new AnalyzeStrategy());
     return BoxedUnit.UNIT;

@@ -68,13 +68,15 @@ public final class ScanRewrite {
 
   /**
    * Pushes a condition that fails for variants that it cannot cast, after its {@link
-   * VariantColumns#relaxed} form. The stores must already evaluate all conditions that Spark would
-   * evaluate before it.
+   * VariantColumns#relaxed} form. The caller must push all conditions that Spark still evaluates,
+   * in their order, so the reasons for not pushing them no longer apply.
    */
   public void strictFilter(Expression condition) {
     NotPushableException.unless(
         VariantColumns.failsLikeSpark(condition), "stores parse only the usual date formats");
+    filter(VariantColumns.relaxed(condition));
     push(spec.withFilters(spec.filters().and(condition)));
+    notPushed.clear();
   }
 
   /** Adds a part of a variant to the output, unless it is already there, and returns its index. */

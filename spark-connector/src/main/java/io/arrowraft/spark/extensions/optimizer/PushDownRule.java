@@ -8,7 +8,6 @@ import io.arrowraft.spark.read.pushdown.NotPushableException;
 import io.arrowraft.spark.read.pushdown.TikvOrder;
 import io.arrowraft.spark.read.pushdown.VariantColumns;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,8 +88,6 @@ public final class PushDownRule extends OptionalRule {
     ScanRewrite scan = input.scan().rewrite();
     List<Expression> conditions = Trees.conjuncts(filter.condition());
     List<Expression> remaining = new ArrayList<>(conditions);
-    Map<Expression, io.arrowraft.coprocessor.plan.Expression> strict = new LinkedHashMap<>();
-    boolean guarded = input.filtered();
     for (Expression condition : conditions) {
       if (condition instanceof DynamicPruning || condition instanceof BloomFilterMightContain) {
         continue; // added by Spark, so not reported in EXPLAIN
@@ -99,24 +96,14 @@ public final class PushDownRule extends OptionalRule {
         var translated = CatalystExpressions.condition(condition, input, scan.calls());
         scan.filter(VariantColumns.relaxed(translated));
         if (VariantColumns.isStrict(translated)) {
-          strict.put(condition, translated);
+          scan.explain(
+              "recheck of " + Trees.sql(condition),
+              new NotPushableException("its cast may fail on a row that Spark would skip"));
         } else {
           remaining.remove(condition);
         }
       } catch (NotPushableException why) {
         scan.explain(Trees.sql(condition), why);
-        guarded = true;
-      }
-    }
-    // A condition that Spark evaluates may be there to exclude the rows for which a cast fails.
-    for (var condition : strict.entrySet()) {
-      try {
-        NotPushableException.unless(!guarded, "its cast may fail on a row that Spark would skip");
-        scan.strictFilter(condition.getValue());
-        remaining.remove(condition.getKey());
-      } catch (NotPushableException why) {
-        scan.explain("recheck of " + Trees.sql(condition.getKey()), why);
-        guarded = true;
       }
     }
     LogicalPlan rows = input.over(scan.build());
@@ -163,8 +150,7 @@ public final class PushDownRule extends OptionalRule {
 
   private static LogicalPlan aggregated(Aggregate aggregate, ScanInput input) {
     try {
-      requireAllRows(input);
-      return SplitAggregate.of(aggregate, input);
+      return SplitAggregate.of(aggregate, withoutFilters(input));
     } catch (NotPushableException why) {
       return explained(aggregate, input, "aggregation", why);
     }
@@ -184,10 +170,10 @@ public final class PushDownRule extends OptionalRule {
       return plan;
     }
     try {
-      requireAllRows(input.get());
-      ScanRewrite scan = input.get().scan().rewrite();
-      scan.topN(order(Trees.list(((Sort) plan).order()), input.get(), scan), rows);
-      return withChild(plan, input.get().over(input.get().unordered(scan.build())));
+      ScanInput sorted = withoutFilters(input.get());
+      ScanRewrite scan = sorted.scan().rewrite();
+      scan.topN(order(Trees.list(((Sort) plan).order()), sorted, scan), rows);
+      return withChild(plan, sorted.over(sorted.unordered(scan.build())));
     } catch (NotPushableException why) {
       return explained(plan, input.get(), "top " + rows, why);
     }
@@ -207,8 +193,40 @@ public final class PushDownRule extends OptionalRule {
         orders.stream().map(Trees::sql).toList().toString());
   }
 
-  private static void requireAllRows(ScanInput input) {
-    NotPushableException.unless(!input.filtered(), "a preceding filter is evaluated by Spark");
+  /**
+   * Moves Spark's rechecks of variant casts into the scan, in their order. This is valid only below
+   * an operator that consumes all rows: any other might stop before the row whose cast fails.
+   *
+   * @throws NotPushableException if Spark evaluates any other condition
+   */
+  private static ScanInput withoutFilters(ScanInput input) {
+    if (!input.filtered()) {
+      return input;
+    }
+    ScanRewrite scan = input.scan().rewrite();
+    LogicalPlan rows =
+        input
+            .plan()
+            .transformUp(
+                Trees.everywhere(
+                    node -> {
+                      if (!(node instanceof Filter filter)) {
+                        return node;
+                      }
+                      for (Expression condition : Trees.conjuncts(filter.condition())) {
+                        scan.strictFilter(recheck(condition, input, scan));
+                      }
+                      return filter.child();
+                    }));
+    return ScanInput.ofAny(ScanInput.ofAny(rows).orElseThrow().over(scan.build())).orElseThrow();
+  }
+
+  private static io.arrowraft.coprocessor.plan.Expression recheck(
+      Expression condition, ScanInput input, ScanRewrite scan) {
+    return NotPushableException.attempt(
+            () -> CatalystExpressions.condition(condition, input, scan.calls()))
+        .filter(VariantColumns::isStrict)
+        .orElseThrow(() -> new NotPushableException("a preceding filter is evaluated by Spark"));
   }
 
   private static LogicalPlan explained(

@@ -70,6 +70,8 @@ final class StoreAggregateBuilder {
         argument.type().isScalar(), "stores do not aggregate " + argument.type().sql());
     if (function == AggregateFunction.MIN || function == AggregateFunction.MAX) {
       TikvAggregates.ordered(argument);
+    } else if (function == AggregateFunction.FIRST) {
+      scan.calls().requireInfallible(argument); // Spark stops evaluating it once it has a value
     }
     return add(new AggregateCall(function, Optional.of(argument), argument.type()));
   }

@@ -1,5 +1,7 @@
 package io.arrowraft.spark.extensions.workarounds;
 
+import io.arrowraft.spark.TikvTableCatalog;
+import io.arrowraft.spark.catalog.KeyValueView;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import org.apache.spark.sql.catalyst.expressions.And;
@@ -32,6 +34,8 @@ import org.apache.spark.sql.types.DecimalType;
  *   <li>Spark translates the count of any constant to COUNT(*), even {@code count(DISTINCT 1)}.
  *   <li>Spark does not pass on the decimal precision settings with which a view or Dataset was
  *       created.
+ *   <li>Spark never stops trying to fold a constant that fails, such as the last argument of {@code
+ *       if(n > 0, n, 1 / 0)}.
  * </ul>
  *
  * <p>Affects Spark 4.1 and 4.2. No Spark ticket is known for these bugs.
@@ -47,9 +51,15 @@ public final class MistranslationRule extends Rule<LogicalPlan> {
   }
 
   private static boolean leadsToTikvTable(LogicalPlan node) {
+    return isTikvRelation(node) || isAboveTikvTable(node);
+  }
+
+  /** Spark wraps the table of a row-level operation or a change query, but keeps its catalog. */
+  static boolean isTikvRelation(LogicalPlan node) {
     return node instanceof DataSourceV2Relation relation
-        ? relation.table() instanceof TikvTable
-        : isAboveTikvTable(node);
+        && (relation.table() instanceof TikvTable
+            || relation.table() instanceof KeyValueView
+            || relation.catalog().exists(TikvTableCatalog.class::isInstance));
   }
 
   private static LogicalPlan tagged(LogicalPlan node) {
@@ -67,7 +77,12 @@ public final class MistranslationRule extends Rule<LogicalPlan> {
                   ? function.mapChildren(value -> value instanceof Literal ? tag(value) : value)
                   : function);
     }
-    return hasOtherDecimalRules(part) ? tag(part) : part;
+    return hasOtherDecimalRules(part) || isFailingConstant(part) ? tag(part) : part;
+  }
+
+  /** The optimizer has already replaced every other constant with a literal. */
+  private static boolean isFailingConstant(Expression part) {
+    return part.contextIndependentFoldable() && !(part instanceof Literal);
   }
 
   private static boolean isNotPredicate(Expression operand) {

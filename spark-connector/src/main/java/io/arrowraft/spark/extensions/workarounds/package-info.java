@@ -11,8 +11,8 @@
  * <ul>
  *   <li>{@code GroupFilterRule}, {@code MergeValuesRule} and {@code DeleteAllRule}: {@code UPDATE},
  *       {@code DELETE} and {@code MERGE}.
- *   <li>{@code MistranslationRule}, {@code NotNullWritesRule} and {@code CharPaddingRule}:
- *       pushdown.
+ *   <li>{@code MistranslationRule}, {@code FilterOrderRule}, {@code NotNullWritesRule} and {@code
+ *       CharPaddingRule}: pushdown.
  *   <li>{@code RelationOptionsRule} and {@code PastRelationsRule}: table resolution.
  *   <li>{@code TableCreationRule}: table creation through the Dataset API.
  *   <li>{@code ConstraintDdlRule} and {@code ShowCreateTableRule}: defaults, constraints and

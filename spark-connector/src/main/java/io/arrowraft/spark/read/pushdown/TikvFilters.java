@@ -49,12 +49,14 @@ public record TikvFilters(List<Pushed> pushed, List<Predicate> residual, List<Ex
     return new TikvFilters(pushed, residual, List.of());
   }
 
-  /** Returns a copy in which only the given predicates are pushed and all others are residual. */
+  /**
+   * Returns a copy in which only the given predicates are pushed. The others precede the residual
+   * predicates, because they cannot fail and may guard one that can.
+   */
   public TikvFilters pushingOnly(List<Pushed> some) {
-    List<Predicate> rest = new ArrayList<>(residual);
-    pushed.stream()
-        .filter(each -> !some.contains(each))
-        .forEach(each -> rest.add(each.predicate()));
+    Stream<Predicate> declined =
+        pushed.stream().filter(each -> !some.contains(each)).map(Pushed::predicate);
+    List<Predicate> rest = Stream.concat(declined, residual.stream()).toList();
     return new TikvFilters(some, rest, late);
   }
 

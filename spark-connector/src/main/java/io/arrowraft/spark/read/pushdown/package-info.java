@@ -21,6 +21,8 @@
  *   <li>A translated expression returns exactly Spark's result under the session's ANSI mode, time
  *       zone and decimal settings. Spark evaluates all other expressions.
  *   <li>A pushed filter cannot fail on any row, so the stores may evaluate filters in any order.
+ *       The exception is a cast of a variant below an aggregation or top-N. It runs last, and only
+ *       if Spark evaluates no filter.
  *   <li>A partial aggregate has the type that Spark's final aggregate reads, so no cast can lose
  *       data.
  *   <li>Aggregates are pushed down partially, never completely, because a group may span regions.

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.spark.RuleTestBase;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
+import org.apache.spark.sql.classic.SparkSession;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +45,35 @@ class PushDownRuleTest extends RuleTestBase {
         .map(filter -> Trees.sql(filter.condition()))
         .containsExactly("(SIN(CAST(id AS DOUBLE)) > 0.0D)");
     assertThat(scanOf("customers", plan)).contains("LIKE(name", "not pushed=[(SIN(");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT id FROM customers WHERE %s",
+        "SELECT id FROM customers TABLESAMPLE (50 PERCENT) WHERE %s",
+        "UPDATE customers SET name = 'x' WHERE %s",
+        "DELETE FROM customers WHERE %s",
+        "MERGE INTO customers USING (SELECT id AS k FROM range(3)) ON id = k AND %s WHEN MATCHED THEN DELETE"
+      })
+  void keepsTheOrderOfConjunctsThatSparkEvaluates(String statement) {
+    String conjuncts = "name RLIKE '^1' AND id > 5 AND CAST(name AS INT) > 1 AND length(name) < 9";
+
+    LogicalPlan plan = plan(statement.formatted(conjuncts)).optimizedPlan();
+
+    assertThat(Trees.nodes(plan, Filter.class))
+        .map(filter -> Trees.sql(filter.condition()))
+        .contains("(RLIKE(name, '^1') AND (CAST(name AS INT) > 1))");
+    assertThat(scanOf("customers", plan)).contains("(id > 5)", "CHAR_LENGTH(name)");
+  }
+
+  @Test
+  @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
+  void plansFilterWithAConstantThatFailsInAConditionalBranch() {
+    SparkSession.setActiveSession(session);
+    LogicalPlan plan = pushed("SELECT id FROM customers WHERE if(id >= 0, id, 1 % 0) > 1");
+
+    assertThat(Trees.nodes(plan, Filter.class)).hasSize(1);
   }
 
   @Test

@@ -15,6 +15,7 @@ import org.apache.spark.sql.catalyst.analysis.V2TableReference;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Multiply;
 import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.V2CreateTablePlan;
 import org.apache.spark.sql.catalyst.util.V2ExpressionBuilder;
@@ -89,6 +90,19 @@ class SparkBugsTest extends RuleTestBase {
 
     assertPlanningStillFails(MergeValuesRule.class, merge)
         .hasMessageContaining("UNSUPPORTED_SUBQUERY_EXPRESSION_CATEGORY");
+  }
+
+  @Test
+  void pushdownMovesGuardBehindPredicateThatCanFail() {
+    LogicalPlan plan =
+        plan("SELECT id FROM plain.t WHERE id <> (SELECT max(id) FROM range(1)) AND 10 / id > 1")
+            .optimizedPlan();
+    List<Expression> conjuncts =
+        Trees.conjuncts(Trees.nodes(plan, Filter.class).get(0).condition());
+
+    assertThat(conjuncts.get(conjuncts.size() - 1).toString())
+        .as(fixed(FilterOrderRule.class))
+        .contains("scalar-subquery");
   }
 
   @Test

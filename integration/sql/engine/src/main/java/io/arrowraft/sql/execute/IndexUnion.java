@@ -41,17 +41,19 @@ final class IndexUnion {
       if (disjuncts.size() < 2 || disjuncts.size() > BRANCHES_MAX) {
         continue;
       }
-      List<Expression> common = new ArrayList<>(conjuncts);
-      common.remove(conjunct);
+      // Each branch keeps the order of the conjuncts, because one may guard another that can fail.
+      int position = conjuncts.indexOf(conjunct);
+      List<Expression> before = new ArrayList<>(conjuncts.subList(0, position));
       List<LogicalPlan> branches = new ArrayList<>();
       double work = 0;
       for (Expression disjunct : disjuncts) {
-        List<Expression> own = new ArrayList<>(common);
+        List<Expression> own = new ArrayList<>(before);
         own.addAll(Trees.conjuncts(disjunct));
+        own.addAll(conjuncts.subList(position + 1, conjuncts.size()));
         branches.add(Trees.filter(own, filter.child()));
         work += costs.of(filter.child(), ScanHints.NONE.withFilters(own)).work();
         // Later branches omit the rows that this one returns.
-        common.add(new Not(new EqualNullSafe(disjunct, new Literal(true, DataTypes.BooleanType))));
+        before.add(new Not(new EqualNullSafe(disjunct, new Literal(true, DataTypes.BooleanType))));
       }
       if (work < single.work() / 2) {
         return Optional.of(new Union(Trees.seq(branches), false, false));

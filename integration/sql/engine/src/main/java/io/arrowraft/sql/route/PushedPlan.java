@@ -3,6 +3,7 @@ package io.arrowraft.sql.route;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.extensions.optimizer.PushDownRule;
 import io.arrowraft.spark.extensions.optimizer.VariantExtractionRule;
+import io.arrowraft.spark.extensions.workarounds.FilterOrderRule;
 import io.arrowraft.spark.extensions.workarounds.MistranslationRule;
 import io.arrowraft.spark.read.TikvScan;
 import java.util.List;
@@ -71,7 +72,7 @@ record PushedPlan(LogicalPlan plan) {
                         ? subquery.withNewPlan(withScans(subquery.plan()))
                         : node));
     return V2ScanRelationPushDown$.MODULE$.apply(
-        new MistranslationRule().apply(repeat(WITH_VALUES, inner)));
+        new FilterOrderRule().apply(new MistranslationRule().apply(repeat(WITH_VALUES, inner))));
   }
 
   private static LogicalPlan repeat(List<Rule<LogicalPlan>> rules, LogicalPlan initial) {

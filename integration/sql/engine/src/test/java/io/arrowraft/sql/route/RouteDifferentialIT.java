@@ -11,6 +11,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that generated queries return the same rows on all routes, in both dialects. */
@@ -51,6 +52,30 @@ class RouteDifferentialIT {
     }
     assertThat(comparison.differences()).isEmpty();
     assertThat(comparison.nonEmpty()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void predicatesThatCanFailSeeOnlyTheRowsThatPassTheirGuards(Dialect dialect) {
+    RouteComparison comparison = new RouteComparison();
+    List<String> conditions =
+        List.of(
+            "s RLIKE '^[0-9]+$' AND CAST(s AS DECIMAL(9, 0)) > 1",
+            "s RLIKE '^[0-9]+$' AND n + 1 > 1",
+            "n < (SELECT max(n) FROM t) AND n + 1 > 1",
+            "((a = 1 AND s RLIKE '^[0-9]+$') OR b = 3) AND n + 1 > 1",
+            "if(id > 0, id, 9223372036854775807 + 1) = 1",
+            "id = 1 OR (s = 'y' AND id = (SELECT max(n) FROM t) + 1)");
+    try (TestSession mysql = SqlFixture.session();
+        TestSession session = SqlFixture.session(mysql.engine(), dialect, mysql.namespace())) {
+      mysql.run(
+          "CREATE TABLE t (id BIGINT PRIMARY KEY, a INT, b INT, s TEXT, n BIGINT, KEY (a), KEY (b))",
+          "INSERT INTO t VALUES (1, 1, 1, '5', 5), (2, 1, 2, 'x', 9223372036854775807)");
+      conditions.forEach(
+          each -> comparison.compare(session, "SELECT id FROM t WHERE " + each, false));
+    }
+    assertThat(comparison.differences()).isEmpty();
+    assertThat(comparison.nonEmpty()).isEqualTo(conditions.size());
   }
 
   @Tag("nightly")

@@ -139,6 +139,51 @@ final class RandomQueries {
           count(DISTINCT 1); sum(DISTINCT 2); avg(2); min('a')
           """);
 
+  /** A condition on a column {@code @}, and a predicate that may fail unless it holds. */
+  record Guarded(Family family, String guard, String predicate) {}
+
+  private static final List<Guarded> GUARDED =
+      List.of(
+          new Guarded(Family.TEXT, "@ = ''", "CAST(@ || '5' AS INT) > 1"),
+          new Guarded(Family.INT, "@ <> 0", "100 / @ > 1"),
+          new Guarded(Family.INT, "@ > 0", "if(id >= 0, @, 1 % 0) > 1"),
+          new Guarded(Family.LONG, "@ BETWEEN -99 AND 99", "CAST(@ AS TINYINT) < 50"),
+          new Guarded(Family.LONG, "@ BETWEEN -99 AND 99", "@ * 1000 + 1 > 0"),
+          new Guarded(Family.INT, "@ BETWEEN -99 AND 99", "abs(@) > 1"),
+          new Guarded(Family.MONEY, "@ <> 0", "7.5 % @ > 1"),
+          new Guarded(Family.INT, "@ IN (1, -1)", "element_at(array(5, 6), @) > 5"),
+          new Guarded(Family.TEXT, "@ = ''", "CAST(CAST(@ || '5' AS VARIANT) AS INT) > 1"));
+
+  /**
+   * Equivalent forms of a guard: one that Spark does not offer, a subquery, one that Spark pushes
+   * down, one that only the optimizer rule pushes down, and one that the connector declines.
+   */
+  private static final List<String> GUARD_FORMS =
+      split(
+          """
+          CAST($guard AS STRING) RLIKE '^t'; $guard = (SELECT max(id) > 0 FROM range(2)); $guard
+          lpad(if($guard, 'y', 'n'), 2, 'x') LIKE '_y'; sin(greatest(if($guard, 1, 0), ~id)) > 0
+          """);
+
+  /** Queries in which {@code $test} is evaluated only where {@code $guard} is true. */
+  static final List<String> GUARDED_QUERIES =
+      split(
+          """
+          SELECT id FROM $table WHERE $guard AND $test
+          SELECT id FROM $table TABLESAMPLE (100 PERCENT) WHERE $guard AND id > 9 AND $test
+          SELECT count(*), max(id) FROM $table WHERE id % 3 > 0 AND $guard AND $test AND id < 700
+          SELECT id FROM $table WHERE $guard AND $test ORDER BY id DESC LIMIT 5
+          SELECT id FROM $table WHERE $guard ORDER BY $test, id LIMIT 5
+          SELECT id FROM $table WHERE $guard IS NOT TRUE OR $test
+          SELECT id FROM $table WHERE CASE WHEN $guard THEN $test ELSE id < 9 END
+          SELECT $test, count(*) FROM $table WHERE $guard GROUP BY 1
+          SELECT count_if($test) FILTER (WHERE $guard) FROM $table
+          SELECT count_if(if($guard, $test, false)), count_if($guard <=> true AND $test) FROM $table
+          SELECT count_if(coalesce(nullif($guard <=> true, true), $test)) FROM $table
+          SELECT id FROM $table WHERE $guard GROUP BY id HAVING count_if($test) > 0
+          SELECT id FROM $table JOIN (SELECT id + 2 AS k FROM $table) ON id = k AND $guard AND $test
+          """);
+
   private static final List<String> KEYS =
       split("<BOOL>; <INT>; <LONG>; <MONEY>; <WIDE>; <TEXT>; <DATE>; <TIME>");
 
@@ -173,6 +218,20 @@ final class RandomQueries {
     return new Query(
         Operator.AGGREGATION,
         "SELECT id % 3, " + filled(aggregate, 0, false) + " FROM " + TABLE + " GROUP BY 1");
+  }
+
+  /**
+   * Fills in the {@code $guard} and {@code $test} of a statement. Consecutive numbers cover all
+   * combinations of a predicate and a form of its guard.
+   */
+  String guarded(String statement, int number) {
+    Guarded pair = GUARDED.get(number % GUARDED.size());
+    String guard =
+        GUARD_FORMS.get(number % GUARD_FORMS.size()).replace("$guard", "(" + pair.guard() + ")");
+    return statement
+        .replace("$guard", "(" + guard + ")")
+        .replace("$test", "(" + pair.predicate() + ")")
+        .replace("@", expression(pair.family(), 0));
   }
 
   Query next(Operator operator) {

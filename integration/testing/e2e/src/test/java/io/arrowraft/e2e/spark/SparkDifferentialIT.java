@@ -44,6 +44,8 @@ class SparkDifferentialIT extends ParquetComparisonTestBase {
 
   private static final List<String> FAILED = List.of("overflow or division by zero");
 
+  private static final String ERROR = "error";
+
   private record Mode(boolean ansi, String zone, boolean columns, boolean old) {
     static Mode number(int number) {
       return new Mode(
@@ -118,6 +120,62 @@ class SparkDifferentialIT extends ParquetComparisonTestBase {
   @Tag("nightly")
   void randomQueriesPerOperatorReturnSameResultsWithAndWithoutPushdown(Operator operator) {
     compareUntilEachHas(200, operator);
+  }
+
+  @Test
+  void guardedPredicatesFailNoMoreThanOnParquet() {
+    compareGuarded(RandomQueries.GUARDED_QUERIES.size());
+    for (String write :
+        List.of(
+            "UPDATE $table SET c0 = true WHERE $guard AND $test",
+            "DELETE FROM $table WHERE $guard AND $test")) {
+      fromRows.sql(queries.guarded(write, 0).replace(RandomQueries.TABLE, name()));
+    }
+  }
+
+  /** Covers each combination of a query, a predicate and a form of its guard. */
+  @Test
+  @Tag("nightly")
+  void allGuardedPredicatesFailNoMoreThanOnParquet() {
+    compareGuarded(RandomQueries.GUARDED_QUERIES.size() * 45);
+  }
+
+  /** Spark reorders the filters of a connector table even if none is pushed down. */
+  private void compareGuarded(int count) {
+    client().await(changeRows()); // hides rows of the chunks
+    SparkSession files = newSession();
+    String path = directory.resolve("parquet").toString();
+    fromRows.table(name()).write().parquet(path);
+    files.read().parquet(path).createOrReplaceTempView(name());
+    List<SparkSession> sessions = List.of(fromColumns, fromRows, fromColumns, inSpark);
+    Mode mode = Mode.number(0);
+    int compared = 0;
+    for (int number = 0; number < count; number++) {
+      String query =
+          RandomQueries.GUARDED_QUERIES.get(number % RandomQueries.GUARDED_QUERIES.size());
+      String sql = queries.guarded(query, number).replace(RandomQueries.TABLE, name());
+      List<String> expected = rowsOrError(in(files, mode).sql(sql));
+      if (!expected.contains(ERROR)) {
+        compared++;
+        List<String> actual = rowsOrError(in(sessions.get(number % 4), mode).sql(sql));
+        if (!actual.equals(expected)) {
+          differences.add(sql + ": " + actual.stream().limit(2).toList());
+        }
+      }
+    }
+    assertThat(differences).as("seed %d", SEED).isEmpty();
+    assertThat(compared).as("queries that succeed on Parquet").isGreaterThan(count * 3 / 4);
+  }
+
+  private static List<String> rowsOrError(Dataset<Row> query) {
+    try {
+      return query.collectAsList().stream().map(Row::toString).sorted().toList();
+    } catch (Exception failure) {
+      if (!(failure instanceof SparkThrowable error)) {
+        throw failure;
+      }
+      return List.of(ERROR, error.getCondition());
+    }
   }
 
   private void compareUntilEachHas(int wanted, Operator... operators) {

@@ -104,6 +104,15 @@ class SparkVariantIT extends ParquetComparisonTestBase {
               "SELECT id, v:kind::string FROM events WHERE id > (SELECT median(v:price::double) FROM events)",
               "columns=[id, v:$.kind::STRING]"),
           rows("SELECT count(DISTINCT v::string), count(v) FROM events", "v:$::STRING"),
+          // Spark stops before the row with id 10, whose cast fails.
+          rows("SELECT id FROM events WHERE id > 5 AND v:n::int > 0 LIMIT 1", "recheck of"),
+          rows(
+              "SELECT id FROM events WHERE kind = 'sale' AND v:n::int > 7 ORDER BY id LIMIT 2",
+              "STRICT(",
+              "pushed limit=2"),
+          rows(
+              "SELECT first(v:n::int, true) > 0 FROM events WHERE id BETWEEN 1 AND 20",
+              "aggregates=[]"),
           error("SELECT sum(v:n::int) FROM events"),
           error("SELECT count(*) FROM events WHERE v:n::int > 1000"),
           error("SELECT id FROM events WHERE kind RLIKE '^n' AND v:n::int > 1000"),

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.spark.SparkThrowable;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.BinaryComparison;
@@ -31,6 +32,7 @@ import org.apache.spark.sql.catalyst.expressions.Like;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Not;
 import org.apache.spark.sql.catalyst.expressions.Or;
+import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 import org.apache.spark.sql.catalyst.expressions.StartsWith;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DecimalType;
@@ -128,7 +130,23 @@ final class KeyConditions {
       return KeyCondition.ALWAYS;
     }
     Supplier<Object> value = constants.apply(operand);
-    return compare(subject, function, tuple -> value.get());
+    boolean subquery = operand.exists(part -> part instanceof ScalarSubquery);
+    return compare(subject, function, tuple -> subquery ? valueOrUnknown(value) : value.get());
+  }
+
+  /**
+   * An operand that fails on the result of a subquery does not restrict the keys. The filter raises
+   * its error if a row reaches the comparison, which a guard may prevent.
+   */
+  private static Object valueOrUnknown(Supplier<Object> operand) {
+    try {
+      return operand.get();
+    } catch (RuntimeException failure) {
+      if (failure instanceof SparkThrowable) {
+        return KeyLiterals.UNKNOWN;
+      }
+      throw failure;
+    }
   }
 
   private KeyCondition compare(

@@ -15,6 +15,9 @@ import org.apache.spark.unsafe.types.UTF8String;
 
 /** Converts the operands of comparisons from Catalyst's values to those of key ranges. */
 final class KeyLiterals {
+  /** The value of an operand whose evaluation failed. */
+  static final Object UNKNOWN = new Object();
+
   /** Below this magnitude, every integer is exactly representable as a double. */
   private static final double EXACT_DOUBLE_MAX = 0x1p53;
 
@@ -54,6 +57,9 @@ final class KeyLiterals {
       return Expression.predicate(function, reference);
     }
     Object value = comparison.value().apply(tuple);
+    if (value == UNKNOWN) {
+      return null;
+    }
     if (value == null) {
       return Expression.predicate(function, reference, Expression.Literal.nullOf(column.type()));
     }
