@@ -45,8 +45,9 @@ import java.util.Optional;
  * Otherwise, integer overflow wraps around, and decimal overflow and division by zero return NULL.
  *
  * <p>The engine has dedicated vectorized evaluators for the operators. Less common functions are
- * implemented as a {@link RowFunction}. Adding one takes a class and a constant in this enum, from
- * which the validator, the printer, the engine and Spark pushdown all pick it up.
+ * implemented as a {@link RowFunction}. Adding one takes a class, a constant in this enum and a
+ * case in {@link #canFail}. The validator, the printer, the engine and Spark pushdown then pick it
+ * up.
  */
 public enum ScalarFunction {
   EQUAL(1, "=", Notation.INFIX, Signatures::comparison),
@@ -280,6 +281,30 @@ public enum ScalarFunction {
         !result.isScalar() || arguments.stream().anyMatch(each -> !each.type().isScalar());
     return (!nested || this == IS_NULL || this == IS_NOT_NULL)
         && signature.matches(arguments, result);
+  }
+
+  /**
+   * Returns whether a call can raise an error of its own for some row. Only calls that cannot may
+   * be reordered, skipped, or evaluated for rows that the query does not reach. The switch has no
+   * default, so that a new function does not compile until it is listed.
+   */
+  public boolean canFail(boolean ansi) {
+    return switch (this) {
+      case STRICT_CAST, ABS -> true;
+      case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER, NEGATE, CAST -> ansi;
+      case EQUAL, NOT_EQUAL, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL, NULL_SAFE_EQUAL ->
+          false;
+      case AND, OR, NOT, IS_NULL, IS_NOT_NULL, IN, IN_KEY_SET, SAMPLE -> false;
+      case CASE_WHEN, IF, COALESCE, GREATEST, LEAST -> false;
+      case BITWISE_AND, BITWISE_OR, BITWISE_XOR, BITWISE_NOT -> false;
+      case STARTS_WITH, ENDS_WITH, CONTAINS, LIKE, CHAR_LENGTH, BIT_LENGTH, SUBSTRING -> false;
+      case CONCAT, UPPER, LOWER, TRIM, LTRIM, RTRIM, LPAD, RPAD, OVERLAY, TRANSLATE -> false;
+      case TEXT_OF, BYTES_OF, MD5, SHA1, SHA2, CRC32, HLL_REGISTER -> false;
+      case YEAR, QUARTER, MONTH, DAY, DAY_OF_YEAR, DAY_OF_WEEK, WEEK, YEAR_OF_WEEK -> false;
+      case DATE_ADD, DATE_DIFF, TRUNC, HOUR, MINUTE, SECOND, DATE_OF, MIDNIGHT, AT_ZONE -> false;
+      case FLOOR, CEIL, SIGN, SQRT, EXP, POWER, LN, LOG2, LOG10, LOG, WIDTH_BUCKET -> false;
+      case ASIN, ACOS, ATAN, ATAN2, ATANH, DEGREES, RADIANS -> false;
+    };
   }
 
   public boolean isComparison() {

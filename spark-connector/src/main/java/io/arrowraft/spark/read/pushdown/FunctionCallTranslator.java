@@ -121,10 +121,10 @@ public final class FunctionCallTranslator {
    */
   public Expression requireInfallible(Expression expression) {
     NotPushableException.unless(
-        !canFail(expression), "it may overflow or divide by zero on a row that Spark would skip");
-    NotPushableException.unless(
         !VariantColumns.isStrict(expression),
         "its cast may fail on a row that Spark would skip (use try_variant_get or try_cast)");
+    NotPushableException.unless(
+        !canFail(expression), "it may overflow or divide by zero on a row that Spark would skip");
     return expression;
   }
 
@@ -133,9 +133,9 @@ public final class FunctionCallTranslator {
   }
 
   private boolean canFail(Expression expression) {
-    return session.ansi()
-        && expression instanceof Expression.Call call
-        && (overflows.mayOccurIn(call) || call.arguments().stream().anyMatch(this::canFail));
+    return expression instanceof Expression.Call call
+        && ((call.function().canFail(session.ansi()) && overflows.mayOccurIn(call))
+            || call.arguments().stream().anyMatch(this::canFail));
   }
 
   private Expression inMode(Expression.Call call, Mode mode) {

@@ -39,7 +39,7 @@ final class OverflowAnalysis {
       case DIVIDE, REMAINDER -> mayBeZero(call.arguments().get(1)) || exceedsDecimal(call);
       case NEGATE, ABS -> exceedsInteger(call);
       case CAST -> castMayOverflow(call.arguments().get(0), call.type());
-      default -> call.function().rowFunction().stream().anyMatch(row -> row.canFail(call.type()));
+      default -> call.function().canFail(/* ansi= */ true);
     };
   }
 

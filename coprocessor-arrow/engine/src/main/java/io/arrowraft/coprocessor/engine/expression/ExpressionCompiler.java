@@ -96,14 +96,7 @@ public final class ExpressionCompiler {
           new StringMatch(
               call.function(), compile(arguments.get(0)), compile(arguments.get(1)), memory, meter);
       case IF, CASE_WHEN -> new CaseWhen(compileAll(arguments), call.type(), memory);
-      default ->
-          new RowFunctionEvaluator(
-              call.function().prepare(arguments).orElseThrow(),
-              compileAll(arguments),
-              call.type(),
-              memory,
-              meter,
-              scratch);
+      default -> new RowFunctionEvaluator(call, compileAll(arguments), memory, meter, scratch);
     };
   }
 

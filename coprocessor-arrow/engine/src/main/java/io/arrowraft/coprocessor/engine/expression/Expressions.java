@@ -29,28 +29,8 @@ public final class Expressions {
    * that no row can cause one.
    */
   public static boolean canFail(Expression expression) {
-    if (!(expression instanceof Call call)) {
-      return false;
-    }
-    boolean neverFails =
-        switch (call.function()) {
-          case AND,
-              OR,
-              NOT,
-              IS_NULL,
-              IS_NOT_NULL,
-              IN,
-              IN_KEY_SET,
-              SAMPLE,
-              STARTS_WITH,
-              ENDS_WITH,
-              CONTAINS,
-              IF,
-              CASE_WHEN,
-              COALESCE ->
-              true;
-          default -> call.function().isComparison();
-        };
-    return !neverFails || call.arguments().stream().anyMatch(Expressions::canFail);
+    return expression instanceof Call call
+        && (call.function().canFail(/* ansi= */ true)
+            || call.arguments().stream().anyMatch(Expressions::canFail));
   }
 }

@@ -9,6 +9,7 @@ import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.EvaluationError;
+import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.function.RowFunction;
 import io.arrowraft.coprocessor.plan.function.Utf8;
 import io.arrowraft.table.DataType;
@@ -21,6 +22,7 @@ import java.util.List;
 /** Evaluates a {@link RowFunction} by applying it to each row of a batch. */
 final class RowFunctionEvaluator implements Evaluator, RowFunction.Arguments, RowFunction.Result {
   private final RowFunction function;
+  private final boolean canFail;
   private final List<Evaluator> evaluators;
   private final Vector[] arguments;
   private final Vector result;
@@ -34,21 +36,21 @@ final class RowFunctionEvaluator implements Evaluator, RowFunction.Arguments, Ro
   private int failed;
 
   RowFunctionEvaluator(
-      RowFunction function,
+      Expression.Call call,
       List<Evaluator> evaluators,
-      DataType type,
       HeapAllocator memory,
       WorkMeter meter,
       ScratchArray scratch) {
+    function = call.function().prepare(call.arguments()).orElseThrow();
+    canFail = call.function().canFail(/* ansi= */ false);
     memory.reserve(function.preparedBytes());
     this.meter = meter;
     this.scratch = scratch;
     slices = new Slice[evaluators.size()];
     Arrays.setAll(slices, i -> new Slice());
-    this.function = function;
     this.evaluators = evaluators;
     this.arguments = new Vector[evaluators.size()];
-    this.result = Vector.of(type, memory);
+    this.result = Vector.of(call.type(), memory);
   }
 
   @Override
@@ -231,6 +233,10 @@ final class RowFunctionEvaluator implements Evaluator, RowFunction.Arguments, Ro
 
   @Override
   public void overflow() {
+    if (!canFail) {
+      throw new IllegalStateException(
+          function.name() + " overflowed, but ScalarFunction.canFail is false for it");
+    }
     result.markError(row, EvaluationError.ARITHMETIC_OVERFLOW);
   }
 }

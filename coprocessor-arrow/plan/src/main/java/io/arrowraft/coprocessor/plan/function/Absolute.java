@@ -18,11 +18,6 @@ public final class Absolute extends RowFunction {
   }
 
   @Override
-  public boolean canFail(DataType result) {
-    return result.isInteger();
-  }
-
-  @Override
   public void apply(Arguments arguments, Result result) {
     DataType type = arguments.type(0);
     if (type.isFloating()) {

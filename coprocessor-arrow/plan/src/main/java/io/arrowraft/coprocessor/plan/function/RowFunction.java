@@ -43,14 +43,6 @@ public abstract class RowFunction {
   }
 
   /**
-   * Returns whether the function can overflow. If so, it is pushed down only where Spark would
-   * raise the same error.
-   */
-  public boolean canFail(DataType result) {
-    return false;
-  }
-
-  /**
    * Returns whether the function handles NULL arguments itself. If not, a row with a NULL argument
    * yields NULL and {@link #apply} is not called.
    */
@@ -178,7 +170,7 @@ public abstract class RowFunction {
 
     /**
      * Reports that the value is out of range for the result type. This is an error regardless of
-     * ANSI mode.
+     * ANSI mode, and is allowed only if {@code ScalarFunction.canFail} is true for the function.
      */
     void overflow();
   }
