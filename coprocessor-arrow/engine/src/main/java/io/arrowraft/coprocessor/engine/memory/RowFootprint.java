@@ -65,11 +65,15 @@ public final class RowFootprint {
         count++; // the decoder copies defaults, keys and parts of variants
         footprint.fixedBytes += count * column.defaultValue().map(Literal::stringBytes).orElse(0);
       }
-      footprint.factor =
-          Math.max(
-              footprint.factor,
-              byValue.merge(
-                  List.of(column.columnId(), column.path().fieldIds()), count, Double::sum));
+      byValue.merge(valueOf(column, column.path().fieldIds().size()), count, Double::sum);
+    }
+    // The bytes of a field are also copied with each struct that contains it.
+    for (ScanColumn column : scan.columns()) {
+      double count = 0;
+      for (int depth = 0; depth <= column.path().fieldIds().size(); depth++) {
+        count += byValue.getOrDefault(valueOf(column, depth), 0.0);
+      }
+      footprint.factor = Math.max(footprint.factor, count);
     }
     return footprint;
   }
@@ -89,6 +93,11 @@ public final class RowFootprint {
     Map<Integer, Double> copies = new HashMap<>();
     footprint.add(condition, 0, copies);
     return footprint.withFactorOf(copies);
+  }
+
+  /** Identifies the stored value that the first fields of a column's path lead to. */
+  private static List<Object> valueOf(ScanColumn column, int depth) {
+    return List.of(column.columnId(), column.path().fieldIds().subList(0, depth));
   }
 
   private RowFootprint withFactorOf(Map<Integer, Double> copies) {
