@@ -395,7 +395,14 @@ final class RowCodec {
       return null;
     }
     try {
-      return ColumnValue.canonical(column.name(), column.declared(), taking.declared(), value);
+      Object canonical =
+          ColumnValue.canonical(column.name(), column.declared(), taking.declared(), value);
+      // A row key stores -0.0 as 0.0, and stored expressions must see the value that readers get.
+      boolean keyZero =
+          column.type().isFloating()
+              && ((Number) canonical).doubleValue() == 0
+              && keyColumns.stream().anyMatch(key -> key.id() == column.id());
+      return keyZero ? ColumnValue.zero(column.type()) : canonical;
     } catch (ValueException cause) {
       throw invalid(cause);
     }

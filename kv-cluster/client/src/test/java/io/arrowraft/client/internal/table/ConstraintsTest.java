@@ -328,4 +328,18 @@ class ConstraintsTest {
         Optional.empty(),
         Optional.of(new ColumnGenerator.Default(value)));
   }
+
+  @Test
+  void generatedColumnSeesNegativeZeroInTheKeyAsItIsStored() {
+    TableHandle table =
+        create(
+            TableDefinition.named(ORDERS)
+                .required("id", DataType.DOUBLE)
+                .generated("copy", DataType.DOUBLE, column("id").times(1.0))
+                .primaryKey("id"));
+
+    write("insert", table, List.of(Row.builder().set("id", -0.0).build()));
+
+    assertThat(values("copy")).isEqualTo(values("id")).containsExactly(0.0);
+  }
 }
