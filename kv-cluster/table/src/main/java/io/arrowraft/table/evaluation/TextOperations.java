@@ -8,7 +8,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -30,8 +29,8 @@ final class TextOperations {
       }
       case LENGTH ->
           values -> values[0] instanceof byte[] bytes ? bytes.length : length(text(values[0]));
-      case LOWER -> values -> text(values[0]).toLowerCase(Locale.ROOT);
-      case UPPER -> values -> text(values[0]).toUpperCase(Locale.ROOT);
+      case LOWER -> values -> LetterCase.lower(text(values[0]));
+      case UPPER -> values -> LetterCase.upper(text(values[0]));
       case TRIM -> values -> trim(text(values[0]), true, true);
       case LTRIM -> values -> trim(text(values[0]), true, false);
       case RTRIM -> values -> trim(text(values[0]), false, true);

@@ -226,6 +226,25 @@ class StoredExpressionDifferentialTest {
     assertThat(differences).as("seed %d", SEED).isEmpty();
   }
 
+  /** Spark uses ICU, whose Unicode version is later than that of most Java runtimes. */
+  @Test
+  void convertsCaseOfAllCharactersAsSparkDoes() {
+    List<Object[]> rows = new ArrayList<>();
+    for (int first = 0; first < 0x20000; first += 0x800) {
+      StringBuilder text = new StringBuilder();
+      for (int point = first; point < first + 0x800 && first != 0xD800; point++) {
+        // A sigma is final if a cased letter precedes it, apart from ignorable characters.
+        text.append("_\u03a3 a_\u03a3 a\u03a3_ ".replace("_", Character.toString(point)));
+      }
+      Object[] row = new Object[TABLE.columns().size()];
+      row[SPARK_ROW.fieldIndex("text")] = text.toString();
+      rows.add(row);
+    }
+
+    assertThat(List.of("lower(text)", "upper(text)"))
+        .noneMatch(sql -> difference(sql, "UTC", rows).isPresent());
+  }
+
   private Optional<String> difference(String sql, String zone, List<Object[]> rows) {
     Expression spark = inZone(zone, () -> analyzed(sql));
     DataType type = SparkTypes.fromSpark(spark.dataType()).orElseThrow();
