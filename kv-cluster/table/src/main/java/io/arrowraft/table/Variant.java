@@ -1,5 +1,6 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantException;
 import io.arrowraft.table.variant.VariantParser;
 import io.arrowraft.table.variant.VariantPath;
@@ -82,7 +83,8 @@ public final class Variant {
 
   /** Returns compact JSON, with the fields of objects sorted by name and timestamps in UTC. */
   public String toJson() {
-    return VariantPrinter.json(reader(), 0, ZoneOffset.UTC, Integer.MAX_VALUE);
+    return VariantPrinter.json(
+        reader(), 0, ZoneOffset.UTC, FloatingDigits.RUNTIME, Integer.MAX_VALUE);
   }
 
   /**

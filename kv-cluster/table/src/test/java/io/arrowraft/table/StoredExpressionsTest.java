@@ -231,6 +231,47 @@ class StoredExpressionsTest {
   }
 
   @Test
+  void resultsDoNotDependOnTheJavaVersion() {
+    TableSchema schema =
+        TableSchema.builder(1, TableName.parse("shop.notes"))
+            .column("doc", DataType.VARIANT)
+            .column("text", DataType.STRING)
+            .generator(
+                new ColumnGenerator.Computed(
+                    call(
+                        RowOperator.LOWER,
+                        call(RowOperator.VARIANT_GET, column("doc"), "$", "STRING"))))
+            .build();
+    // U+2C2F was added in Unicode 14, and Java 17 prints the number as 1.9999999999999998E23.
+    Object[] row = {Variant.parseJson("[\"\u2c2f\", 2e23]"), null};
+
+    assertThat(new RowRules(schema).evaluate(1, row, null)).isEqualTo("[\"\u2c5f\",2.0e23]");
+  }
+
+  @Test
+  void extractsBinaryValueOfAVariantAsStringIfItIsUtf8() {
+    RowRules rules =
+        new RowRules(
+            TableSchema.builder(1, TableName.parse("shop.notes"))
+                .column("doc", DataType.VARIANT)
+                .column("text", DataType.STRING)
+                .generator(
+                    new ColumnGenerator.Computed(
+                        call(RowOperator.VARIANT_GET, column("doc"), "$", "STRING")))
+                .build());
+
+    assertThat(rules.evaluate(1, rowWithBinary('a'), null)).isEqualTo("a");
+    assertThatThrownBy(() -> rules.evaluate(1, rowWithBinary(0xFF), null))
+        .isInstanceOf(ValueException.class)
+        .hasMessageContaining("not UTF-8");
+  }
+
+  private static Object[] rowWithBinary(int onlyByte) {
+    byte[] value = {15 << 2, 1, 0, 0, 0, (byte) onlyByte};
+    return new Object[] {Variant.of(Variant.NULL.metadata(), value), null};
+  }
+
+  @Test
   void boundsPatternMatching() {
     Object[] row = {
       null, null, null, Struct.of(List.of("zip", "city"), List.of(1, "a".repeat(20_000)))

@@ -1,6 +1,7 @@
 package io.arrowraft.coprocessor.plan;
 
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantPath;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -40,8 +41,14 @@ public record ColumnPath(List<Integer> fieldIds, Extraction extraction) {
    * the value unchanged, even if it is a variant null.
    *
    * @param zone the time zone in which timestamps are formatted and parsed
+   * @param digits the digits with which floating-point numbers become strings and decimals
    */
-  public record VariantValue(VariantPath path, ZoneId zone) implements Extraction {}
+  public record VariantValue(VariantPath path, ZoneId zone, FloatingDigits digits)
+      implements Extraction {
+    public VariantValue(VariantPath path, ZoneId zone) {
+      this(path, zone, FloatingDigits.SHORTEST);
+    }
+  }
 
   /**
    * Returns the values that {@code value} does not cast to {@code target}, and NULL for the other

@@ -6,6 +6,7 @@ import io.arrowraft.coprocessor.plan.ColumnPath.VariantValue;
 import io.arrowraft.coprocessor.plan.PlanException.Code;
 import io.arrowraft.coprocessor.plan.proto.VariantStep;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantException;
 import io.arrowraft.table.variant.VariantPath;
 import java.time.DateTimeException;
@@ -66,13 +67,20 @@ public final class VariantTargets {
     return VariantStep.newBuilder()
         .setPath(value.path().toString())
         .setTimeZone(value.zone().getId())
+        .setDigitsBeforeJava19(value.digits() == FloatingDigits.BEFORE_JAVA_19)
         .build();
   }
 
   static Extraction decode(VariantStep step) {
     VariantValue value;
     try {
-      value = new VariantValue(VariantPath.parse(step.getPath()), ZoneId.of(step.getTimeZone()));
+      value =
+          new VariantValue(
+              VariantPath.parse(step.getPath()),
+              ZoneId.of(step.getTimeZone()),
+              step.getDigitsBeforeJava19()
+                  ? FloatingDigits.BEFORE_JAVA_19
+                  : FloatingDigits.SHORTEST);
     } catch (VariantException | DateTimeException e) {
       throw new PlanException(Code.INVALID, e.getMessage(), e);
     }

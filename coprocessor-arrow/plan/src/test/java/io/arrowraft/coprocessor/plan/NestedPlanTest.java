@@ -7,6 +7,7 @@ import io.arrowraft.coprocessor.plan.proto.EncodedPlan;
 import io.arrowraft.coprocessor.plan.proto.TypeKind;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantPath;
 import java.io.IOException;
 import java.time.ZoneId;
@@ -49,7 +50,8 @@ class NestedPlanTest {
   @Test
   void roundTripsVariantStepsAndRejectsMalformedOnes() throws IOException {
     var value =
-        new ColumnPath.VariantValue(VariantPath.parse("$['a'][0]"), ZoneId.of("Asia/Tokyo"));
+        new ColumnPath.VariantValue(
+            VariantPath.parse("$['a'][0]"), ZoneId.of("Asia/Tokyo"), FloatingDigits.BEFORE_JAVA_19);
     var rest = new ColumnPath.VariantRemainder(value, DataType.DATE);
     Plan plan =
         scan(

@@ -2,6 +2,7 @@ package io.arrowraft.table.evaluation;
 
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.RowOperator;
+import io.arrowraft.table.variant.FloatingDigits;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -13,8 +14,6 @@ final class NumberOperations {
   /** Spark truncates intermediate decimals to this many digits, and then rounds them once. */
   private static final MathContext INTERMEDIATE =
       new MathContext(DataType.DECIMAL_PRECISION_MAX + 1, RoundingMode.DOWN);
-
-  private static final int DOUBLE_DIGITS_EXACT = 15;
 
   private NumberOperations() {}
 
@@ -112,13 +111,7 @@ final class NumberOperations {
     if (!(value instanceof Double || value instanceof Float)) {
       return BigDecimal.valueOf(value.longValue());
     }
-    BigDecimal all = new BigDecimal(value.doubleValue());
-    int digits = DOUBLE_DIGITS_EXACT;
-    BigDecimal shortest;
-    do {
-      shortest = all.round(new MathContext(digits++, RoundingMode.HALF_EVEN));
-    } while (Double.parseDouble(shortest.toString()) != value.doubleValue());
-    return shortest;
+    return FloatingDigits.SHORTEST.decimal(value.doubleValue());
   }
 
   static Object floating(double value, DataType type) {

@@ -3,10 +3,14 @@ package io.arrowraft.table.evaluation;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.ValueException;
 import io.arrowraft.table.Variant;
+import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantKind;
 import io.arrowraft.table.variant.VariantPrinter;
 import io.arrowraft.table.variant.VariantReader;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -55,11 +59,21 @@ final class ValueCasts {
       return null;
     }
     if (type.kind() == DataType.Kind.STRING) {
+      if (reader.kind(0) == VariantKind.BINARY) {
+        return utf8(reader.getBytes(0), variant);
+      }
       return reader.isContainer(0)
-          ? VariantPrinter.json(reader, 0, zone, Integer.MAX_VALUE)
-          : VariantPrinter.scalar(reader, 0, zone);
+          ? VariantPrinter.json(reader, 0, zone, FloatingDigits.SHORTEST, Integer.MAX_VALUE)
+          : VariantPrinter.scalar(reader, 0, zone, FloatingDigits.SHORTEST);
     }
     Object value = variant.get("$", Object.class).orElseThrow();
+    if (value instanceof Instant && type.isNumeric()) {
+      value = seconds(reader.getLong(0), type);
+    } else if (value instanceof BigDecimal decimal
+        && type.isInteger()
+        && type.kind() != DataType.Kind.BIGINT) {
+      value = decimal.doubleValue(); // Spark converts by way of a double, which may round up
+    }
     boolean converts =
         value instanceof String
             || (type.kind() == DataType.Kind.DATE
@@ -72,6 +86,25 @@ final class ValueCasts {
       throw new ValueException(cannotCast(variant.toJson(), type));
     }
     return result;
+  }
+
+  /** A string in a row must be valid UTF-8, although Spark would keep any bytes. */
+  private static String utf8(byte[] bytes, Variant variant) {
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    } catch (CharacterCodingException malformed) {
+      throw new ValueException(
+          cannotCast(variant.toJson(), DataType.STRING) + ", because its bytes are not UTF-8",
+          malformed);
+    }
+  }
+
+  /** Returns the seconds of a timestamp, rounded as Spark does for a cast to a numeric type. */
+  private static Number seconds(long micros, DataType type) {
+    if (type.isInteger()) {
+      return Math.floorDiv(micros, 1_000_000L);
+    }
+    return type.isFloating() ? (Number) (micros / 1e6) : BigDecimal.valueOf(micros, 6);
   }
 
   static Object toNumber(Number value, DataType type) {
@@ -112,10 +145,16 @@ final class ValueCasts {
   }
 
   private static Object parse(String given, DataType type) {
-    String text = given.trim();
+    // Spark also ignores DEL around the values that it parses itself.
+    String text =
+        type.isFloating() || type instanceof DataType.Decimal ? given.trim() : trimAll(given);
     try {
       if (type instanceof DataType.Decimal decimal) {
-        return NumberOperations.decimal(new BigDecimal(text), decimal);
+        BigDecimal number = new BigDecimal(text);
+        if ((long) number.precision() - number.scale() > DataType.DECIMAL_PRECISION_MAX) {
+          throw NumberOperations.overflow(text, type); // even for 0e50, as in Spark
+        }
+        return NumberOperations.decimal(number, decimal);
       }
       if (type.isFloating()) {
         return floating(text, type);
@@ -133,7 +172,27 @@ final class ValueCasts {
     if (type.kind() != DataType.Kind.DATE || !date.matches()) {
       throw new ValueException(cannotCast(given, type));
     }
-    return LocalDate.of(part(date, 1), part(date, 2), part(date, 3));
+    LocalDate parsed = LocalDate.of(part(date, 1), part(date, 2), part(date, 3));
+    if (parsed.toEpochDay() != (int) parsed.toEpochDay()) {
+      throw NumberOperations.overflow(text, type);
+    }
+    return parsed;
+  }
+
+  private static String trimAll(String text) {
+    int start = 0;
+    int end = text.length();
+    while (start < end && isBlank(text.charAt(start))) {
+      start++;
+    }
+    while (start < end && isBlank(text.charAt(end - 1))) {
+      end--;
+    }
+    return text.substring(start, end);
+  }
+
+  private static boolean isBlank(char character) {
+    return character <= ' ' || character == 0x7F;
   }
 
   private static Object floating(String text, DataType type) {

@@ -26,12 +26,14 @@ public final class VariantPrinter {
 
   private final VariantReader reader;
   private final ZoneId zone;
+  private final FloatingDigits digits;
   private final int lengthMax;
   private final StringBuilder out = new StringBuilder();
 
-  private VariantPrinter(VariantReader reader, ZoneId zone, int lengthMax) {
+  private VariantPrinter(VariantReader reader, ZoneId zone, FloatingDigits digits, int lengthMax) {
     this.reader = reader;
     this.zone = zone;
+    this.digits = digits;
     this.lengthMax = lengthMax;
   }
 
@@ -41,19 +43,20 @@ public final class VariantPrinter {
    * @param zone the time zone in which to show timestamps
    * @param lengthMax printing stops early if the result is longer than this
    */
-  public static String json(VariantReader reader, int at, ZoneId zone, int lengthMax) {
-    VariantPrinter printer = new VariantPrinter(reader, zone, lengthMax);
+  public static String json(
+      VariantReader reader, int at, ZoneId zone, FloatingDigits digits, int lengthMax) {
+    VariantPrinter printer = new VariantPrinter(reader, zone, digits, lengthMax);
     printer.print(at, 1);
     return printer.out.toString();
   }
 
   /** Returns the result of casting a scalar other than NULL and BINARY to STRING. */
-  public static String scalar(VariantReader reader, int at, ZoneId zone) {
+  public static String scalar(VariantReader reader, int at, ZoneId zone, FloatingDigits digits) {
     return switch (reader.kind(at)) {
       case BOOLEAN -> Boolean.toString(reader.getBoolean(at));
       case LONG -> Long.toString(reader.getLong(at));
-      case DOUBLE -> Double.toString(reader.getDouble(at));
-      case FLOAT -> Float.toString((float) reader.getDouble(at));
+      case DOUBLE -> digits.format(reader.getDouble(at), /* single= */ false);
+      case FLOAT -> digits.format(reader.getDouble(at), /* single= */ true);
       case DECIMAL -> reader.getDecimal(at).stripTrailingZeros().toPlainString();
       case STRING -> reader.getString(at);
       case DATE -> reader.getDate(at).toString();
@@ -69,15 +72,15 @@ public final class VariantPrinter {
     switch (reader.kind(at)) {
       case OBJECT, ARRAY -> printChildren(at, depth);
       case NULL -> out.append("null");
-      case BOOLEAN, LONG, DECIMAL -> out.append(scalar(reader, at, zone));
+      case BOOLEAN, LONG, DECIMAL -> out.append(scalar(reader, at, zone, digits));
       case DOUBLE, FLOAT -> {
         if (Double.isFinite(reader.getDouble(at))) {
-          out.append(scalar(reader, at, zone));
+          out.append(scalar(reader, at, zone, digits));
         } else {
-          quote(scalar(reader, at, zone));
+          quote(scalar(reader, at, zone, digits));
         }
       }
-      case STRING, DATE, TIMESTAMP_NTZ, UUID -> quote(scalar(reader, at, zone));
+      case STRING, DATE, TIMESTAMP_NTZ, UUID -> quote(scalar(reader, at, zone, digits));
       case TIMESTAMP -> quote(WITH_OFFSET.format(reader.getInstant(at).atZone(zone)));
       case BINARY -> quote(Base64.getEncoder().encodeToString(reader.getBytes(at)));
     }

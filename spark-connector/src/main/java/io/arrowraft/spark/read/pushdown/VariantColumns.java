@@ -9,6 +9,7 @@ import io.arrowraft.coprocessor.plan.Expression.PathReference;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.coprocessor.plan.VariantTargets;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantException;
 import io.arrowraft.table.variant.VariantPath;
 import java.time.ZoneId;
@@ -61,10 +62,14 @@ public final class VariantColumns {
    * @param variant a result of {@link #child}
    */
   public static PathReference cast(PathReference variant, DataType to, ZoneId zone) {
-    // Other casts ignore the time zone, so that all sessions share their column chunks.
+    // Other casts ignore the time zone and the digits, so that all sessions share their column
+    // chunks.
     boolean zoned = to.equals(DataType.STRING) || to.equals(DataType.TIMESTAMP);
+    boolean printed = to.equals(DataType.STRING) || to instanceof DataType.Decimal;
+    FloatingDigits digits = printed ? FloatingDigits.RUNTIME : FloatingDigits.SHORTEST;
     VariantPath path = ((VariantValue) variant.path().extraction()).path();
-    return with(variant, new VariantValue(path, zoned ? zone.normalized() : ZoneOffset.UTC), to);
+    return with(
+        variant, new VariantValue(path, zoned ? zone.normalized() : ZoneOffset.UTC, digits), to);
   }
 
   /**

@@ -5,7 +5,9 @@ import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.ColumnPath.VariantValue;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantException;
 import io.arrowraft.table.variant.VariantKind;
 import io.arrowraft.table.variant.VariantPrinter;
@@ -29,16 +31,18 @@ final class VariantCast {
   private final VariantReader reader;
   private final DataType target;
   private final ZoneId zone;
+  private final FloatingDigits digits;
   private final HeapAllocator memory;
   private final VariantNumbers numbers;
   private final IsoTimes times;
 
-  VariantCast(VariantReader reader, DataType target, ZoneId zone, HeapAllocator memory) {
+  VariantCast(VariantReader reader, DataType target, VariantValue value, HeapAllocator memory) {
     this.memory = memory;
     this.reader = reader;
     this.target = target;
-    this.zone = zone;
-    this.numbers = new VariantNumbers(reader);
+    this.zone = value.zone();
+    this.digits = value.digits();
+    this.numbers = new VariantNumbers(reader, digits);
     this.times = new IsoTimes(zone);
   }
 
@@ -73,7 +77,9 @@ final class VariantCast {
           vector.set(row, buffer, reader.bytesStart(at), reader.end(at) - reader.bytesStart(at));
       case OBJECT, ARRAY -> json(at, vector, row);
       default ->
-          vector.set(row, VariantPrinter.scalar(reader, at, zone).getBytes(StandardCharsets.UTF_8));
+          vector.set(
+              row,
+              VariantPrinter.scalar(reader, at, zone, digits).getBytes(StandardCharsets.UTF_8));
     }
     return true;
   }
@@ -83,7 +89,7 @@ final class VariantCast {
     for (int limit = JSON_CHARACTERS_FIRST; limit <= JSON_CHARACTERS_MAX; limit *= 4) {
       memory.reserve(BYTES_PER_CHARACTER * limit);
       try {
-        String json = VariantPrinter.json(reader, at, zone, limit);
+        String json = VariantPrinter.json(reader, at, zone, digits, limit);
         if (json.length() <= limit) {
           vector.set(row, json.getBytes(StandardCharsets.UTF_8));
           return;

@@ -47,7 +47,7 @@ public final class VariantExtractor {
     }
     header = memory.buffer(NestedLayout.VARIANT_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     path = value.path();
-    cast = target.isScalar() ? new VariantCast(reader, target, value.zone(), memory) : null;
+    cast = target.isScalar() ? new VariantCast(reader, target, value, memory) : null;
   }
 
   /**

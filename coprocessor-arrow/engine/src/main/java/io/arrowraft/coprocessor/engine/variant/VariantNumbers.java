@@ -3,6 +3,7 @@ package io.arrowraft.coprocessor.engine.variant;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantException;
 import io.arrowraft.table.variant.VariantKind;
 import io.arrowraft.table.variant.VariantReader;
@@ -33,8 +34,10 @@ final class VariantNumbers {
       Pattern.compile("[+-]?[\\p{Nd}.]++(?:[eE][+-]?\\p{Nd}++)?");
 
   private final VariantReader reader;
+  private final FloatingDigits floatingDigits;
 
-  VariantNumbers(VariantReader reader) {
+  VariantNumbers(VariantReader reader, FloatingDigits floatingDigits) {
+    this.floatingDigits = floatingDigits;
     this.reader = reader;
   }
 
@@ -166,7 +169,7 @@ final class VariantNumbers {
         return true;
       }
     }
-    BigDecimal exact = exact(at);
+    BigDecimal exact = exact(at, type);
     // Rescaling a number with a large exponent would take unlimited time.
     long integerDigits = exact == null ? 0 : (long) exact.precision() - exact.scale();
     if (exact == null || integerDigits > DataType.DECIMAL_PRECISION_MAX) {
@@ -182,15 +185,18 @@ final class VariantNumbers {
     return true;
   }
 
-  /** Returns null if the value is not a number. */
-  private BigDecimal exact(int at) {
+  /** Returns null if the value is not a number, and may do so if it is too large for the type. */
+  private BigDecimal exact(int at, DataType.Decimal type) {
     return switch (reader.kind(at)) {
       case LONG -> BigDecimal.valueOf(reader.getLong(at));
       case DECIMAL -> reader.getDecimal(at);
       case BOOLEAN -> reader.getBoolean(at) ? BigDecimal.ONE : BigDecimal.ZERO;
       case TIMESTAMP -> BigDecimal.valueOf(reader.getLong(at), 6);
+      // A value that clearly overflows needs no digits, which this runtime may not know.
       case DOUBLE, FLOAT ->
-          Double.isFinite(reader.getDouble(at)) ? BigDecimal.valueOf(reader.getDouble(at)) : null;
+          Math.abs(reader.getDouble(at)) < 2 * Math.pow(10, type.precision() - type.scale())
+              ? floatingDigits.decimal(reader.getDouble(at))
+              : null;
       case STRING -> parseDecimal(reader.getString(at).trim());
       default -> null;
     };

@@ -12,15 +12,24 @@ import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.ColumnPath;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.coprocessor.plan.VariantTargets;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.CorruptRowException;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.ExpressionBinder;
 import io.arrowraft.table.NestedValues;
+import io.arrowraft.table.RowExpression;
+import io.arrowraft.table.RowOperator;
+import io.arrowraft.table.ValueException;
 import io.arrowraft.table.Variant;
+import io.arrowraft.table.evaluation.CompiledExpression;
+import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantPath;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -45,6 +54,7 @@ class VariantDifferentialTest {
   private static final long SEED = Long.getLong("variants.seed", 1);
   private static final int COUNT = Integer.getInteger("variants.count", 400);
   private static final int SHOWN_DIFFERENCES = 25;
+  private static final String ERROR = "an error";
 
   private static final List<String> ZONES = List.of("UTC", "America/Los_Angeles", "+05:30");
   private static final List<String> TARGETS =
@@ -117,7 +127,9 @@ class VariantDifferentialTest {
   }
 
   private void compare(Variant variant, String path, String zone) {
-    var value = new ColumnPath.VariantValue(VariantPath.parse(path), ZoneId.of(zone));
+    var value =
+        new ColumnPath.VariantValue(
+            VariantPath.parse(path), ZoneId.of(zone), FloatingDigits.RUNTIME);
     Object found = inSpark(variant, path, targets.get(targets.size() - 1), zone);
     boolean present = found != null && !found.equals(bytes(Variant.NULL));
     for (Target target : targets) {
@@ -142,12 +154,72 @@ class VariantDifferentialTest {
       } else {
         same = expected == null;
       }
+      if (VariantTargets.isComplete(target.type()) || target.type().equals(DataType.DATE)) {
+        compareStored(variant, value, target.type(), present, expected);
+      }
       if (!same) {
         differences.add(
             "%s of %.200s as %s in %s: %.200s instead of %.200s"
                 .formatted(path, variant, target.type(), zone, actual, expected));
       }
     }
+  }
+
+  /** Compares {@code variant_get} in a stored expression with Spark's {@code try_variant_get}. */
+  private void compareStored(
+      Variant variant,
+      ColumnPath.VariantValue value,
+      DataType type,
+      boolean present,
+      Object spark) {
+    Object expected = spark;
+    // Stored expressions use the shortest digits, even if Spark's Java version does not.
+    Object shortest =
+        inStore(variant, new ColumnPath.VariantValue(value.path(), value.zone()), type);
+    if (!Objects.equals(shortest, inStore(variant, value, type))) {
+      expected = shortest;
+    } else if (expected instanceof String text && !text.equals(describedAsUtf8(text))) {
+      expected = null;
+    }
+    Object actual = inStoredExpression(variant, value, type);
+    if (!Objects.equals(actual, expected == null && present ? ERROR : expected)) {
+      differences.add(
+          "stored %s of %.200s as %s: %.200s instead of %.200s"
+              .formatted(value, variant, type, actual, expected));
+    }
+  }
+
+  /** Returns a result of {@link #describe} with its malformed bytes replaced. */
+  private static String describedAsUtf8(String described) {
+    int end = described.lastIndexOf(" = ");
+    return end < 0 ? described : describe(described.substring(0, end).getBytes(UTF_8));
+  }
+
+  private static Object inStoredExpression(
+      Variant variant, ColumnPath.VariantValue value, DataType type) {
+    List<Column> columns = List.of(Column.of(1, "v", DataType.VARIANT, true));
+    RowExpression call =
+        RowExpression.call(
+                RowOperator.VARIANT_GET,
+                RowExpression.column("v"),
+                value.path().toString(),
+                type.sql())
+            .inTimeZone(value.zone());
+    Object result;
+    try {
+      result =
+          CompiledExpression.of(new ExpressionBinder(columns).bind(call, type), columns)
+              .evaluate(new Object[] {variant}, null);
+    } catch (ValueException failure) {
+      return ERROR;
+    }
+    if (result instanceof BigDecimal decimal) {
+      return decimal.unscaledValue().toString();
+    }
+    if (result instanceof String text) {
+      return describe(text.getBytes(UTF_8));
+    }
+    return comparable(result instanceof LocalDate date ? date.toEpochDay() : result);
   }
 
   private static String bytes(Variant variant) {
@@ -171,6 +243,10 @@ class VariantDifferentialTest {
     if (value instanceof Decimal decimal) {
       return decimal.toJavaBigDecimal().unscaledValue().toString();
     }
+    return comparable(value);
+  }
+
+  private static Object comparable(Object value) {
     if (value instanceof Float || value instanceof Double) {
       return ((Number) value).doubleValue();
     }
