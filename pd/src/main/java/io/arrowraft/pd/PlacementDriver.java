@@ -122,6 +122,7 @@ public final class PlacementDriver {
             log,
             new TimestampService(
                 config.timestamps(),
+                state,
                 allocations,
                 loop,
                 environment.time(),

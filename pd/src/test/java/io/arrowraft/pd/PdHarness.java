@@ -44,6 +44,7 @@ final class PdHarness {
           log,
           new TimestampService(
               config.timestamps(),
+              state,
               log,
               loop,
               loop,

@@ -280,6 +280,7 @@ class PlacementDriverTest {
           "arrowraft.pd.RecoveryRecords/SyncRecoveryRecord",
           "arrowraft.pd.Statistics/RangeStatistics",
           "arrowraft.pd.Statistics/LastRecovery",
+          "arrowraft.pd.Statistics/ClockLeads",
           "arrowraft.pd.Jobs/ReportJob",
           "arrowraft.pd.SchemaLeases/AcquireSchemaLease",
           "arrowraft.pd.SchemaLeases/RevokeSchemaLeases",

@@ -1,6 +1,5 @@
 package io.arrowraft.spark;
 
-import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.catalog.KeyValueView;
 import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.catalog.StagedTikvTable;
@@ -137,7 +136,7 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
               + millis
               + " ms: it must be after 1970-01-01 00:00:00 UTC.");
     }
-    return tableOrView(identifier, OptionalLong.of(Timestamps.lastOf(millis)));
+    return tableOrView(identifier, OptionalLong.of(cluster.timestampAt(millis)));
   }
 
   /** Implements {@code CHANGES FROM VERSION a TO VERSION b} (Spark 4.2 and later). */

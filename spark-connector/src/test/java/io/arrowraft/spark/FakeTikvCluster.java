@@ -13,6 +13,7 @@ import io.arrowraft.coprocessor.read.RegionSlice;
 import io.arrowraft.coprocessor.read.TableReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.WallClock;
 import io.arrowraft.spark.cluster.ClusterCatalog;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.cluster.connection.ClusterHistory;
@@ -155,6 +156,11 @@ public final class FakeTikvCluster implements TikvCluster {
   @Override
   public long timestamp() {
     return clock.addAndGet(tick);
+  }
+
+  @Override
+  public long timestampAt(long millis) {
+    return WallClock.EXACT.timestampAt(millis).value();
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.arrowraft.backup;
 import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.keys.WallClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -37,8 +38,11 @@ public record BackupPruning(
     long newest =
         Math.max(
             backups.lastKey(), state.flatMap(LogState::current).map(LogState.Span::end).orElse(0L));
+    WallClock clock = state.map(LogState::clock).orElse(WallClock.EXACT);
+    // Timestamps that are ahead of the clock must not shorten the period.
     long keptFrom =
-        Timestamps.of(Math.max(0, Timestamps.physicalMillis(newest) - keep.toMillis()), 0);
+        Timestamps.of(
+            Math.max(0, clock.earliestTimeOf(new Timestamp(newest)) - keep.toMillis()), 0);
     Map.Entry<Long, Integer> base =
         Optional.ofNullable(backups.floorEntry(keptFrom)).orElse(backups.firstEntry());
 

@@ -208,7 +208,8 @@ public final class LogBackup {
             .map(part -> new LogState.Part(part.id(), part.keys()))
             .toList(),
         LogAudit.startingAt(start),
-        0);
+        0,
+        state.clock());
   }
 
   /** Replaces the service safe point of a backup that this process has taken with the log's. */

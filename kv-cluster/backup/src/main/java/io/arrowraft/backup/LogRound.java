@@ -11,6 +11,7 @@ import io.arrowraft.client.internal.keyvalue.CommittedChange;
 import io.arrowraft.client.internal.table.schema.MetaCounter;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.SchemaRecords;
+import io.arrowraft.client.internal.txn.ClusterTime;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
@@ -285,6 +286,9 @@ final class LogRound {
             .map(part -> new LogState.Part(part.getKey(), part.getValue()))
             .toList(),
         audit,
-        sinceCatalog);
+        sinceCatalog,
+        before
+            .clock()
+            .with(client.awaitRead(new ClusterTime(client.transactions()).clock()).leads()));
   }
 }

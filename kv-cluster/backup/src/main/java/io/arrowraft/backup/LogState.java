@@ -1,6 +1,8 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.keys.WallClock;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,6 +14,7 @@ import java.util.Optional;
  * @param spans the intervals that the log covers without interruption, oldest first
  * @param parts the parts that are visible at the checkpoint, in key order
  * @param sinceCatalog the number of segments since the last one with a copy of the whole catalog
+ * @param clock converts times to timestamps without the cluster
  */
 record LogState(
     int version,
@@ -22,7 +25,8 @@ record LogState(
     List<Gap> gaps,
     List<Part> parts,
     LogAudit audit,
-    int sinceCatalog) {
+    int sinceCatalog,
+    WallClock clock) {
   static final int VERSION = 1;
 
   /**
@@ -84,11 +88,21 @@ record LogState(
 
   static LogState empty(String cluster, long id) {
     return new LogState(
-        VERSION, cluster, id, id, List.of(), List.of(), List.of(), LogAudit.startingAt(0), 0);
+        VERSION,
+        cluster,
+        id,
+        id,
+        List.of(),
+        List.of(),
+        List.of(),
+        LogAudit.startingAt(0),
+        0,
+        WallClock.EXACT);
   }
 
   LogState ownedBy(long newOwner) {
-    return new LogState(version, cluster, id, newOwner, spans, gaps, parts, audit, sinceCatalog);
+    return new LogState(
+        version, cluster, id, newOwner, spans, gaps, parts, audit, sinceCatalog, clock);
   }
 
   /** Returns the span that ends at the checkpoint. */
@@ -108,6 +122,7 @@ record LogState(
         gaps.stream().filter(gap -> gap.upTo() >= timestamp).toList(),
         parts,
         audit,
-        sinceCatalog);
+        sinceCatalog,
+        clock.since(new Timestamp(timestamp)));
   }
 }

@@ -14,9 +14,14 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.TableName;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -177,6 +182,30 @@ class PointInTimeRestoreIT extends BackupRestoreFixture {
     assertRestoredExactly(resumed);
     restore(point(checkpoint), NEWEST);
     assertThat(target.rows("shop.numbers")).hasSize(3);
+  }
+
+  @Test
+  void rejectsATimeAtWhichTimestampsWereAheadAndDoesNotPruneEarly() throws Exception {
+    try (BackupTestCluster ahead = BackupTestCluster.start(local.resolve("ahead"), 1)) {
+      LogBackup log = LogBackup.open(ahead.client(), storage, HOLD, BackupListener.SILENT);
+      Instant before = Instant.ofEpochMilli(log.advance().physicalMillis() - 1);
+      Backup.run(ahead.client(), storage, SMALL_FILES.withFull(true), BackupListener.SILENT);
+      Timestamp skipTo = Timestamp.of(before.toEpochMilli() + 200_000, 0);
+      String address = "http://" + ahead.cluster().pdAddress() + "/pd/api/v1/admin/reset-ts";
+      HttpRequest skip =
+          HttpRequest.newBuilder(URI.create(address))
+              .POST(HttpRequest.BodyPublishers.ofString("{\"tso\":\"" + skipTo + "\"}"))
+              .build();
+      assertThat(HttpClient.newHttpClient().send(skip, BodyHandlers.discarding()).statusCode())
+          .isEqualTo(200);
+      log.advance();
+
+      assertThat(BackupPruning.run(storage, Duration.ofMinutes(2), true).backups()).isEmpty();
+      assertThat(PointInTime.timestampAt(storage, before).physicalMillis())
+          .isEqualTo(before.toEpochMilli());
+      assertThatThrownBy(() -> PointInTime.timestampAt(storage, before.plusSeconds(300)))
+          .hasMessageContaining("run ahead of its clock");
+    }
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.error.TransactionAbortedException;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.client.internal.txn.ClusterTime;
 import io.arrowraft.client.internal.txn.TransactionMode;
 import io.arrowraft.client.internal.txn.WritableTransaction;
 import io.arrowraft.client.options.TransactionOptions;
@@ -170,11 +171,15 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Same as {@link #snapshotAt(Timestamp)}, for the start of a millisecond on the placement
-   * driver's clock.
+   * Same as {@link #snapshotAt(Timestamp)}, with every commit that was acknowledged up to a time on
+   * the placement driver's clock.
+   *
+   * @throws InvalidRequestException if the time is in the future, or in a period in which the
+   *     cluster's timestamps were ahead of its clock, such as the seconds after a leader change
    */
   public Snapshot snapshotAt(Instant time) {
-    return snapshotAt(Timestamp.of(time.toEpochMilli(), 0));
+    ClusterTime clock = new ClusterTime(client.transactions());
+    return snapshotAt(waits.read(() -> clock.timestampAt(time.toEpochMilli())));
   }
 
   /**

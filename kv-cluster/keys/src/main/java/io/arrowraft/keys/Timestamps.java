@@ -62,7 +62,10 @@ public final class Timestamps {
         + ")";
   }
 
-  /** Returns the last timestamp of the given millisecond. */
+  /**
+   * Returns the last timestamp with the given physical part. To convert a time on the clock, use
+   * {@link WallClock#timestampAt} instead.
+   */
   public static long lastOf(long physicalMillis) {
     return of(physicalMillis, LOGICAL_COUNT - 1);
   }

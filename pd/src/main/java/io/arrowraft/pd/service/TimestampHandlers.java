@@ -1,6 +1,10 @@
 package io.arrowraft.pd.service;
 
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.keys.WallClock;
+import io.arrowraft.proto.pd.ClockLeadsRequest;
+import io.arrowraft.proto.pd.ClockLeadsResponse;
+import io.arrowraft.proto.pd.StatisticsGrpc;
 import io.arrowraft.proto.pdpb.GetMinTSRequest;
 import io.arrowraft.proto.pdpb.GetMinTSResponse;
 import io.arrowraft.proto.pdpb.PDGrpc;
@@ -48,6 +52,23 @@ final class TimestampHandlers {
                             .setHeader(ok)
                             .setTimestamp(timestamp(last))
                             .build()));
+  }
+
+  /** Registers the method that belongs to the statistics service. */
+  static void bindClockLeads(PdRpcBindings bindings) {
+    bindings.always(
+        StatisticsGrpc.getClockLeadsMethod(),
+        ClockLeadsRequest::getHeader,
+        (request, ok, call) -> {
+          ClockLeadsResponse.Builder response = ClockLeadsResponse.newBuilder().setHeader(ok);
+          for (WallClock.Lead lead : bindings.leader().timestamps().clock().leads()) {
+            response
+                .addLeadsBuilder()
+                .setFromMillis(lead.fromMillis())
+                .setToMillis(lead.toMillis());
+          }
+          return CompletableFuture.completedFuture(response.build());
+        });
   }
 
   private static Timestamp timestamp(long value) {

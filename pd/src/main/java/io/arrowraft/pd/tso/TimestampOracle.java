@@ -107,6 +107,11 @@ public final class TimestampOracle {
     return OptionalLong.of(requestedLimit);
   }
 
+  /** Returns the maximum time that the clock needs to reach the physical part, in milliseconds. */
+  long catchUpMillis(long now) {
+    return Math.max(0, paced - now) * SLOWNESS;
+  }
+
   private long slowTick() {
     return window.tick().toMillis() / SLOWNESS;
   }

@@ -1,8 +1,10 @@
 package io.arrowraft.pd.tso;
 
+import io.arrowraft.keys.WallClock;
 import io.arrowraft.pd.state.NotLeaderException;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
+import io.arrowraft.pd.state.PdState;
 import io.arrowraft.pd.state.StateLog;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.TimeSource;
@@ -20,6 +22,7 @@ public final class TimestampService {
   private record Waiter(int count, CompletableFuture<Long> last, long sinceNanos) {}
 
   private final TimestampOracle oracle;
+  private final ClockLeads leads;
   private final TimestampWindow window;
   private final StateLog log;
   private final EventLoop loop;
@@ -41,12 +44,14 @@ public final class TimestampService {
    */
   public TimestampService(
       TimestampWindow window,
+      PdState state,
       StateLog log,
       EventLoop loop,
       TimeSource time,
       int waitersMax,
       TimestampMeters meters) {
     this.oracle = new TimestampOracle(window);
+    this.leads = new ClockLeads(state, log, window);
     this.window = window;
     this.log = log;
     this.loop = loop;
@@ -64,7 +69,11 @@ public final class TimestampService {
   public void lead(long foundLimit) {
     loop.requireInLoop();
     leadership++;
-    save(oracle.lead(foundLimit, time.wallMillis()));
+    long now = time.wallMillis();
+    long limit = oracle.lead(foundLimit, now);
+    leads.load();
+    leads.observe(now, oracle.catchUpMillis(now));
+    save(limit);
     scheduleTick();
   }
 
@@ -103,6 +112,11 @@ public final class TimestampService {
             .completeExceptionally(new NotLeaderException("this member has lost leadership"));
       }
     }
+  }
+
+  /** Returns the relation between the clock and the timestamps. Valid while serving. */
+  public WallClock clock() {
+    return leads.clock();
   }
 
   /** Returns whether the service is active as leader, regardless of the lease. */
@@ -147,14 +161,21 @@ public final class TimestampService {
             window.tick(),
             () -> {
               scheduleTick();
-              oracle.tick(time.wallMillis()).ifPresent(this::save);
+              long now = time.wallMillis();
+              OptionalLong limit = oracle.tick(now);
+              leads.observe(now, oracle.catchUpMillis(now));
+              limit.ifPresent(this::save);
               serve();
             });
   }
 
   private void save(long limit) {
     long expectedLeadership = leadership;
-    log.propose(new PdCommand.ExtendTimestampWindow(limit))
+    // A new leader issues no timestamp before its lead over the clock is durable.
+    leads
+        .save()
+        .thenCombine(
+            log.propose(new PdCommand.ExtendTimestampWindow(limit)), (recorded, result) -> result)
         .whenComplete(
             // Run as a separate task, because an exception in a future's callback would be
             // swallowed.

@@ -21,6 +21,8 @@
  *   <li>Allocation moves the physical part at most one tick ahead of where ticks alone would have
  *       moved it. Requests for more than 1,024 timestamps may use only half of that and wait in a
  *       separate queue, so they cannot delay smaller requests.
+ *   <li>Every period in which the physical part is ahead of the clock is recorded ({@code
+ *       ClockLeads}), so that clients do not convert a time in it to a timestamp.
  *   <li>No timestamps are allocated after the leader's lease has expired.
  * </ol>
  *

@@ -3,26 +3,25 @@ package io.arrowraft.pd.tso;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.keys.WallClock;
 import io.arrowraft.pd.state.PdState;
 import io.arrowraft.pd.testing.LocalLog;
 import io.arrowraft.pd.testing.ManualClockLoop;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TimestampServiceTest {
   private final ManualClockLoop loop = new ManualClockLoop();
   private final PdState state = new PdState();
   private final LocalLog log = new LocalLog(state, loop);
-  private final TimestampService service =
-      new TimestampService(
-          TimestampWindow.defaults(),
-          log,
-          loop,
-          loop,
-          10,
-          new TimestampMeters(new SimpleMeterRegistry()));
+  private final TimestampService service = newService();
 
   @Test
   void callersWaitUntilFirstTimestampLimitIsPersisted() {
@@ -99,17 +98,55 @@ class TimestampServiceTest {
   void newLeaderStartsAbovePreviousLimit() {
     service.lead(state.timestampLimit());
     long before = loop.await(service.next(5));
-    service.resign();
-    TimestampService next =
-        new TimestampService(
-            TimestampWindow.defaults(),
-            log,
-            loop,
-            loop,
-            10,
-            new TimestampMeters(new SimpleMeterRegistry()));
-    next.lead(state.timestampLimit());
+    TimestampService next = replace(service);
     assertThat(loop.await(next.next(1))).isGreaterThan(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void timeCoversEarlierTimestampsOrIsRejectedAfterLeaderChangesAndClockSteps(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    TimestampService leader = service;
+    leader.lead(state.timestampLimit());
+    Map<Long, Long> issuedAt = new TreeMap<>();
+    for (int step = 0; step < 2_000; step++) {
+      switch (random.nextInt(400)) {
+        case 0 -> loop.await(leader.skipTo(state.timestampLimit() + random.nextInt(10_000)));
+        case 1 -> loop.stepWallClock(Duration.ofMillis(-random.nextInt(5_000)));
+        case 2, 3 -> leader = replace(leader);
+        default -> {}
+      }
+      loop.advance(Duration.ofMillis(random.nextInt(50, 500)));
+      long timestamp = loop.await(leader.next(1));
+      issuedAt.put(loop.wallMillis(), timestamp);
+    }
+    loop.advance(Duration.ofSeconds(10));
+
+    WallClock clock = replace(leader).clock();
+    issuedAt.keySet().removeIf(millis -> clock.leadAt(millis).isPresent());
+    assertThat(issuedAt)
+        .hasSizeBetween(1_000, 1_900)
+        .allSatisfy(
+            (millis, timestamp) ->
+                assertThat(clock.timestampAt(millis).value()).isGreaterThanOrEqualTo(timestamp));
+  }
+
+  private TimestampService replace(TimestampService leader) {
+    leader.resign();
+    TimestampService next = newService();
+    next.lead(state.timestampLimit());
+    return next;
+  }
+
+  private TimestampService newService() {
+    return new TimestampService(
+        TimestampWindow.defaults(),
+        state,
+        log,
+        loop,
+        loop,
+        10,
+        new TimestampMeters(new SimpleMeterRegistry()));
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.arrowraft.spark.changelog;
 
-import io.arrowraft.keys.Timestamps;
+import io.arrowraft.spark.cluster.TikvCluster;
 import java.util.OptionalLong;
 
 /**
@@ -15,17 +15,17 @@ public record ChangeInterval(OptionalLong after, OptionalLong upTo) {
   /**
    * Converts a wall-clock start bound, in microseconds, to the last timestamp before the interval.
    */
-  public static long before(long micros, boolean inclusive) {
+  public static long before(TikvCluster cluster, long micros, boolean inclusive) {
     long millis = inclusive ? ceil(micros) : Math.floorDiv(micros, MICROS) + 1;
-    return Math.max(0, Timestamps.of(Math.max(0, millis), 0) - 1);
+    return millis <= 0 ? 0 : cluster.timestampAt(millis - 1);
   }
 
   /**
    * Converts a wall-clock end bound, in microseconds, to the last timestamp within the interval.
    */
-  public static long until(long micros, boolean inclusive) {
+  public static long until(TikvCluster cluster, long micros, boolean inclusive) {
     long millis = inclusive ? Math.floorDiv(micros, MICROS) : ceil(micros) - 1;
-    return Timestamps.lastOf(Math.max(0, millis));
+    return cluster.timestampAt(millis);
   }
 
   private static long ceil(long micros) {

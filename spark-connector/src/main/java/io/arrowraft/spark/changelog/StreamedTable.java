@@ -88,7 +88,7 @@ public record StreamedTable(TikvTable table, StructType output) implements Suppo
             "option '%s' is '%s'. Use the form 2026-01-31 12:00:00"
                 .formatted(STARTING_TIMESTAMP, time));
       }
-      return OptionalLong.of(ChangeInterval.before((Long) micros.get(), true));
+      return OptionalLong.of(ChangeInterval.before(table.cluster(), (Long) micros.get(), true));
     }
     // Version 0 is how users of Delta Lake request the whole table.
     return version == null || isLatest || version.trim().equals("0")

@@ -54,7 +54,7 @@ public record TikvChangelog(
       TableName name,
       ChangelogContext context,
       CaseInsensitiveStringMap catalogOptions) {
-    ChangeInterval range = interval(context.range());
+    ChangeInterval range = interval(cluster, context.range());
     Optional<TableSchema> schema =
         range.upTo().isPresent()
             ? tableAt(
@@ -94,7 +94,7 @@ public record TikvChangelog(
     return schema;
   }
 
-  private static ChangeInterval interval(ChangelogRange range) {
+  private static ChangeInterval interval(TikvCluster cluster, ChangelogRange range) {
     if (range instanceof ChangelogRange.VersionRange versions) {
       long from = TikvTable.parseVersion(versions.startingVersion());
       return new ChangeInterval(
@@ -108,10 +108,14 @@ public record TikvChangelog(
     if (range instanceof ChangelogRange.TimestampRange times) {
       return new ChangeInterval(
           OptionalLong.of(
-              ChangeInterval.before(times.startingTimestamp(), times.startingBoundInclusive())),
+              ChangeInterval.before(
+                  cluster, times.startingTimestamp(), times.startingBoundInclusive())),
           times
               .endingTimestamp()
-              .map(to -> OptionalLong.of(ChangeInterval.until(to, times.endingBoundInclusive())))
+              .map(
+                  to ->
+                      OptionalLong.of(
+                          ChangeInterval.until(cluster, to, times.endingBoundInclusive())))
               .orElse(OptionalLong.empty()));
     }
     return new ChangeInterval(OptionalLong.empty(), OptionalLong.empty());

@@ -11,6 +11,7 @@ import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.client.internal.table.ViewDefinition;
 import io.arrowraft.client.internal.table.change.SchemaJob;
 import io.arrowraft.client.internal.table.schema.CatalogNames;
+import io.arrowraft.client.internal.txn.ClusterTime;
 import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
@@ -94,6 +95,11 @@ public final class ConnectedCluster implements TikvCluster {
   @Override
   public long timestamp() {
     return call(AsyncClient::timestamp).value();
+  }
+
+  @Override
+  public long timestampAt(long millis) {
+    return call(client -> new ClusterTime(client.transactions()).timestampAt(millis)).value();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.cluster;
 
+import io.arrowraft.client.internal.txn.ClusterTime;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.error.TikvException;
 import java.time.Duration;
@@ -16,7 +17,7 @@ public final class QueryTimestamp {
    * Tolerated clock skew between Spark and the cluster. A timestamp further ahead is rejected as
    * being in the future.
    */
-  static final Duration AHEAD_MAX = Duration.ofSeconds(5);
+  static final Duration AHEAD_MAX = ClusterTime.AHEAD_MAX;
 
   /**
    * Minimum interval between polls of the cluster's clock. The placement driver's clock advances in

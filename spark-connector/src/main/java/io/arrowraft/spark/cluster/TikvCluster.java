@@ -33,6 +33,13 @@ public interface TikvCluster {
   /** Returns a new timestamp, at which everything committed before this call is visible. */
   long timestamp();
 
+  /**
+   * Returns the timestamp that covers every commit acknowledged up to the end of a millisecond.
+   *
+   * @throws RuntimeException a {@link TikvException} if timestamps were ahead of the clock then
+   */
+  long timestampAt(long millis);
+
   List<String> namespaces();
 
   /** Returns the properties of an existing namespace. */

@@ -1,10 +1,13 @@
 package io.arrowraft.cli.backup;
 
 import io.arrowraft.backup.PointInTime;
+import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -16,12 +19,17 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The options of a point-in-time restore. */
 final class PointInTimeOptions {
+  /** A parsed {@code --at}. */
+  sealed interface Time {}
+
+  record ClusterTimestamp(Timestamp timestamp) implements Time {}
+
   /**
-   * A parsed {@code --at}.
+   * A time on the clock.
    *
    * @param zone describes the time zone if the argument had none
    */
-  record Time(Timestamp timestamp, String zone) {}
+  record ClockTime(Instant time, String zone) implements Time {}
 
   @Option(
       names = "--at",
@@ -48,9 +56,14 @@ final class PointInTimeOptions {
   }
 
   /** Returns the target, and reports how its time was interpreted. */
-  PointInTime target(BackupOutput output) {
-    output.note("Point in time: " + Timestamps.describe(at.timestamp().value()) + at.zone());
-    PointInTime defaults = PointInTime.of(at.timestamp());
+  PointInTime target(BackupStorage storage, BackupOutput output) throws IOException {
+    Timestamp timestamp =
+        at instanceof ClockTime clock
+            ? PointInTime.timestampAt(storage, clock.time())
+            : ((ClusterTimestamp) at).timestamp();
+    String zone = at instanceof ClockTime clock ? clock.zone() : "";
+    output.note("Point in time: " + Timestamps.describe(timestamp.value()) + zone);
+    PointInTime defaults = PointInTime.of(timestamp);
     return new PointInTime(
         defaults.at(),
         allowIncomplete,
@@ -60,7 +73,7 @@ final class PointInTimeOptions {
 
   static Time parse(String argument, ZoneId local) {
     if (argument.matches("\\d{15,18}")) {
-      return new Time(new Timestamp(Long.parseLong(argument)), "");
+      return new ClusterTimestamp(new Timestamp(Long.parseLong(argument)));
     }
     TemporalAccessor parsed;
     try {
@@ -78,13 +91,10 @@ final class PointInTimeOptions {
             "%s is ambiguous or does not exist in the time zone %s. Add an offset, such as +01:00."
                 .formatted(argument, local));
       }
-      return new Time(lastOf(time.atZone(local)), ", which is " + argument + " in " + local);
+      return new ClockTime(
+          time.atZone(local).toInstant(), ", which is " + argument + " in " + local);
     }
-    return new Time(lastOf((ZonedDateTime) parsed), "");
-  }
-
-  private static Timestamp lastOf(ZonedDateTime time) {
-    return new Timestamp(Timestamps.lastOf(Math.max(0, time.toInstant().toEpochMilli())));
+    return new ClockTime(((ZonedDateTime) parsed).toInstant(), "");
   }
 
   static final class AtConverter implements ITypeConverter<Time> {

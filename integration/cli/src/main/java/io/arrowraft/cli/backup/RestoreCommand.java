@@ -108,7 +108,7 @@ public final class RestoreCommand implements Callable<Integer> {
             .withAs(Optional.ofNullable(as))
             .withTransfer(transferOptions.transfer(storageOptions.address(location)));
     if (pointInTime.isSet()) {
-      restoreOrCheck(storage, pointInTime.target(output), options, output);
+      restoreOrCheck(storage, pointInTime.target(storage, output), options, output);
     } else if (check) {
       output.result("Verified all files of ", Restore.check(storage, options, output));
     } else {

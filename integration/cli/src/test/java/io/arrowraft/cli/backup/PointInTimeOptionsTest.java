@@ -3,7 +3,7 @@ package io.arrowraft.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.keys.Timestamps;
+import io.arrowraft.keys.Timestamp;
 import java.time.Instant;
 import java.time.ZoneId;
 import org.junit.jupiter.api.Test;
@@ -16,15 +16,15 @@ class PointInTimeOptionsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"2026-12-24 10:31:00", "2026-12-24T09:31:00Z", "2026-12-24 11:31:00.000+02:00"})
-  void includesTheWholeMillisecondInTheGivenOrLocalZone(String argument) {
-    assertThat(PointInTimeOptions.parse(argument, BERLIN).timestamp().value())
-        .isEqualTo(Timestamps.lastOf(Instant.parse("2026-12-24T09:31:00Z").toEpochMilli()));
+  void interpretsATimeInTheGivenOrLocalZone(String argument) {
+    assertThat(((PointInTimeOptions.ClockTime) PointInTimeOptions.parse(argument, BERLIN)).time())
+        .isEqualTo(Instant.parse("2026-12-24T09:31:00Z"));
   }
 
   @Test
   void takesAClusterTimestampUnchanged() {
-    assertThat(PointInTimeOptions.parse("467349436723200001", BERLIN).timestamp().value())
-        .isEqualTo(467349436723200001L);
+    assertThat(PointInTimeOptions.parse("467349436723200001", BERLIN))
+        .isEqualTo(new PointInTimeOptions.ClusterTimestamp(new Timestamp(467349436723200001L)));
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.arrowraft.pd.client;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.keys.WallClock;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.pd.GcProgress;
@@ -62,6 +63,9 @@ public interface PdClient extends AutoCloseable {
    * It is recorded before a rebuilt region serves, so call this after the reads that it validates.
    */
   CompletableFuture<Timestamp> lastRecovery(Bytes start, Bytes end);
+
+  /** Returns the relation between the clock and the timestamps since the GC safe point. */
+  CompletableFuture<WallClock> wallClock();
 
   /**
    * Registers a lease on the schema of a table.

@@ -1,6 +1,8 @@
 package io.arrowraft.pd.client;
 
 import io.arrowraft.proto.pd.AcquireSchemaLeaseResponse;
+import io.arrowraft.proto.pd.ClockLeadsRequest;
+import io.arrowraft.proto.pd.ClockLeadsResponse;
 import io.arrowraft.proto.pd.GarbageCollectionGrpc;
 import io.arrowraft.proto.pd.GcProgress;
 import io.arrowraft.proto.pd.GcReport;
@@ -134,6 +136,10 @@ final class PdMethods {
   static final PdCalls.Kind<LastRecoveryRequest, LastRecoveryResponse> LAST_RECOVERY =
       new PdCalls.Kind<>(
           RpcMethods.of(StatisticsGrpc.getLastRecoveryMethod()), LastRecoveryResponse::getHeader);
+
+  static final PdCalls.Kind<ClockLeadsRequest, ClockLeadsResponse> CLOCK_LEADS =
+      new PdCalls.Kind<>(
+          RpcMethods.of(StatisticsGrpc.getClockLeadsMethod()), ClockLeadsResponse::getHeader);
 
   static final PdCalls.Kind<RangeStatisticsRequest, RangeStatisticsResponse> RANGE_STATISTICS =
       new PdCalls.Kind<>(

@@ -2,10 +2,12 @@ package io.arrowraft.pd.client;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.keys.WallClock;
 import io.arrowraft.proto.limits.ItemsLimit;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.metapb.StoreState;
+import io.arrowraft.proto.pd.ClockLeadsRequest;
 import io.arrowraft.proto.pd.GcProgress;
 import io.arrowraft.proto.pd.GcReport;
 import io.arrowraft.proto.pd.JobReport;
@@ -191,6 +193,21 @@ public final class RpcPdClient implements PdClient {
                                 new RangeStatistics.StoreLoad(
                                     load.getStoreId(), load.getLeaders(), load.getPeers()))
                         .toList()));
+  }
+
+  @Override
+  public CompletableFuture<WallClock> wallClock() {
+    return calls
+        .call(
+            PdMethods.CLOCK_LEADS,
+            header -> ClockLeadsRequest.newBuilder().setHeader(header).build())
+        .thenApply(
+            response ->
+                new WallClock(
+                    response.getLeadsList().stream()
+                        .map(lead -> new WallClock.Lead(lead.getFromMillis(), lead.getToMillis()))
+                        .toList()))
+        .exceptionallyCompose(failure -> ifUnimplemented(failure, WallClock.EXACT));
   }
 
   @Override

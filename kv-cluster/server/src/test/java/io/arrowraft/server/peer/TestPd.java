@@ -2,6 +2,7 @@ package io.arrowraft.server.peer;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.keys.WallClock;
 import io.arrowraft.pd.client.MinServiceSafePoint;
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.pd.client.PdException;
@@ -308,6 +309,11 @@ public final class TestPd {
     @Override
     public CompletableFuture<Timestamp> revokeSchemaLeases(
         long table, long holder, Timestamp before) {
+      return unused();
+    }
+
+    @Override
+    public CompletableFuture<WallClock> wallClock() {
       return unused();
     }
 

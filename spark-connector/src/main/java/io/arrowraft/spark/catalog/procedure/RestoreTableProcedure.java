@@ -1,7 +1,6 @@
 package io.arrowraft.spark.catalog.procedure;
 
 import io.arrowraft.client.internal.table.TableRestorePlan;
-import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.table.SchemaException;
@@ -78,7 +77,7 @@ record RestoreTableProcedure(TikvCluster cluster) implements UnboundProcedure, B
             .catalog()
             .restore(
                 table,
-                Timestamps.lastOf(millis),
+                cluster.timestampAt(millis),
                 newName,
                 RestoreTableProcedure::requireNoForeignKeys);
     return List.<Scan>of(new Outcome(newName.orElse(table), millis * 1_000, rows)).iterator();

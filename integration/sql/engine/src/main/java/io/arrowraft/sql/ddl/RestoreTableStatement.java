@@ -3,8 +3,8 @@ package io.arrowraft.sql.ddl;
 import io.arrowraft.client.internal.table.TableRestore;
 import io.arrowraft.client.internal.table.TableRestorePlan;
 import io.arrowraft.client.internal.table.schema.NameMatching;
+import io.arrowraft.client.internal.txn.ClusterTime;
 import io.arrowraft.keys.Timestamp;
-import io.arrowraft.keys.Timestamps;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.BoundStatement;
 import io.arrowraft.sql.plan.QueryPlan;
@@ -45,7 +45,9 @@ record RestoreTableStatement(List<String> table, String time, Optional<List<Stri
     TableName source = schemas.resolve(table, Privilege.SELECT);
     Optional<TableName> target = newName.flatMap(name -> schemas.newName(name, CreateMode.CREATE));
     long millis = evaluateMicros(schemas) / 1_000;
-    Timestamp at = new Timestamp(Timestamps.lastOf(millis));
+    Timestamp at =
+        context.await(
+            new ClusterTime(context.engine().client().transactions()).timestampAt(millis));
     // A cancelled wait would abandon the restore, which holds back garbage collection.
     try (TableRestore restore =
         context

@@ -5,7 +5,6 @@ import static io.arrowraft.spark.extensions.catalyst.Trees.list;
 import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
 
 import io.arrowraft.client.internal.table.ViewDefinition;
-import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.changelog.TikvChangelog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
@@ -179,7 +178,8 @@ final class QueryAnalysis {
           "TIMESTAMP AS OF requires a constant time after 1970-01-01, but got %s.",
           travel.timestamp().get().sql());
     }
-    return relation(relation, OptionalLong.of(Timestamps.lastOf(known / 1_000)));
+    TikvCluster cluster = ConnectedCluster.at(context.engine().location());
+    return relation(relation, OptionalLong.of(cluster.timestampAt(known / 1_000)));
   }
 
   /** Resolves {@code CHANGES FROM} to the connector's changelog, which the router reads. */

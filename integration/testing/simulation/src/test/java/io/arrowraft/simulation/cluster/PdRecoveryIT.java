@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.txn.ClusterTime;
 import io.arrowraft.pd.rebuild.ClusterSurvey;
 import io.arrowraft.pd.rebuild.RebuildPlan;
 import io.arrowraft.pd.state.PdState;
@@ -96,6 +97,9 @@ class PdRecoveryIT {
     rebuild(Optional.empty(), missing);
     assertThat(retry(() -> client().placement().allocateId())).isGreaterThan(id);
     retry(() -> workloads.get(0).readAll(client()));
+    long now = world.wallMillis();
+    assertThatThrownBy(() -> await(new ClusterTime(client().transactions()).timestampAt(now)))
+        .hasMessageContaining("run ahead of its clock");
     if (!storesRestart) {
       store(2).start();
     }
