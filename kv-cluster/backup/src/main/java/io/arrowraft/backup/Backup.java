@@ -3,6 +3,8 @@ package io.arrowraft.backup;
 import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.backup.storage.StorageAddress;
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.table.schema.MetaCounter;
+import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
@@ -233,6 +235,10 @@ public final class Backup {
   private Manifest begin(Optional<Manifest> before) throws IOException {
     Timestamp now = client.await(client.timestamp());
     SavedCatalog catalog = SavedCatalog.read(client, now, options.tables());
+    // A table that is restored with a reverted counter would overwrite its own rows.
+    Timestamp recovery = client.awaitRead(client.transactions().lastRecovery(MetaKeys.issuedIds()));
+    client.awaitRead(
+        MetaCounter.requireRepaired(client.snapshotAt(now), recovery, "take a backup"));
     long base =
         !options.full() && before.isPresent() && canBuildOn(before.get(), now)
             ? before.get().timestamp()

@@ -12,8 +12,10 @@ import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.table.CounterRepair;
 import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.client.internal.table.TableRestore;
 import io.arrowraft.client.internal.table.TableStage;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
+import io.arrowraft.client.internal.table.schema.NameMatching;
 import io.arrowraft.client.internal.table.schema.SchemaRecords;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
@@ -32,6 +34,7 @@ import io.arrowraft.table.TableSchema;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -75,6 +78,9 @@ class LostWritesIT extends BackupRestoreFixture {
     source.numbers("shop.numbers", 10);
     run(BackupListener.SILENT);
     recover();
+    assertThatThrownBy(() -> run(BackupListener.SILENT))
+        .hasMessageContaining("Cannot take a backup");
+    repair();
 
     RecordingBackupListener listener = new RecordingBackupListener();
     assertThat(run(listener).incremental()).isFalse();
@@ -89,6 +95,7 @@ class LostWritesIT extends BackupRestoreFixture {
     queriesUntilRecovery.set(1);
     assertThatThrownBy(() -> run(BackupListener.SILENT))
         .hasMessageContaining("The backup cannot be completed: the unsafe recovery at");
+    repair();
 
     RecordingBackupListener listener = new RecordingBackupListener();
     assertThat(run(listener).incremental()).isFalse();
@@ -97,14 +104,15 @@ class LostWritesIT extends BackupRestoreFixture {
 
   @Test
   void restartsLogFromFullBackupAfterRecovery(@TempDir Path local) throws IOException {
-    TableHandle table = source.numbers("shop.numbers", 10);
+    source.numbers("shop.numbers", 10);
     try (BackupStorage storage = storage()) {
       LogBackup log = LogBackup.open(client, storage, Duration.ofHours(1), BackupListener.SILENT);
       Timestamp before = log.advance();
       Timestamp between = source.now();
       queriesUntilRecovery.set(1);
       assertThatThrownBy(log::advance).hasMessageContaining("The log cannot continue");
-      source.await(table.autoCommit().delete(1L));
+      repair();
+      source.await(source.open("shop.numbers").autoCommit().delete(1L));
       Timestamp after = log.advance();
 
       assertThat(Backup.list(storage)).hasSize(2).noneMatch(BackupSummary::incremental);
@@ -173,6 +181,28 @@ class LostWritesIT extends BackupRestoreFixture {
   }
 
   @Test
+  void discardsTheIdentityBatchOfARunningClient() {
+    // The gap after the highest value of this column is much smaller than a batch.
+    TableHandle table =
+        source.create(withText("shop.small").identity("id", DataType.SMALLINT, 1, 1));
+    insert(client, table);
+    client.transact(
+        transaction -> {
+          transaction.delete(MetaKeys.rowIds(table.schema().tableId()));
+          return null;
+        });
+    recover();
+    repair();
+
+    List<Row> rows = Collections.nCopies(400, Row.of(List.of("text"), "a"));
+    for (AsyncClient writer : List.of(source.client(), client)) {
+      writer.await(writer.await(writer.tables().open("shop.small")).autoCommit().insertAll(rows));
+    }
+
+    assertThat(source.rows("shop.small")).hasSize(801).doesNotHaveDuplicates();
+  }
+
+  @Test
   void newColumnDoesNotShowTheValuesOfALostOne() {
     TableSchema before = source.create(withText("shop.t")).schema();
     Column lost = new Column(1, "lost", DataType.STRING, true, Optional.empty());
@@ -186,10 +216,21 @@ class LostWritesIT extends BackupRestoreFixture {
             .autoCommit()
             .insert(Row.of(List.of("text", "lost"), "a", "secret")));
     publish(before);
+    Timestamp unrepaired = source.now();
     recover();
 
-    new CounterRepair(client.transactions(), client::await).run(table -> {});
+    repair();
+    TableName copy = TableName.parse("shop.copy");
+    try (TableRestore restore =
+        client.await(
+            client
+                .tables()
+                .restore(before.tableName(), unrepaired, Optional.of(copy), NameMatching.EXACT))) {
+      client.await(restore.run());
+    }
 
+    assertThat(source.open("shop.copy").schema().evolution().lastColumnId())
+        .isGreaterThanOrEqualTo(altered.evolution().lastColumnId());
     TableSchema repaired =
         client.await(SchemaRecords.get(client.snapshotAt(source.now()), before.tableName()));
     TableSchema next =
@@ -247,6 +288,10 @@ class LostWritesIT extends BackupRestoreFixture {
 
   private void recover() {
     recovery = source.now().value();
+  }
+
+  private void repair() {
+    new CounterRepair(client.transactions(), client::await).run(table -> {});
   }
 
   private BackupSummary run(BackupListener listener) throws IOException {

@@ -5,6 +5,7 @@ import io.arrowraft.client.internal.keyvalue.ScanPage;
 import io.arrowraft.client.internal.keyvalue.ScanRange;
 import io.arrowraft.client.internal.table.schema.MetaCounter;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
+import io.arrowraft.client.internal.table.schema.SchemaLease;
 import io.arrowraft.client.internal.table.schema.SchemaRecords;
 import io.arrowraft.client.internal.txn.Transactions;
 import io.arrowraft.keys.Bytes;
@@ -26,10 +27,11 @@ import java.util.function.Supplier;
  *
  * <p>A counter of internal ids jumps to a value derived from the time of the recovery, which grows
  * faster than any counter. The values of identity columns are visible to users and may have a small
- * type, so their counter continues after the highest stored value.
+ * type, so their counter continues after the highest stored value. That value is read only after a
+ * change of the schema version has made the clients discard their batches ({@link RowIds}).
  */
 public final class CounterRepair {
-  /** Skips the batches that running clients have reserved but not used up. */
+  /** Skips the values of rows that were lost or deleted, which applications may remember. */
   private static final long MARGIN = 1_000_000;
 
   /** The margin is reduced until it uses at most this fraction of a column's remaining values. */
@@ -73,11 +75,15 @@ public final class CounterRepair {
         ScanRange.of(MetaKeys.tables(), MetaKeys.endOf(MetaKeys.tables())),
         () -> snapshot,
         pair -> tables.add(SchemaRecords.decode(MetaKeys.tableOf(pair.key()), pair.value())));
+    tables.forEach(table -> skipSchemaIds(table, recovery));
+    Timestamp leaseEnd = SchemaLease.endOf(now());
     for (TableSchema table : tables) {
-      skipSchemaIds(table, recovery);
       TableView view = new TableView(table);
       if (!view.identities().isEmpty()) {
         scanning.accept(table);
+        // Afterwards, no transaction can commit a value from an earlier batch.
+        waiter.await(transactions.after(leaseEnd));
+        waiter.await(transactions.resolveLocks(view.range().start(), view.range().end(), leaseEnd));
         advance(MetaKeys.rowIds(table.tableId()), lastIdentityNumber(view));
       } else if (view.hasHiddenRowId()) {
         advance(MetaKeys.rowIds(table.tableId()), recovery.value());
@@ -88,8 +94,12 @@ public final class CounterRepair {
   }
 
   /** Rows may have values of columns, and entries of indexes, whose addition was lost. */
+  static TableSchema withoutLostIds(TableSchema table, Timestamp recovery) {
+    return SchemaStep.skippingIds(
+        table, Math.max(MARGIN, recovery.physicalMillis() / 1000 - SCHEMA_EPOCH_SECONDS));
+  }
+
   private void skipSchemaIds(TableSchema table, Timestamp recovery) {
-    long used = Math.max(MARGIN, recovery.physicalMillis() / 1000 - SCHEMA_EPOCH_SECONDS);
     waiter.await(
         transactions.retrying(
             transaction ->
@@ -101,7 +111,7 @@ public final class CounterRepair {
                                     transaction.put(
                                         MetaKeys.table(current.tableName()),
                                         SchemaRecords.encode(
-                                            SchemaStep.skippingIds(current, used)))))));
+                                            withoutLostIds(current, recovery)))))));
   }
 
   private long lastIdentityNumber(TableView view) {

@@ -34,12 +34,55 @@ final class RowIds {
   /** The highest value that the shared counter is known to have passed. */
   private long knownCounter;
 
+  /** The newest schema version that a writer has used, or 0. */
+  private long schemaVersion;
+
+  /** The start of the transaction that reserved the current batch. */
+  private Timestamp reservedAt = Timestamp.ZERO;
+
   private RandomGenerator highBits;
   private RandomGenerator lowBits;
 
   RowIds(Transactions transactions, long tableId) {
     this.transactions = transactions;
     this.counter = MetaKeys.rowIds(tableId);
+  }
+
+  /**
+   * Returns this allocator for a writer of the given schema version. An unsafe recovery may have
+   * lost the reservation of the current batch. {@link CounterRepair} therefore changes the version,
+   * and a batch is used with a new version only if it was reserved after the last recovery.
+   */
+  synchronized RowIds forVersion(long version) {
+    if (schemaVersion != 0 && version > schemaVersion) {
+      verified();
+    }
+    schemaVersion = Math.max(schemaVersion, version);
+    return this;
+  }
+
+  /** Returns this allocator, which checks for a recovery before it uses its current batch again. */
+  synchronized RowIds verified() {
+    knownCounter = 0;
+    lastTake = lastTake.handle((before, failure) -> null).thenCompose(turn -> verifyBatch());
+    return this;
+  }
+
+  private synchronized CompletableFuture<Void> verifyBatch() {
+    if (left == 0) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return transactions
+        .lastRecovery(MetaKeys.issuedIds())
+        // Discarding a valid batch only skips ids.
+        .exceptionally(unknown -> Timestamp.MAX)
+        .thenAccept(this::discardBatchBefore);
+  }
+
+  private synchronized void discardBatchBefore(Timestamp recovery) {
+    if (recovery.isAfter(reservedAt)) {
+      left = 0;
+    }
   }
 
   /** Returns the inputs of the default expressions for a write that started at a timestamp. */
@@ -86,10 +129,13 @@ final class RowIds {
     long size = Math.max(batch, count);
     long used = maxExplicitId;
     return transactions
-        .retrying(transaction -> MetaCounter.take(transaction, counter, size, used))
+        .retrying(
+            transaction ->
+                MetaCounter.take(transaction, counter, size, used)
+                    .thenApply(first -> new Reservation(first, size, transaction.timestamp())))
         .thenCompose(
-            first -> {
-              refill(first, size);
+            reserved -> {
+              refill(reserved);
               return takeInTurn(count, batch);
             });
   }
@@ -128,10 +174,13 @@ final class RowIds {
     knownCounter = Math.max(knownCounter, last);
   }
 
-  private synchronized void refill(long from, long count) {
-    batchStart = from;
-    next = from;
-    left = count;
-    observeCounter(from + count - 1);
+  private record Reservation(long first, long count, Timestamp at) {}
+
+  private synchronized void refill(Reservation reserved) {
+    batchStart = reserved.first();
+    next = reserved.first();
+    left = reserved.count();
+    reservedAt = reserved.at();
+    observeCounter(next + left - 1);
   }
 }

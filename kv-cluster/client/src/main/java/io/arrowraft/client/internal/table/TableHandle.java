@@ -223,9 +223,7 @@ public final class TableHandle {
                 .fence(transaction)
                 .writing(
                     view.schema(),
-                    () ->
-                        new RowEdits(view, transaction, rowIds.apply(view.schema().tableId()))
-                            .apply(edits)));
+                    () -> new RowEdits(view, transaction, rowIdsOf(view.schema())).apply(edits)));
   }
 
   /** Returns an empty batch, for a statement that reads and changes many rows. */
@@ -235,10 +233,7 @@ public final class TableHandle {
         view ->
             CompletableFuture.completedFuture(
                 new TableWriteBatch(
-                    view,
-                    transaction,
-                    schemas.fence(transaction),
-                    rowIds.apply(view.schema().tableId()))));
+                    view, transaction, schemas.fence(transaction), rowIdsOf(view.schema()))));
   }
 
   /**
@@ -520,9 +515,7 @@ public final class TableHandle {
         .fence(transaction)
         .writing(
             view.schema(),
-            () ->
-                body.apply(
-                    new TableWrites(view, transaction, rowIds.apply(view.schema().tableId()))));
+            () -> body.apply(new TableWrites(view, transaction, rowIdsOf(view.schema()))));
   }
 
   private <T> CompletableFuture<T> with(
@@ -604,6 +597,10 @@ public final class TableHandle {
   }
 
   RowIds rowIds() {
-    return rowIds.apply(schema().tableId());
+    return rowIdsOf(schema());
+  }
+
+  private RowIds rowIdsOf(TableSchema table) {
+    return rowIds.apply(table.tableId()).forVersion(table.schemaVersion());
   }
 }

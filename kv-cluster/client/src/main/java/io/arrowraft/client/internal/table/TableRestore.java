@@ -7,6 +7,7 @@ import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.bulk.Imports;
 import io.arrowraft.client.internal.bulk.RunWriter;
 import io.arrowraft.client.internal.keyvalue.ScanRange;
+import io.arrowraft.client.internal.table.schema.MetaCounter;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.NameMatching;
 import io.arrowraft.client.internal.table.schema.StreamMarkers;
@@ -148,7 +149,20 @@ public final class TableRestore implements AutoCloseable {
    *     be replaced was altered in the meantime
    */
   public CompletableFuture<Long> run() {
-    TableSchema restored = plan.restored();
+    return transactions
+        .lastRecovery(MetaKeys.issuedIds())
+        .thenCompose(
+            recovery ->
+                MetaCounter.isRepaired(past, recovery)
+                    .thenApply(
+                        repaired ->
+                            repaired
+                                ? plan.restored()
+                                : CounterRepair.withoutLostIds(plan.restored(), recovery)))
+        .thenCompose(this::run);
+  }
+
+  private CompletableFuture<Long> run(TableSchema restored) {
     return tables
         .stage(
             restored.tableName(),

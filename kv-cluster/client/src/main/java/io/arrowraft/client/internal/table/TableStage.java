@@ -150,7 +150,7 @@ public final class TableStage {
         TableSchemaCodec.decode(Arrays.copyOfRange(state, 2 * Long.BYTES, state.length));
     return new StageWriter(
         new TableView(schema),
-        tables.rowIdsOf(ByteBuffer.wrap(state).getLong()),
+        tables.rowIdsOf(ByteBuffer.wrap(state).getLong()).verified(),
         tables.stagedRange(schema).writer(),
         bufferBytes,
         new Timestamp(ByteBuffer.wrap(state).getLong(Long.BYTES)));

@@ -5,6 +5,7 @@ import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.txn.OptimisticTransaction;
 import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -57,22 +58,36 @@ public final class MetaCounter {
   private static CompletableFuture<Void> requireRepaired(OptimisticTransaction transaction) {
     return transaction
         .lastRecovery(MetaKeys.issuedIds())
-        .thenCompose(
-            recovery ->
-                recovery.value() == 0
-                    ? CompletableFuture.completedFuture(null)
-                    : last(transaction, MetaKeys.repairedRecovery())
-                        .thenAccept(
-                            repaired -> {
-                              if (repaired < recovery.value()) {
-                                throw new InvalidRequestException(
-                                    ErrorCode.RECOVERY_INCOMPLETE,
-                                    "Cannot allocate an id: the unsafe recovery at "
-                                        + Timestamps.describe(recovery.value())
-                                        + " may have reverted the catalog's counters, and"
-                                        + " `arrowraft recover stores` has not repaired them yet.");
-                              }
-                            }));
+        .thenCompose(recovery -> requireRepaired(transaction, recovery, "allocate an id"));
+  }
+
+  /**
+   * Fails unless a snapshot contains the repair of a recovery.
+   *
+   * @param recovery the last recovery of {@link MetaKeys#issuedIds}, or zero
+   * @param action what the caller cannot do otherwise, for the message
+   */
+  public static CompletableFuture<Void> requireRepaired(
+      TransactionalReader reader, Timestamp recovery, String action) {
+    return isRepaired(reader, recovery)
+        .thenAccept(
+            repaired -> {
+              if (!repaired) {
+                throw new InvalidRequestException(
+                    ErrorCode.RECOVERY_INCOMPLETE,
+                    "Cannot %s: the unsafe recovery at %s may have reverted the catalog's counters, and `arrowraft recover stores` has not repaired them yet."
+                        .formatted(action, Timestamps.describe(recovery.value())));
+              }
+            });
+  }
+
+  /** Returns whether a snapshot contains the repair of a recovery, or the recovery is zero. */
+  public static CompletableFuture<Boolean> isRepaired(
+      TransactionalReader reader, Timestamp recovery) {
+    return recovery.value() == 0
+        ? CompletableFuture.completedFuture(true)
+        : last(reader, MetaKeys.repairedRecovery())
+            .thenApply(repaired -> repaired >= recovery.value());
   }
 
   /**
