@@ -36,7 +36,10 @@ public interface ClusterHistory {
   /** Returns the source from which tasks read changes. */
   ChangeSource changes();
 
-  /** Returns whether the key range has any commit in {@code (after, upTo]}. */
+  /**
+   * Returns whether the key range has any commit in {@code (after, upTo]}, or may have lost writes
+   * in an unsafe recovery since {@code after}.
+   */
   boolean hasChanges(KeyRange range, long after, long upTo);
 
   /** Returns the GC safe point. */

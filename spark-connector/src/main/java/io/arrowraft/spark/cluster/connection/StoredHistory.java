@@ -10,11 +10,14 @@ import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.changelog.reader.ChangePages;
 import io.arrowraft.spark.changelog.reader.ChangeSource;
 import io.arrowraft.spark.changelog.reader.ChangeTask;
 import io.arrowraft.spark.error.ClusterFailures;
+import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ClusterLocation;
+import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayDeque;
@@ -96,8 +99,13 @@ public record StoredHistory(ClusterLocation location) implements ClusterHistory 
             }
             left = page.rest();
           }
-          return false;
+          return lastRecovery(client(), range) > after;
         });
+  }
+
+  private static long lastRecovery(AsyncClient client, KeyRange range) {
+    return ClusterFailures.translated(
+        () -> client.awaitRead(client.transactions().lastRecovery(range)).value());
   }
 
   @Override
@@ -125,12 +133,12 @@ public record StoredHistory(ClusterLocation location) implements ClusterHistory 
   /** Fetches one page at a time on demand, without prefetching. */
   private static final class Pages implements ChangePages {
     private final AsyncClient client;
-    private final boolean firstRows;
+    private final ChangeTask task;
     private final Deque<ChangeRange> left = new ArrayDeque<>();
 
     Pages(AsyncClient client, ChangeTask task) {
       this.client = client;
-      this.firstRows = task.kind() == ChangeTask.Kind.FIRST_ROWS;
+      this.task = task;
       Timestamp after = new Timestamp(task.after());
       Timestamp upTo = new Timestamp(task.upTo());
       for (KeyRange range : task.keyRanges()) {
@@ -151,8 +159,11 @@ public record StoredHistory(ClusterLocation location) implements ClusterHistory 
           ClusterFailures.translated(() -> client.await(client.transactions().changes(range)));
       left.remove();
       page.rest().ifPresent(left::addFirst);
+      if (left.isEmpty() && task.kind() == ChangeTask.Kind.CHANGES) {
+        requireNoLoss(new KeyRange(task.keyRanges().get(0).start(), range.end()));
+      }
       return Optional.of(
-          firstRows
+          task.kind() == ChangeTask.Kind.FIRST_ROWS
               ? page.changes().stream()
                   .map(
                       row ->
@@ -160,6 +171,23 @@ public record StoredHistory(ClusterLocation location) implements ClusterHistory 
                               row.key(), row.start(), range.upTo(), row.value(), Optional.empty()))
                   .toList()
               : page.changes());
+    }
+
+    /** Must follow the reads, because a recovery is recorded before its regions serve. */
+    private void requireNoLoss(KeyRange read) {
+      long recovery = lastRecovery(client, read);
+      if (recovery > task.after()) {
+        throw TikvException.of(
+            TikvException.Code.INVALID_TIMESTAMP,
+            ("The changes after %s are incomplete: the unsafe recovery at %s may have lost writes"
+                    + " that were already delivered, and they are not reported as deletions."
+                    + " Rebuild the destination from the table's current rows. For a stream, use a"
+                    + " new checkpoint and option '%s' = 'rows'.")
+                .formatted(
+                    Timestamps.describe(task.after()),
+                    Timestamps.describe(recovery),
+                    ConnectorOption.CHANGES_START));
+      }
     }
   }
 }
