@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.config.SettingChange;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.testing.FakeStream;
 import io.arrowraft.proto.metapb.Peer;
@@ -11,8 +13,11 @@ import io.arrowraft.proto.metapb.PeerRole;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.metapb.StoreLabel;
+import io.arrowraft.proto.pd.ListRewritesRequest;
+import io.arrowraft.proto.pd.ListRewritesResponse;
 import io.arrowraft.proto.pd.RangeStatisticsRequest;
 import io.arrowraft.proto.pd.RangeStatisticsResponse;
+import io.arrowraft.proto.pd.RecordRewriteRequest;
 import io.arrowraft.proto.pd.StoreLoad;
 import io.arrowraft.proto.pdpb.AllocIDRequest;
 import io.arrowraft.proto.pdpb.AllocIDResponse;
@@ -57,6 +62,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PdServiceTest {
@@ -538,6 +544,40 @@ class PdServiceTest {
 
     assertRejected(call, RpcStatus.INVALID_ARGUMENT, "service_id is too large: 17000 bytes");
     assertThat(pd.state.serviceSafePoints()).noneMatch(hold -> hold.service().size() == 17_000);
+  }
+
+  @Test
+  void listsEveryRewrittenRangeAlthoughTheirNumberIsLimited() {
+    pd.lead().bootstrap();
+    recordRewrite("a1", "a2");
+    long after = pd.loop.await(pd.leader.timestamps().next(1));
+    List<String> starts = IntStream.range(100, 300).mapToObj(i -> "t" + i).toList();
+    starts.forEach(start -> recordRewrite(start, start + "z"));
+
+    ListRewritesResponse listed =
+        pd.await(
+            "ListRewrites",
+            ListRewritesRequest.newBuilder().setHeader(pd.header()).setAfter(after).build());
+
+    List<KeyRange> ranges =
+        listed.getRangesList().stream()
+            .map(
+                range ->
+                    KeyRange.of(range.getStartKey().toByteArray(), range.getEndKey().toByteArray()))
+            .toList();
+    assertThat(ranges).hasSize(99).noneMatch(range -> range.contains(Bytes.ofUtf8("a1")));
+    assertThat(starts)
+        .allMatch(start -> ranges.stream().anyMatch(range -> range.contains(Bytes.ofUtf8(start))));
+  }
+
+  private void recordRewrite(String start, String end) {
+    pd.await(
+        "RecordRewrite",
+        RecordRewriteRequest.newBuilder()
+            .setHeader(pd.header())
+            .setStartKey(PdHarness.key(start))
+            .setEndKey(PdHarness.key(end))
+            .build());
   }
 
   @Test

@@ -281,6 +281,8 @@ class PlacementDriverTest {
           "arrowraft.pd.Statistics/RangeStatistics",
           "arrowraft.pd.Statistics/LastRecovery",
           "arrowraft.pd.Statistics/ClockLeads",
+          "arrowraft.pd.Statistics/ListRewrites",
+          "arrowraft.pd.Statistics/RecordRewrite",
           "arrowraft.pd.Jobs/ReportJob",
           "arrowraft.pd.SchemaLeases/AcquireSchemaLease",
           "arrowraft.pd.SchemaLeases/RevokeSchemaLeases",

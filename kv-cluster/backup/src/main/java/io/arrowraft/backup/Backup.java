@@ -105,7 +105,7 @@ public final class Backup {
     Manifest done =
         new BackupWriter(runner, started, options.fileBytes(), job)
             .write(before.filter(base -> base.timestamp() == started.base()));
-    Optional<String> loss = findLossSince(client, started.oldestRead());
+    Optional<String> loss = findInconsistency(started);
     if (loss.isPresent()) {
       throw new BackupException(
           "The backup cannot be completed: " + loss.get() + ". Run the backup again.");
@@ -134,6 +134,22 @@ public final class Backup {
         ? Optional.of(
             "the unsafe recovery at " + Timestamps.describe(recovery) + " may have lost writes")
         : Optional.empty();
+  }
+
+  /** Describes why what a backup has read so far may not be the state at its timestamp. */
+  private Optional<String> findInconsistency(Manifest backup) {
+    return findLossSince(client, backup.oldestRead())
+        .or(
+            () ->
+                Rewrites.since(client, backup.at())
+                    .among(backup.plan(), backup.catalog().lastTableId())
+                    .stream()
+                    .findFirst()
+                    .map(
+                        part ->
+                            "another client's import or range deletion has changed "
+                                + backup.folderOf(part)
+                                + " since the backup began"));
   }
 
   private void protect(Manifest backup) {
@@ -212,7 +228,7 @@ public final class Backup {
         || (incremental && checkpoint.base() != before.orElseThrow().timestamp())) {
       return Optional.of("the previous backup no longer exists");
     }
-    Optional<String> loss = findLossSince(client, checkpoint.oldestRead());
+    Optional<String> loss = findInconsistency(checkpoint);
     if (loss.isPresent()) {
       return loss;
     }

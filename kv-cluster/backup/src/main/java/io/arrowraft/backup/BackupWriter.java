@@ -95,7 +95,8 @@ final class BackupWriter {
    * Returns the digests of the parts that can be backed up incrementally, after comparing them with
    * the cluster at the base timestamp. Two operations rewrite history and so do not appear as
    * changes: an import that ran during the previous backup, whose pairs carry the import's start
-   * timestamp, and a range deletion that removes all versions. Both alter the digest.
+   * timestamp, and a range deletion that removes all versions. The digest is a safeguard against
+   * those that are not among the {@link Rewrites}.
    */
   private Map<PartId, KeyDigest> usableBases(Manifest base, List<PartId> ids) throws IOException {
     List<PartId> candidates =
@@ -106,9 +107,13 @@ final class BackupWriter {
             started.catalog().lastTableId(),
             new Timestamp(started.base()),
             this::countKeys);
+    List<PartId> rewritten =
+        Rewrites.since(client, base.at())
+            .andImportsAt(client, base.at())
+            .among(candidates, started.catalog().lastTableId());
     Map<PartId, KeyDigest> usable = new HashMap<>();
     for (PartId id : candidates) {
-      if (base.part(id).orElseThrow().keys().equals(found.get(id))) {
+      if (!rewritten.contains(id) && base.part(id).orElseThrow().keys().equals(found.get(id))) {
         usable.put(id, found.get(id));
       } else {
         listener.note(

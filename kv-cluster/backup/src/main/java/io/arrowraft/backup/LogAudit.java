@@ -14,9 +14,10 @@ import java.util.function.Consumer;
 
 /**
  * The position of a slow, endless scan that compares the cluster's keys with the digests that
- * follow from the log. It detects imports and range deletions that were not announced, such as
- * those of other TiKV clients. Each step reads at the log's checkpoint, and the logged changes keep
- * the digest of the keys behind the position up to date, so a pass needs no snapshot of its own.
+ * follow from the log. It is a safeguard against writes that bypass transactions and that are
+ * neither announced nor among the {@link Rewrites}. Each step reads at the log's checkpoint, and
+ * the logged changes keep the digest of the keys behind the position up to date, so a pass needs no
+ * snapshot of its own.
  *
  * @param verifiedUpTo the start of the last completed pass
  * @param passStart the start of the current pass

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * <p>A part is logged only while readers can see it, and is copied in full when it becomes visible.
  * That covers everything that fills a hidden range (staging tables, restores and index backfills),
  * whichever timestamps it uses, and makes the deletion of dropped ranges irrelevant. A visible part
- * is copied again when an import into it has ended.
+ * is copied again when an import into it has ended, and after {@link Rewrites}.
  */
 final class LogRound {
   /** Limits the number of segments that a restore reads for the catalog alone. */
@@ -98,8 +98,12 @@ final class LogRound {
     ofChangedTables.stream().filter(logged::add).forEach(whole::add);
     PartRanges ranges = new PartRanges(logged, lastTableId);
     followImports(ranges);
+    whole.addAll(Rewrites.since(client, from).among(logged, lastTableId));
     audit(lastTableId);
+    followRawKeys();
     List<String> dataFiles = writeData(ranges, lastTableId);
+    // One that began during this round may have changed what it read. The next round copies it.
+    Rewrites.since(client, from).among(logged, lastTableId).forEach(this::addRewriteGap);
     ofChangedTables.stream().filter(id -> !ofNewestTables.contains(id)).forEach(digests::remove);
 
     if (!wholeCatalog && catalogFiles.isEmpty() && dataFiles.isEmpty() && whole.isEmpty()) {
@@ -209,7 +213,6 @@ final class LogRound {
         .filter(gap -> gap.isOpen(Cause.IMPORT))
         .forEach(gap -> expected.remove(gap.part()));
     long verified = audit.verifiedUpTo();
-    long passStart = audit.passStart();
     audit =
         audit.step(
             client,
@@ -220,16 +223,24 @@ final class LogRound {
               whole.add(part);
               gaps.add(new Gap(part, Cause.REWRITE, verified, from.value()));
             });
-    if (audit.passStart() != passStart || span.lastSegment() == 0) {
-      followRawKeys(verified);
-    }
   }
 
-  private void followRawKeys(long lastChecked) {
+  private void addRewriteGap(PartId part) {
+    long after = from.value();
+    for (Gap gap : List.copyOf(gaps)) {
+      if (gap.part().equals(part) && gap.cause() == Cause.REWRITE && gap.upTo() == from.value()) {
+        after = Math.min(after, gap.after());
+        gaps.remove(gap);
+      }
+    }
+    gaps.add(new Gap(part, Cause.REWRITE, after, to.value()));
+  }
+
+  private void followRawKeys() {
     if (client.awaitRead(client.raw().scan(Bytes.EMPTY, Bytes.EMPTY, 1)).pairs().isEmpty()) {
       gaps.replaceAll(gap -> gap.isOpen(Cause.RAW_KEYS) ? gap.closedAt(to.value()) : gap);
     } else if (gaps.stream().noneMatch(gap -> gap.isOpen(Cause.RAW_KEYS))) {
-      gaps.add(new Gap(PartId.RAW, Cause.RAW_KEYS, lastChecked, Gap.OPEN));
+      gaps.add(new Gap(PartId.RAW, Cause.RAW_KEYS, from.value(), Gap.OPEN));
     }
   }
 

@@ -23,11 +23,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -161,6 +163,77 @@ class PointInTimeRestoreIT extends BackupRestoreFixture {
     assertThatThrownBy(() -> restore(point(withRaw), NEWEST)).hasMessageContaining("raw keys");
     restore(new PointInTime(after, true, local, 1 << 20), NEWEST);
     assertThat(target.keys(target.now())).hasSize(10);
+  }
+
+  @Test
+  void followsAnotherClientsImportThatOnlyReplacesAValueAndItsRangeDeletion() throws IOException {
+    source.numbers("shop.other", 3);
+    source.put(pairs("k", 20));
+    Timestamp backdated = source.now();
+    LogBackup log = open();
+    log.advance();
+    new OtherClient(source).importVersion("k1005", "imported", backdated);
+    Timestamp during = log.advance();
+    assertRestoredExactly(log.advance());
+
+    assertThatThrownBy(() -> restore(point(during), NEWEST))
+        .hasMessageContaining("another client's import");
+    restore(point(during), NEWEST.withTables(List.of(TableName.parse("shop.other"))));
+    target.clear();
+
+    new OtherClient(source).deleteRange("k", "k1010");
+    Timestamp deleted = log.advance();
+    assertThatThrownBy(() -> restore(point(deleted), NEWEST))
+        .hasMessageContaining("range deletion");
+    assertRestoredExactly(log.advance());
+  }
+
+  @Test
+  void backupCopiesWhatAnImportHasReplacedAndFailsDuringARangeDeletion() throws IOException {
+    source.put(pairs("k", 20));
+    Timestamp backdated = source.now();
+    Backup.run(source.client(), storage, SMALL_FILES, BackupListener.SILENT);
+    new OtherClient(source).importVersion("k1005", "imported", backdated);
+    Backup.run(source.client(), storage, SMALL_FILES, BackupListener.SILENT);
+    Restore.run(target.client(), storage, NEWEST, BackupListener.SILENT);
+    assertThat(target.keys(target.now())).isEqualTo(source.keys(source.now()));
+
+    BackupListener deleting =
+        new BackupListener() {
+          @Override
+          public void begin(String phase, long steps) {
+            new OtherClient(source).deleteRange("k", "k1010");
+          }
+        };
+    assertThatThrownBy(() -> Backup.run(source.client(), storage, SMALL_FILES, deleting))
+        .hasMessageContaining("range deletion has changed keys");
+    Backup.run(source.client(), storage, SMALL_FILES, BackupListener.SILENT);
+  }
+
+  @Tag("nightly")
+  @Test
+  void noticesRawKeysWhileTheComparisonLags() throws IOException {
+    // More keys than one step of the comparison reads.
+    Iterator<KeyValue> many =
+        IntStream.range(1_000_000, 1_140_000)
+            .mapToObj(i -> new KeyValue(key("k" + i), key("v")))
+            .iterator();
+    try (BackupTestCluster large = BackupTestCluster.start(local.resolve("large"), 1)) {
+      large.await(
+          large
+              .client()
+              .imports()
+              .versions(
+                  key("k"), key("l"), PairSource.of(many), ImportOptions.defaults(), n -> {}));
+      LogBackup log = LogBackup.open(large.client(), storage, HOLD, BackupListener.SILENT);
+      log.advance();
+      large.await(large.client().raw().put(key("raw"), key("v")));
+      Timestamp withRaw = log.advance();
+
+      assertThatThrownBy(
+              () -> Restore.check(storage, point(withRaw), NEWEST, BackupListener.SILENT))
+          .hasMessageContaining("raw keys");
+    }
   }
 
   @Test

@@ -70,6 +70,7 @@ public final class PdService {
     PdRpcBindings bindings = new PdRpcBindings(service, leader, loop);
     new StatisticsHandlers(leader.regions()).bind(bindings);
     new RecoveryHistory(leader).bind(bindings);
+    new RewriteHistory(leader).bind(bindings);
     TimestampHandlers.bindClockLeads(bindings);
     return service.build();
   }

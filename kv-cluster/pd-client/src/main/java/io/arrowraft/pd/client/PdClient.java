@@ -1,6 +1,7 @@
 package io.arrowraft.pd.client;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.WallClock;
 import io.arrowraft.proto.metapb.Region;
@@ -66,6 +67,12 @@ public interface PdClient extends AutoCloseable {
 
   /** Returns the relation between the clock and the timestamps since the GC safe point. */
   CompletableFuture<WallClock> wallClock();
+
+  /** Records that an import or a range deletion is about to change a range, or just has. */
+  CompletableFuture<Void> recordRewrite(KeyRange range);
+
+  /** Returns ranges that contain all those recorded after a timestamp that GC has not passed. */
+  CompletableFuture<List<KeyRange>> rewritesSince(Timestamp after);
 
   /**
    * Registers a lease on the schema of a table.

@@ -9,8 +9,12 @@ import io.arrowraft.proto.pd.GcReport;
 import io.arrowraft.proto.pd.JobsGrpc;
 import io.arrowraft.proto.pd.LastRecoveryRequest;
 import io.arrowraft.proto.pd.LastRecoveryResponse;
+import io.arrowraft.proto.pd.ListRewritesRequest;
+import io.arrowraft.proto.pd.ListRewritesResponse;
 import io.arrowraft.proto.pd.RangeStatisticsRequest;
 import io.arrowraft.proto.pd.RangeStatisticsResponse;
+import io.arrowraft.proto.pd.RecordRewriteRequest;
+import io.arrowraft.proto.pd.RecordRewriteResponse;
 import io.arrowraft.proto.pd.RecoveryRecordsGrpc;
 import io.arrowraft.proto.pd.ReportJobRequest;
 import io.arrowraft.proto.pd.ReportJobResponse;
@@ -140,6 +144,14 @@ final class PdMethods {
   static final PdCalls.Kind<ClockLeadsRequest, ClockLeadsResponse> CLOCK_LEADS =
       new PdCalls.Kind<>(
           RpcMethods.of(StatisticsGrpc.getClockLeadsMethod()), ClockLeadsResponse::getHeader);
+
+  static final PdCalls.Kind<RecordRewriteRequest, RecordRewriteResponse> RECORD_REWRITE =
+      new PdCalls.Kind<>(
+          RpcMethods.of(StatisticsGrpc.getRecordRewriteMethod()), RecordRewriteResponse::getHeader);
+
+  static final PdCalls.Kind<ListRewritesRequest, ListRewritesResponse> LIST_REWRITES =
+      new PdCalls.Kind<>(
+          RpcMethods.of(StatisticsGrpc.getListRewritesMethod()), ListRewritesResponse::getHeader);
 
   static final PdCalls.Kind<RangeStatisticsRequest, RangeStatisticsResponse> RANGE_STATISTICS =
       new PdCalls.Kind<>(

@@ -1,6 +1,7 @@
 package io.arrowraft.pd.client;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.WallClock;
 import io.arrowraft.proto.limits.ItemsLimit;
@@ -12,7 +13,9 @@ import io.arrowraft.proto.pd.GcProgress;
 import io.arrowraft.proto.pd.GcReport;
 import io.arrowraft.proto.pd.JobReport;
 import io.arrowraft.proto.pd.LastRecoveryRequest;
+import io.arrowraft.proto.pd.ListRewritesRequest;
 import io.arrowraft.proto.pd.RangeStatisticsRequest;
+import io.arrowraft.proto.pd.RecordRewriteRequest;
 import io.arrowraft.proto.pd.ReportJobRequest;
 import io.arrowraft.proto.pd.ResolvedRange;
 import io.arrowraft.proto.pd.SchemaLeaseRequest;
@@ -208,6 +211,39 @@ public final class RpcPdClient implements PdClient {
                         .map(lead -> new WallClock.Lead(lead.getFromMillis(), lead.getToMillis()))
                         .toList()))
         .exceptionallyCompose(failure -> ifUnimplemented(failure, WallClock.EXACT));
+  }
+
+  @Override
+  public CompletableFuture<Void> recordRewrite(KeyRange range) {
+    return calls
+        .call(
+            PdMethods.RECORD_REWRITE,
+            header ->
+                RecordRewriteRequest.newBuilder()
+                    .setHeader(header)
+                    .setStartKey(PdRegion.wire(range.start()))
+                    .setEndKey(PdRegion.wire(range.end()))
+                    .build())
+        .thenAccept(response -> {})
+        .exceptionallyCompose(failure -> ifUnimplemented(failure, null));
+  }
+
+  @Override
+  public CompletableFuture<List<KeyRange>> rewritesSince(Timestamp after) {
+    return calls
+        .call(
+            PdMethods.LIST_REWRITES,
+            header ->
+                ListRewritesRequest.newBuilder().setHeader(header).setAfter(after.value()).build())
+        .thenApply(
+            response ->
+                response.getRangesList().stream()
+                    .map(
+                        range ->
+                            KeyRange.of(
+                                range.getStartKey().toByteArray(), range.getEndKey().toByteArray()))
+                    .toList())
+        .exceptionallyCompose(failure -> ifUnimplemented(failure, List.of()));
   }
 
   @Override

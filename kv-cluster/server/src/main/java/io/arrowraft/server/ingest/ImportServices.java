@@ -38,6 +38,7 @@ import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.region.RegionStore;
+import io.arrowraft.server.region.RewriteRecorder;
 import io.arrowraft.server.region.SafePointPassedException;
 import io.arrowraft.server.region.UndeterminedResultException;
 import io.arrowraft.server.txn.MaxTsLimit;
@@ -81,6 +82,7 @@ public final class ImportServices {
   private final IngestConfig config;
   private final FlowController flow;
   private final MaxTsLimit maxTsLimit;
+  private final RewriteRecorder rewrites;
   private final EventLoop timers;
   private final WorkerPool workers;
   private final StagedFiles staged;
@@ -98,8 +100,9 @@ public final class ImportServices {
    *
    * @param flow notified of import mode changes, and consulted for free disk space
    * @param maxTsLimit upper limit on the commit timestamps of imported versions
+   * @param rewrites makes the imports of other clients known to backups
    */
-  public record Admission(FlowController flow, MaxTsLimit maxTsLimit) {}
+  public record Admission(FlowController flow, MaxTsLimit maxTsLimit, RewriteRecorder rewrites) {}
 
   /**
    * Creates the services.
@@ -120,6 +123,7 @@ public final class ImportServices {
     this.config = config;
     this.flow = admission.flow();
     this.maxTsLimit = admission.maxTsLimit();
+    this.rewrites = admission.rewrites();
     this.timers = timers;
     this.workers = environment.loops().newPool("import", config.threads(), TASKS_MAX);
     this.staged = new StagedFiles(engine, config, environment.time());
@@ -175,10 +179,16 @@ public final class ImportServices {
                     ingest(
                         request.getContext(),
                         request.hasSst() ? List.of(request.getSst()) : List.of(),
+                        rewrites,
                         call))
             .unary(
                 RpcMethods.of(ImportSSTGrpc.getMultiIngestMethod()),
-                (request, call) -> ingest(request.getContext(), request.getSstsList(), call))
+                (request, call) ->
+                    ingest(
+                        request.getContext(),
+                        request.getSstsList(),
+                        request.getSkipRewriteRecord() ? RewriteRecorder.NONE : rewrites,
+                        call))
             .build(),
         RpcService.named(ImportCopiesGrpc.SERVICE_NAME)
             .unary(
@@ -325,7 +335,7 @@ public final class ImportServices {
   // Ingestion.
 
   private CompletionStage<IngestResponse> ingest(
-      Context context, List<SSTMeta> metas, RpcCall call) {
+      Context context, List<SSTMeta> metas, RewriteRecorder recorder, RpcCall call) {
     if (metas.isEmpty()) {
       return CompletableFuture.completedFuture(readiness());
     }
@@ -337,7 +347,7 @@ public final class ImportServices {
               if (!full.isEmpty()) {
                 throw RegionErrors.diskFull(regions.storeId(), full);
               }
-              return ingestion.ingest(RegionContext.of(context, deadline), metas);
+              return ingestion.ingest(RegionContext.of(context, deadline), metas, recorder);
             })
         .handle(
             (none, failure) -> {

@@ -1,5 +1,7 @@
 package io.arrowraft.server.ingest;
 
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.importsst.SSTMeta;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.store.Family;
@@ -10,11 +12,14 @@ import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.region.RegionView;
+import io.arrowraft.server.region.RewriteRecorder;
 import io.arrowraft.server.replica.PeerChanges;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -40,7 +45,8 @@ final class Ingestion {
    * @return a stage that fails with {@link RegionErrorException} or with any error from {@link
    *     RegionStore#ingest}
    */
-  CompletionStage<Void> ingest(RegionContext request, List<SSTMeta> metas) {
+  CompletionStage<Void> ingest(
+      RegionContext request, List<SSTMeta> metas, RewriteRecorder recorder) {
     Optional<RegionView> view = regions.region(request.regionId());
     boolean current =
         view.isPresent()
@@ -55,8 +61,27 @@ final class Ingestion {
         .thenCompose(
             responses -> {
               require(view.get(), responses);
-              return regions.ingest(request, files);
+              return versionRange(files)
+                  .map(
+                      range ->
+                          recorder.around(
+                              request.regionId(), range, () -> regions.ingest(request, files)))
+                  .orElseGet(() -> regions.ingest(request, files));
             });
+  }
+
+  /** Returns the smallest range that contains all imported versions, or empty for raw pairs. */
+  private static Optional<KeyRange> versionRange(List<StagedFile> files) {
+    NavigableSet<Bytes> keys = new TreeSet<>();
+    for (StagedFile file : files) {
+      if (file.getFamily() != Family.RAW) {
+        keys.add(Bytes.wrap(file.getFirstKey().toByteArray()));
+        keys.add(Bytes.wrap(file.getLastKey().toByteArray()));
+      }
+    }
+    return keys.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new KeyRange(keys.first(), keys.last().next()));
   }
 
   private List<StagedFile> find(List<SSTMeta> metas) {

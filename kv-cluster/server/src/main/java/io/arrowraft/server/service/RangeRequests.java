@@ -18,6 +18,7 @@ import io.arrowraft.server.region.CollectStep;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.region.RegionView;
+import io.arrowraft.server.region.RewriteRecorder;
 import io.arrowraft.server.txn.RangeRemoval;
 import io.arrowraft.server.txn.RegionBounds;
 import io.arrowraft.storage.engine.WriteBatch;
@@ -62,6 +63,7 @@ final class RangeRequests {
   private final Supplier<? extends CompletionStage<Long>> safePoint;
   private final EventLoop timers;
   private final Forwarder forwarder;
+  private final RewriteRecorder rewrites;
 
   /**
    * Creates the handler.
@@ -74,13 +76,15 @@ final class RangeRequests {
       RegionStore regions,
       Supplier<? extends CompletionStage<Long>> safePoint,
       EventLoop timers,
-      Forwarder forwarder) {
+      Forwarder forwarder,
+      RewriteRecorder rewrites) {
     this.gate = gate;
     this.responder = responder;
     this.regions = regions;
     this.safePoint = safePoint;
     this.timers = timers;
     this.forwarder = forwarder;
+    this.rewrites = rewrites;
   }
 
   CompletionStage<DeleteRangeResponse> delete(DeleteRangeRequest request, RpcCall call) {
@@ -99,12 +103,16 @@ final class RangeRequests {
           // means.
           return (request.getNotifyOnly()
                   ? CompletableFuture.<Void>completedFuture(null)
-                  : remove(region, range))
+                  : remove(
+                      region,
+                      range,
+                      request.getSkipRewriteRecord() ? RewriteRecorder.NONE : rewrites))
               .thenApply(done -> DeleteRangeResponse.getDefaultInstance());
         });
   }
 
-  private CompletionStage<Void> remove(RegionContext request, RangeRemoval range) {
+  private CompletionStage<Void> remove(
+      RegionContext request, RangeRemoval range, RewriteRecorder recorder) {
     return safePoint
         .get()
         .thenCompose(
@@ -117,15 +125,24 @@ final class RangeRequests {
               List<WriteBatch.Operation> removals;
               long term;
               long index;
+              KeyRange removed;
               try (snapshot) {
                 term = snapshot.term();
                 index = snapshot.appliedIndex();
                 removals = range.in(snapshot.region());
+                removed =
+                    KeyRange.of(range.start(), range.end()).within(rangeOf(snapshot.region()));
               }
               return removals.isEmpty()
                   ? CompletableFuture.completedFuture(null)
-                  : regions.collect(
-                      request, term, new CollectStep(regions.safePoint(), index, removals, 0));
+                  : recorder.around(
+                      request.regionId(),
+                      removed,
+                      () ->
+                          regions.collect(
+                              request,
+                              term,
+                              new CollectStep(regions.safePoint(), index, removals, 0)));
             });
   }
 
@@ -175,7 +192,8 @@ final class RangeRequests {
       Context context, UnsafeDestroyRangeRequest request, RpcCall call) {
     return remove(
             gate.admit(context, call),
-            new RangeRemoval(encoded(request.getStartKey()), encoded(request.getEndKey()), true))
+            new RangeRemoval(encoded(request.getStartKey()), encoded(request.getEndKey()), true),
+            rewrites)
         .thenApply(done -> UnsafeDestroyRangeResponse.getDefaultInstance());
   }
 

@@ -25,6 +25,7 @@ import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.lockwait.DeadlockDetector;
 import io.arrowraft.server.lockwait.LockQueues;
 import io.arrowraft.server.region.RegionStore;
+import io.arrowraft.server.region.RewriteRecorder;
 import io.arrowraft.server.slowlog.SlowLog;
 import io.arrowraft.server.stream.ChangeStreams;
 import io.arrowraft.server.stream.TimestampResolver;
@@ -75,7 +76,8 @@ public final class StoreServices implements AutoCloseable {
       MemoryLocks memoryLocks,
       GrantGuard grants,
       ChunkLocator.OtherStores otherStores,
-      ChunkHandover handover) {}
+      ChunkHandover handover,
+      RewriteRecorder rewrites) {}
 
   /**
    * Creates the services.
@@ -153,7 +155,13 @@ public final class StoreServices implements AutoCloseable {
             new StoreRequests(regions, flow.slowness(), time),
             new HistoryRequests(gate, responder, reads, time),
             new RangeRequests(
-                gate, responder, regions, safePoint, schedulerLoop, forwarder::apply));
+                gate,
+                responder,
+                regions,
+                safePoint,
+                schedulerLoop,
+                forwarder::apply,
+                served.rewrites()));
     MemoryGuard memory = new MemoryGuard(flow.memory());
     this.services =
         List.of(

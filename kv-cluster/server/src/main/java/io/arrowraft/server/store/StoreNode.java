@@ -251,7 +251,8 @@ public final class StoreNode implements AutoCloseable {
                 memoryLocks,
                 grants,
                 remote::listChunks,
-                new RemoteChunkHandover(pd, remote)),
+                new RemoteChunkHandover(pd, remote),
+                pd::recordRewrite),
             config.services(),
             () -> pd.timestamp().thenApply(Timestamp::value),
             () -> pd.gcSafePoint().thenApply(Timestamp::value),
@@ -280,7 +281,7 @@ public final class StoreNode implements AutoCloseable {
             storage.data(),
             regions.regions(),
             config.imports().withApi(config.services().api()),
-            new ImportServices.Admission(services.flow(), services.maxTsLimit()),
+            new ImportServices.Admission(services.flow(), services.maxTsLimit(), pd::recordRewrite),
             new RemoteFiles(client, addresses),
             transportLoop);
     imports.start();

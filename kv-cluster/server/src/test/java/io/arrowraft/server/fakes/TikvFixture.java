@@ -23,6 +23,7 @@ import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.lockwait.ClusterDeadlockDetector;
 import io.arrowraft.server.lockwait.DeadlockDetectorService;
 import io.arrowraft.server.region.RegionEvent;
+import io.arrowraft.server.region.RewriteRecorder;
 import io.arrowraft.server.service.ServiceConfig;
 import io.arrowraft.server.service.StoreServices;
 import io.arrowraft.server.stream.ChangeStreams;
@@ -79,7 +80,8 @@ public final class TikvFixture implements AutoCloseable {
                 (store, request) ->
                     CompletableFuture.failedFuture(
                         new IllegalStateException("the fixture has only one store")),
-                (region, tables) -> {}),
+                (region, tables) -> {},
+                RewriteRecorder.NONE),
             config,
             () ->
                 placementStopped

@@ -34,6 +34,7 @@ import io.arrowraft.server.fakes.TikvFixture;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.flow.FlowLimits;
 import io.arrowraft.server.flow.MemoryReservation;
+import io.arrowraft.server.region.RewriteRecorder;
 import io.arrowraft.server.txn.MaxTsLimit;
 import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.EnginePressure;
@@ -100,7 +101,8 @@ class ImportServicesTest {
             config,
             new ImportServices.Admission(
                 flow,
-                new MaxTsLimit(SystemTime.INSTANCE, () -> CompletableFuture.completedFuture(TS))),
+                new MaxTsLimit(SystemTime.INSTANCE, () -> CompletableFuture.completedFuture(TS)),
+                RewriteRecorder.NONE),
             new AgreeingReplicas(),
             threads.newLoop("timers")));
   }

@@ -45,6 +45,7 @@ import io.arrowraft.server.ingest.StagedFiles;
 import io.arrowraft.server.region.CollectStep;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionView;
+import io.arrowraft.server.region.RewriteRecorder;
 import io.arrowraft.server.txn.MaxTsLimit;
 import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.mvcc.MvccKeys;
@@ -146,7 +147,8 @@ class IngestClusterTest {
             IngestConfig.defaults(),
             new ImportServices.Admission(
                 new FlowController(FlowLimits.defaults(), cluster.world, environment.meters()),
-                new MaxTsLimit(cluster.world, () -> CompletableFuture.completedFuture(TS))),
+                new MaxTsLimit(cluster.world, () -> CompletableFuture.completedFuture(TS)),
+                RewriteRecorder.NONE),
             new OtherStores(),
             environment.loops().newLoop("import-timers"));
     services.start();

@@ -1,6 +1,7 @@
 package io.arrowraft.server.peer;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.WallClock;
 import io.arrowraft.pd.client.MinServiceSafePoint;
@@ -309,6 +310,16 @@ public final class TestPd {
     @Override
     public CompletableFuture<Timestamp> revokeSchemaLeases(
         long table, long holder, Timestamp before) {
+      return unused();
+    }
+
+    @Override
+    public CompletableFuture<Void> recordRewrite(KeyRange range) {
+      return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<List<KeyRange>> rewritesSince(Timestamp after) {
       return unused();
     }
 

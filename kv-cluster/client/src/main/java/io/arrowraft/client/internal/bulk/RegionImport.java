@@ -266,7 +266,11 @@ final class RegionImport<Q, R> {
         new RegionRequest<>(
             INGEST,
             context ->
-                MultiIngestRequest.newBuilder().setContext(context).addAllSsts(metas).build(),
+                MultiIngestRequest.newBuilder()
+                    .setContext(context)
+                    .addAllSsts(metas)
+                    .setSkipRewriteRecord(true)
+                    .build(),
             Wire.regionError(IngestResponse::hasError, IngestResponse::getError));
     return calls
         .send(batch.region(), request, backoff)

@@ -50,6 +50,7 @@ final class DestroyRange {
                                   .setContext(context)
                                   .setStartKey(Wire.of(start))
                                   .setEndKey(Wire.of(last ? end : Bytes.EMPTY))
+                                  .setSkipRewriteRecord(true)
                                   .build()),
                       backoff)
                   .thenCompose(
