@@ -90,11 +90,7 @@ public final class BackupCommand implements Callable<Integer> {
         BackupOutput output = new BackupOutput(spec)) {
       BackupSummary written = Backup.run(client, storage, options, output);
       output.result("Wrote ", written);
-      if (written.rawKeys() > 0) {
-        output.note(
-            "Raw keys are not a snapshot: each has the value and expiry that it had when it was"
-                + " read.");
-      }
+      output.warnOfRawKeys(written);
     }
     return 0;
   }

@@ -87,6 +87,13 @@ final class BackupOutput implements BackupListener, AutoCloseable {
             count(backup.rawKeys(), "raw key")));
   }
 
+  void warnOfRawKeys(BackupSummary backup) {
+    if (backup.rawKeys() > 0) {
+      note(
+          "Raw keys are not a snapshot: each has the value and expiry that it had when it was read.");
+    }
+  }
+
   private static String count(long count, String noun) {
     return String.format(Locale.ROOT, "%,d %s%s", count, noun, count == 1 ? "" : "s");
   }

@@ -1,6 +1,7 @@
 package io.arrowraft.cli.backup;
 
 import io.arrowraft.backup.Backup;
+import io.arrowraft.backup.BackupSummary;
 import io.arrowraft.backup.LogWindow;
 import io.arrowraft.backup.PointInTime;
 import io.arrowraft.backup.Restore;
@@ -113,7 +114,9 @@ public final class RestoreCommand implements Callable<Integer> {
       output.result("Verified all files of ", Restore.check(storage, options, output));
     } else {
       try (AsyncClient client = cluster.connect()) {
-        output.result("Restored from ", Restore.run(client, storage, options, output));
+        BackupSummary restored = Restore.run(client, storage, options, output);
+        output.result("Restored from ", restored);
+        output.warnOfRawKeys(restored);
       }
     }
   }
