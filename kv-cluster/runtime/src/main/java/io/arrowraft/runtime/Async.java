@@ -49,6 +49,28 @@ public final class Async {
   }
 
   /**
+   * Runs {@code action} with the value of {@code stage}, as a task of a loop. An exception of the
+   * action, and a failure of the stage, reach the loop's failure handling. A future would only
+   * store them.
+   */
+  public static <T> void acceptOn(EventLoop loop, CompletionStage<T> stage, Consumer<T> action) {
+    stage.whenComplete(
+        (value, failure) ->
+            loop.execute(
+                () -> {
+                  if (failure == null) {
+                    action.accept(value);
+                  } else if (cause(failure) instanceof RuntimeException unchecked) {
+                    throw unchecked;
+                  } else if (cause(failure) instanceof Error error) {
+                    throw error;
+                  } else {
+                    throw new CompletionException(cause(failure));
+                  }
+                }));
+  }
+
+  /**
    * Completes {@code target} with the value or the failure, unwrapping any {@link
    * CompletionException}.
    */

@@ -56,28 +56,30 @@ final class MissedMerges {
     long applied = peer.appliedIndex();
     Optional<Region> target = peer.preparedMerge().map(merge -> merge.state().getTarget());
     Region past = peer.region();
-    Async.on(controlLoop, holdersOf(past))
-        .whenComplete(
-            (found, failure) -> {
-              if (failure != null) {
-                LOG.debug(
-                    "Failed to look up the regions that now cover a range: region={}, reason={}",
-                    peer.regionId(),
-                    Async.cause(failure).getMessage());
-              } else {
-                Successors.newest(past, found)
-                    .ifPresent(owner -> checkNeighbors(peer, target, owner, applied));
-              }
-            });
+    Async.acceptOn(
+        controlLoop,
+        holdersOf(past),
+        found ->
+            Successors.newest(past, found)
+                .ifPresent(owner -> checkNeighbors(peer, target, owner, applied)));
   }
 
+  /** Returns no regions if the lookup fails. The replica then repeats the check later. */
   private CompletableFuture<List<Region>> holdersOf(Region past) {
     return host.pd()
         .scanRegions(
             Bytes.wrap(past.getStartKey().toByteArray()),
             Bytes.wrap(past.getEndKey().toByteArray()),
             Successors.MAX)
-        .thenApply(found -> found.stream().map(PdRegion::meta).toList());
+        .thenApply(found -> found.stream().map(PdRegion::meta).toList())
+        .exceptionally(
+            failure -> {
+              LOG.debug(
+                  "Failed to look up the regions that now cover a range: region={}, reason={}",
+                  past.getId(),
+                  Async.cause(failure).getMessage());
+              return List.of();
+            });
   }
 
   /**
@@ -86,8 +88,10 @@ final class MissedMerges {
    */
   private void checkNeighbors(Mergeable peer, Optional<Region> target, Region owner, long applied) {
     long version = owner.getRegionEpoch().getVersion();
-    Async.on(peer.loop(), demand.isNeeded(rangeOf(peer), target, version))
-        .thenAccept(needed -> destroyIfMerged(peer, owner, new NeedCheck(applied, needed)));
+    Async.acceptOn(
+        peer.loop(),
+        demand.isNeeded(rangeOf(peer), target, version),
+        needed -> destroyIfMerged(peer, owner, new NeedCheck(applied, needed)));
   }
 
   private static Region rangeOf(Mergeable peer) {
@@ -148,13 +152,14 @@ final class MissedMerges {
   }
 
   private void queryOtherStores(Mergeable peer, Region owner, NeedCheck needCheck) {
-    Async.on(peer.loop(), mergeOutcomes.haveSeenMerged(peer.region(), owner))
-        .thenAccept(
-            merged -> {
-              if (merged && isStillValid(needCheck, peer) && isUnneeded(peer, needCheck)) {
-                destroy(peer, owner);
-              }
-            });
+    Async.acceptOn(
+        peer.loop(),
+        mergeOutcomes.haveSeenMerged(peer.region(), owner),
+        merged -> {
+          if (merged && isStillValid(needCheck, peer) && isUnneeded(peer, needCheck)) {
+            destroy(peer, owner);
+          }
+        });
   }
 
   private static void destroy(Mergeable peer, Region owner) {

@@ -60,6 +60,9 @@ public final class RegionTestCluster {
   /** Identifies the messages of one Raft group to one store. */
   private record GroupRoute(long toStore, long groupId) {}
 
+  /** Runs on the caller's loop when a store queries another one about a merge. */
+  Runnable beforeMergeQuery = () -> {};
+
   /** The state of one store, kept across restarts. */
   public static final class Node {
     public final long id;
@@ -411,6 +414,7 @@ public final class RegionTestCluster {
 
     @Override
     public CompletionStage<Boolean> hasMerged(long store, long region) {
+      beforeMergeQuery.run();
       return connected(from, store)
           ? nodes.get(store).store.hasMerged(region)
           : CompletableFuture.failedFuture(

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -97,6 +98,34 @@ class StaleReplicaDetectionTest {
     cluster.unblock();
     cluster.awaitReplicasEqual(region);
     cluster.awaitReplicasEqual(child);
+  }
+
+  @Test
+  void reportsAFailureOfTheCheckForAMissedMergeAndRepeatsTheCheck() {
+    List<Throwable> failures = cluster.world.allowContainedFailures();
+    RuntimeException broken = new IllegalStateException("the check failed");
+    AtomicBoolean armed = new AtomicBoolean(true);
+    cluster.beforeMergeQuery =
+        () -> {
+          if (armed.getAndSet(false)) {
+            throw broken;
+          }
+        };
+    long source = cluster.split(1, "m").get(0).getId();
+    cluster.awaitReplicasEqual(source);
+    cluster.world.run(Duration.ofSeconds(1));
+    RegionTestCluster.Node away = cluster.followersOf(1).get(0);
+    Peer leaving = cluster.request(away, 1).peer();
+    cluster.isolate(away);
+    mergeIntoFirst(source, "c");
+    change(leaving, ConfChangeType.RemoveNode);
+    cluster.world.run(Duration.ofSeconds(5));
+    cluster.heal();
+
+    cluster.world.until(
+        "the source's destruction", Duration.ofSeconds(60), () -> away.logs.load(source).isEmpty());
+
+    assertThat(failures).containsExactly(broken);
   }
 
   /**
