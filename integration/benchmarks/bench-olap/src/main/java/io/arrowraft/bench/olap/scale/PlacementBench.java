@@ -58,6 +58,7 @@ public final class PlacementBench {
             ports,
             new TimestampService(
                 config.timestamps(),
+                state,
                 ports,
                 ports,
                 ports,
