@@ -3,6 +3,8 @@ package io.arrowraft.backup;
 import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.backup.storage.StorageAddress;
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.table.schema.MetaCounter;
+import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
@@ -103,7 +105,7 @@ public final class Backup {
     Manifest done =
         new BackupWriter(runner, started, options.fileBytes(), job)
             .write(before.filter(base -> base.timestamp() == started.base()));
-    Optional<String> loss = findLossSince(client, started.oldestRead());
+    Optional<String> loss = findInconsistency(started);
     if (loss.isPresent()) {
       throw new BackupException(
           "The backup cannot be completed: " + loss.get() + ". Run the backup again.");
@@ -132,6 +134,22 @@ public final class Backup {
         ? Optional.of(
             "the unsafe recovery at " + Timestamps.describe(recovery) + " may have lost writes")
         : Optional.empty();
+  }
+
+  /** Describes why what a backup has read so far may not be the state at its timestamp. */
+  private Optional<String> findInconsistency(Manifest backup) {
+    return findLossSince(client, backup.oldestRead())
+        .or(
+            () ->
+                Rewrites.since(client, backup.at())
+                    .among(backup.plan(), backup.catalog().lastTableId())
+                    .stream()
+                    .findFirst()
+                    .map(
+                        part ->
+                            "another client's import or range deletion has changed "
+                                + backup.folderOf(part)
+                                + " since the backup began"));
   }
 
   private void protect(Manifest backup) {
@@ -210,7 +228,7 @@ public final class Backup {
         || (incremental && checkpoint.base() != before.orElseThrow().timestamp())) {
       return Optional.of("the previous backup no longer exists");
     }
-    Optional<String> loss = findLossSince(client, checkpoint.oldestRead());
+    Optional<String> loss = findInconsistency(checkpoint);
     if (loss.isPresent()) {
       return loss;
     }
@@ -233,6 +251,10 @@ public final class Backup {
   private Manifest begin(Optional<Manifest> before) throws IOException {
     Timestamp now = client.await(client.timestamp());
     SavedCatalog catalog = SavedCatalog.read(client, now, options.tables());
+    // A table that is restored with a reverted counter would overwrite its own rows.
+    Timestamp recovery = client.awaitRead(client.transactions().lastRecovery(MetaKeys.issuedIds()));
+    client.awaitRead(
+        MetaCounter.requireRepaired(client.snapshotAt(now), recovery, "take a backup"));
     long base =
         !options.full() && before.isPresent() && canBuildOn(before.get(), now)
             ? before.get().timestamp()

@@ -14,15 +14,22 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.TableName;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -159,6 +166,77 @@ class PointInTimeRestoreIT extends BackupRestoreFixture {
   }
 
   @Test
+  void followsAnotherClientsImportThatOnlyReplacesAValueAndItsRangeDeletion() throws IOException {
+    source.numbers("shop.other", 3);
+    source.put(pairs("k", 20));
+    Timestamp backdated = source.now();
+    LogBackup log = open();
+    log.advance();
+    new OtherClient(source).importVersion("k1005", "imported", backdated);
+    Timestamp during = log.advance();
+    assertRestoredExactly(log.advance());
+
+    assertThatThrownBy(() -> restore(point(during), NEWEST))
+        .hasMessageContaining("another client's import");
+    restore(point(during), NEWEST.withTables(List.of(TableName.parse("shop.other"))));
+    target.clear();
+
+    new OtherClient(source).deleteRange("k", "k1010");
+    Timestamp deleted = log.advance();
+    assertThatThrownBy(() -> restore(point(deleted), NEWEST))
+        .hasMessageContaining("range deletion");
+    assertRestoredExactly(log.advance());
+  }
+
+  @Test
+  void backupCopiesWhatAnImportHasReplacedAndFailsDuringARangeDeletion() throws IOException {
+    source.put(pairs("k", 20));
+    Timestamp backdated = source.now();
+    Backup.run(source.client(), storage, SMALL_FILES, BackupListener.SILENT);
+    new OtherClient(source).importVersion("k1005", "imported", backdated);
+    Backup.run(source.client(), storage, SMALL_FILES, BackupListener.SILENT);
+    Restore.run(target.client(), storage, NEWEST, BackupListener.SILENT);
+    assertThat(target.keys(target.now())).isEqualTo(source.keys(source.now()));
+
+    BackupListener deleting =
+        new BackupListener() {
+          @Override
+          public void begin(String phase, long steps) {
+            new OtherClient(source).deleteRange("k", "k1010");
+          }
+        };
+    assertThatThrownBy(() -> Backup.run(source.client(), storage, SMALL_FILES, deleting))
+        .hasMessageContaining("range deletion has changed keys");
+    Backup.run(source.client(), storage, SMALL_FILES, BackupListener.SILENT);
+  }
+
+  @Tag("nightly")
+  @Test
+  void noticesRawKeysWhileTheComparisonLags() throws IOException {
+    // More keys than one step of the comparison reads.
+    Iterator<KeyValue> many =
+        IntStream.range(1_000_000, 1_140_000)
+            .mapToObj(i -> new KeyValue(key("k" + i), key("v")))
+            .iterator();
+    try (BackupTestCluster large = BackupTestCluster.start(local.resolve("large"), 1)) {
+      large.await(
+          large
+              .client()
+              .imports()
+              .versions(
+                  key("k"), key("l"), PairSource.of(many), ImportOptions.defaults(), n -> {}));
+      LogBackup log = LogBackup.open(large.client(), storage, HOLD, BackupListener.SILENT);
+      log.advance();
+      large.await(large.client().raw().put(key("raw"), key("v")));
+      Timestamp withRaw = log.advance();
+
+      assertThatThrownBy(
+              () -> Restore.check(storage, point(withRaw), NEWEST, BackupListener.SILENT))
+          .hasMessageContaining("raw keys");
+    }
+  }
+
+  @Test
   void startsANewIntervalAfterGarbageCollectionHasPassedTheCheckpoint() throws IOException {
     TableHandle table = source.numbers("shop.numbers", 3);
     LogBackup log = open();
@@ -177,6 +255,30 @@ class PointInTimeRestoreIT extends BackupRestoreFixture {
     assertRestoredExactly(resumed);
     restore(point(checkpoint), NEWEST);
     assertThat(target.rows("shop.numbers")).hasSize(3);
+  }
+
+  @Test
+  void rejectsATimeAtWhichTimestampsWereAheadAndDoesNotPruneEarly() throws Exception {
+    try (BackupTestCluster ahead = BackupTestCluster.start(local.resolve("ahead"), 1)) {
+      LogBackup log = LogBackup.open(ahead.client(), storage, HOLD, BackupListener.SILENT);
+      Instant before = Instant.ofEpochMilli(log.advance().physicalMillis() - 1);
+      Backup.run(ahead.client(), storage, SMALL_FILES.withFull(true), BackupListener.SILENT);
+      Timestamp skipTo = Timestamp.of(before.toEpochMilli() + 200_000, 0);
+      String address = "http://" + ahead.cluster().pdAddress() + "/pd/api/v1/admin/reset-ts";
+      HttpRequest skip =
+          HttpRequest.newBuilder(URI.create(address))
+              .POST(HttpRequest.BodyPublishers.ofString("{\"tso\":\"" + skipTo + "\"}"))
+              .build();
+      assertThat(HttpClient.newHttpClient().send(skip, BodyHandlers.discarding()).statusCode())
+          .isEqualTo(200);
+      log.advance();
+
+      assertThat(BackupPruning.run(storage, Duration.ofMinutes(2), true).backups()).isEmpty();
+      assertThat(PointInTime.timestampAt(storage, before).physicalMillis())
+          .isEqualTo(before.toEpochMilli());
+      assertThatThrownBy(() -> PointInTime.timestampAt(storage, before.plusSeconds(300)))
+          .hasMessageContaining("run ahead of its clock");
+    }
   }
 
   @Test

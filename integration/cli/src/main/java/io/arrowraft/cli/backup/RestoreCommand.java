@@ -1,6 +1,7 @@
 package io.arrowraft.cli.backup;
 
 import io.arrowraft.backup.Backup;
+import io.arrowraft.backup.BackupSummary;
 import io.arrowraft.backup.LogWindow;
 import io.arrowraft.backup.PointInTime;
 import io.arrowraft.backup.Restore;
@@ -108,12 +109,14 @@ public final class RestoreCommand implements Callable<Integer> {
             .withAs(Optional.ofNullable(as))
             .withTransfer(transferOptions.transfer(storageOptions.address(location)));
     if (pointInTime.isSet()) {
-      restoreOrCheck(storage, pointInTime.target(output), options, output);
+      restoreOrCheck(storage, pointInTime.target(storage, output), options, output);
     } else if (check) {
       output.result("Verified all files of ", Restore.check(storage, options, output));
     } else {
       try (AsyncClient client = cluster.connect()) {
-        output.result("Restored from ", Restore.run(client, storage, options, output));
+        BackupSummary restored = Restore.run(client, storage, options, output);
+        output.result("Restored from ", restored);
+        output.warnOfRawKeys(restored);
       }
     }
   }

@@ -1,7 +1,9 @@
 package io.arrowraft.pd.client;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.keys.WallClock;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.pd.GcProgress;
@@ -62,6 +64,15 @@ public interface PdClient extends AutoCloseable {
    * It is recorded before a rebuilt region serves, so call this after the reads that it validates.
    */
   CompletableFuture<Timestamp> lastRecovery(Bytes start, Bytes end);
+
+  /** Returns the relation between the clock and the timestamps since the GC safe point. */
+  CompletableFuture<WallClock> wallClock();
+
+  /** Records that an import or a range deletion is about to change a range, or just has. */
+  CompletableFuture<Void> recordRewrite(KeyRange range);
+
+  /** Returns ranges that contain all those recorded after a timestamp that GC has not passed. */
+  CompletableFuture<List<KeyRange>> rewritesSince(Timestamp after);
 
   /**
    * Registers a lease on the schema of a table.

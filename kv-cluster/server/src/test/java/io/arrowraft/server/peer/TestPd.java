@@ -1,7 +1,9 @@
 package io.arrowraft.server.peer;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.keys.WallClock;
 import io.arrowraft.pd.client.MinServiceSafePoint;
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.pd.client.PdException;
@@ -308,6 +310,21 @@ public final class TestPd {
     @Override
     public CompletableFuture<Timestamp> revokeSchemaLeases(
         long table, long holder, Timestamp before) {
+      return unused();
+    }
+
+    @Override
+    public CompletableFuture<Void> recordRewrite(KeyRange range) {
+      return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<List<KeyRange>> rewritesSince(Timestamp after) {
+      return unused();
+    }
+
+    @Override
+    public CompletableFuture<WallClock> wallClock() {
       return unused();
     }
 
