@@ -1,6 +1,7 @@
 package io.arrowraft.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
@@ -39,6 +40,7 @@ class DataDirectoryFaultsIT {
   private record Fault(Path file, Kind kind) {}
 
   @TempDir private Path temporary;
+  private long dataVersion;
 
   @Test
   void sampledFileFaultsNeverLoseDataSilently() throws IOException {
@@ -49,6 +51,38 @@ class DataDirectoryFaultsIT {
   @Tag("nightly")
   void allFileFaultsNeverLoseDataSilently() throws IOException {
     injectFaults(Integer.MAX_VALUE);
+  }
+
+  @Test
+  void storeRejectsAnOlderCopyOfItsWholeDirectory() throws IOException {
+    Path directory = temporary.resolve("cluster");
+    Path store = directory.resolve("store-1");
+    Path copy = temporary.resolve("copy");
+    runUntilHeartbeat(directory);
+    for (Path file : contents(store)) {
+      Files.copy(file, copy.resolve(store.relativize(file)));
+    }
+    runUntilHeartbeat(directory);
+    Path latest = Files.move(store, temporary.resolve("latest"));
+    Files.move(copy, store);
+
+    assertThatThrownBy(() -> start(directory).close())
+        .hasStackTraceContaining("its data directory is an older copy");
+
+    Files.move(store, copy);
+    Files.move(latest, store);
+    start(directory).close();
+  }
+
+  /** Runs a cluster until the placement driver has processed a heartbeat of this run. */
+  private void runUntilHeartbeat(Path directory) {
+    try (EmbeddedCluster cluster = start(directory);
+        AsyncClient client = connect(cluster)) {
+      long before = dataVersion;
+      while (dataVersion == before) {
+        dataVersion = client.await(client.placement().stores()).get(0).meta().getDataVersion();
+      }
+    }
   }
 
   private void injectFaults(int count) throws IOException {

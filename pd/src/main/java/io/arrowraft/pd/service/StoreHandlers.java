@@ -66,7 +66,7 @@ final class StoreHandlers {
         PDGrpc.getStoreHeartbeatMethod(),
         StoreHeartbeatRequest::getHeader,
         header -> StoreHeartbeatResponse.newBuilder().setHeader(header).build(),
-        (request, ok, call) -> CompletableFuture.completedFuture(heartbeat(request, ok)));
+        (request, ok, call) -> heartbeat(request, ok));
   }
 
   private GetStoreResponse get(long id, ResponseHeader ok) {
@@ -177,7 +177,8 @@ final class StoreHandlers {
         .toList();
   }
 
-  private StoreHeartbeatResponse heartbeat(StoreHeartbeatRequest request, ResponseHeader ok) {
+  private CompletionStage<StoreHeartbeatResponse> heartbeat(
+      StoreHeartbeatRequest request, ResponseHeader ok) {
     long id = request.getStats().getStoreId();
     Optional<Store> store = leader.state().store(id);
     ResponseHeader header =
@@ -196,7 +197,13 @@ final class StoreHandlers {
             .setHeader(header)
             .setClusterVersion(leader.state().clusterVersion().toString());
     store.ifPresent(known -> response.setState(known.getNodeState()));
-    return response.build();
+    long version = request.getStats().getDataVersion();
+    return header.hasError() || version <= store.get().getDataVersion()
+        ? CompletableFuture.completedFuture(response.build())
+        : leader
+            .log()
+            .propose(new PdCommand.RaiseDataVersion(id, version))
+            .thenApply(raised -> response.build());
   }
 
   /**

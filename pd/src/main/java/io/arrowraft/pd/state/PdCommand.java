@@ -144,6 +144,9 @@ public sealed interface PdCommand {
   /** Deletes the record of a tombstone store. */
   record ForgetStore(long id) implements PdCommand {}
 
+  /** Raises the version that a store's data directory must have at its next start. */
+  record RaiseDataVersion(long id, long version) implements PdCommand {}
+
   /** Updates a member's address. */
   record MoveMember(long id, String address) implements PdCommand {}
 

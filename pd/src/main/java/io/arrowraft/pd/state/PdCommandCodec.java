@@ -67,6 +67,8 @@ public final class PdCommandCodec {
       store.setPhysicallyDestroyed(c.destroyed());
     } else if (command instanceof PdCommand.ForgetStore c) {
       message.getChangeStoreBuilder().setId(c.id()).setForget(true);
+    } else if (command instanceof PdCommand.RaiseDataVersion c) {
+      message.getChangeStoreBuilder().setId(c.id()).setDataVersion(c.version());
     } else if (command instanceof PdCommand.MoveMember c) {
       message.getMoveMemberBuilder().setId(c.id()).setAddress(c.address());
     } else if (command instanceof PdCommand.RankMember c) {
@@ -88,6 +90,9 @@ public final class PdCommandCodec {
   }
 
   private static PdCommand store(ChangeStore m) {
+    if (m.getDataVersion() != 0) {
+      return new PdCommand.RaiseDataVersion(m.getId(), m.getDataVersion());
+    }
     return m.getForget()
         ? new PdCommand.ForgetStore(m.getId())
         : new PdCommand.ChangeStore(

@@ -138,6 +138,8 @@ public final class PdState {
       return settings.change(c);
     } else if (command instanceof PdCommand.ChangeStore c) {
       return StoreChanges.change(stores, c);
+    } else if (command instanceof PdCommand.RaiseDataVersion c) {
+      return StoreChanges.raiseDataVersion(stores, c);
     } else if (command instanceof PdCommand.ForgetStore c) {
       return StoreChanges.forget(stores, c.id());
     } else if (command instanceof PdCommand.MoveMember c) {

@@ -55,8 +55,9 @@ public final class StateCopies {
         StateCopy.newBuilder()
             .setVersion(version)
             .setMeta(state.meta().toBuilder().clearNextId().clearTimestampLimit())
-            .addAllStores(state.stores())
             .addAllMembers(state.members());
+    // Data versions change with every heartbeat, and the stores would fetch a new copy each time.
+    state.stores().forEach(store -> copy.addStores(store.toBuilder().clearDataVersion()));
     state
         .serviceSafePoints()
         .forEach(hold -> copy.addServiceSafePoints(StateRecords.message(hold)));

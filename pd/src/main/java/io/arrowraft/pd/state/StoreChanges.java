@@ -44,6 +44,16 @@ final class StoreChanges {
     return new Applied(new PdResult.Done(), List.of(StateRecords.put(changed.build())));
   }
 
+  static Applied raiseDataVersion(Map<Long, Store> stores, PdCommand.RaiseDataVersion c) {
+    Store known = stores.get(c.id());
+    if (known == null || known.getDataVersion() >= c.version()) {
+      return new Applied(new PdResult.Done(), List.of());
+    }
+    Store raised = known.toBuilder().setDataVersion(c.version()).build();
+    stores.put(c.id(), raised);
+    return new Applied(new PdResult.Done(), List.of(StateRecords.put(raised)));
+  }
+
   static Applied forget(Map<Long, Store> stores, long id) {
     Store known = stores.get(id);
     if (known == null) {
@@ -71,6 +81,7 @@ final class StoreChanges {
         .setState(known.getState())
         .setNodeState(known.getNodeState())
         .setPhysicallyDestroyed(known.getPhysicallyDestroyed())
+        .setDataVersion(known.getDataVersion())
         .clearLabels()
         .addAllLabels(labels.values())
         .build();

@@ -73,6 +73,7 @@ class PdStateTest {
         small.map(n -> PdCommand.ChangeStore.state(n, StoreState.forNumber((int) (n % 3)), n == 5)),
         small.map(n -> PdCommand.ChangeStore.labels(n, List.of(label("zone", "z" + n)))),
         small.map(PdCommand.ForgetStore::new),
+        small.map(n -> new PdCommand.RaiseDataVersion(n, n + 1)),
         small.map(id -> etcd(e -> e.getGrantBuilder().setId(id).setTimeToLive(5))),
         small.map(id -> etcd(e -> e.setRevoke(id))),
         small.map(revision -> etcd(e -> e.setCompact(revision))),

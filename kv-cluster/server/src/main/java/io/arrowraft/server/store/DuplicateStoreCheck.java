@@ -7,6 +7,7 @@ import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.store.ListRegionsRequest;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.rpc.RpcClient;
+import io.arrowraft.storage.engine.EngineException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,8 @@ import org.slf4j.LoggerFactory;
  * Detects another process running as this store on a copy of its data directory. Two such processes
  * would vote independently, and each would acknowledge writes that the other lacks. The directory
  * lock does not cover copies, so this class probes the store's last registered address.
+ *
+ * <p>Also detects a copy that is older than the directory with which the store last ran.
  */
 final class DuplicateStoreCheck {
   private static final Logger LOG = LoggerFactory.getLogger(DuplicateStoreCheck.class);
@@ -31,8 +34,11 @@ final class DuplicateStoreCheck {
     this.client = client;
   }
 
-  /** Fails with a {@link StoreStartException} if another process serves as {@code store}. */
-  CompletableFuture<Void> requireNoDuplicate(Store store) {
+  /**
+   * Fails with a {@link StoreStartException} if another process serves as {@code store}, and with
+   * an {@link EngineException} if the store has reported a later version of its data directory.
+   */
+  CompletableFuture<Void> requireOriginal(Store store, long dataVersion) {
     return pd.store(store.getId())
         .handle(
             (known, failure) -> {
@@ -51,7 +57,19 @@ final class DuplicateStoreCheck {
                     .map(last -> last.address())
                     .filter(last -> !last.equals(store.getAddress()))
                     .map(last -> requireNoDuplicate(store, last))
-                    .orElseGet(() -> CompletableFuture.completedFuture(null)));
+                    .orElseGet(() -> CompletableFuture.completedFuture(null))
+                    .thenRun(() -> known.ifPresent(last -> requireLatest(last, dataVersion))));
+  }
+
+  private static void requireLatest(StoreInfo known, long dataVersion) {
+    if (dataVersion < known.meta().getDataVersion()) {
+      throw new EngineException(
+          EngineException.Kind.DATA_LOST,
+          ("Store %d may have lost acknowledged writes or votes and must not rejoin the cluster: its"
+                  + " data directory is an older copy with version %d, but the store has reported"
+                  + " version %d")
+              .formatted(known.id(), dataVersion, known.meta().getDataVersion()));
+    }
   }
 
   private CompletableFuture<Void> requireNoDuplicate(Store store, String last) {

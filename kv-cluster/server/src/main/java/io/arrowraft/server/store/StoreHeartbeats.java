@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +42,7 @@ final class StoreHeartbeats {
   private final TimeSource time;
   private final Optional<DiskSpace> disk;
   private final SlowScore slowness;
+  private final LongSupplier dataVersion;
   private final Executor worker;
   private final Callbacks callbacks;
   private final long startSeconds;
@@ -63,13 +65,15 @@ final class StoreHeartbeats {
    *
    * @param startSeconds the process start time, as registered with the placement driver
    * @param disk empty if the store has no disk, in which case only the configured capacity is used
+   * @param dataVersion returns the version of the data directory to report, without blocking
    */
   record Subject(
       long storeId,
       long startSeconds,
       StoreRegions regions,
       Optional<DiskSpace> disk,
-      SlowScore slowness) {}
+      SlowScore slowness,
+      LongSupplier dataVersion) {}
 
   /**
    * Callbacks for heartbeat responses. They may be called on any thread.
@@ -97,6 +101,7 @@ final class StoreHeartbeats {
     this.regions = subject.regions();
     this.disk = subject.disk();
     this.slowness = subject.slowness();
+    this.dataVersion = subject.dataVersion();
     this.worker = worker;
     this.callbacks = callbacks;
     this.pd = pd;
@@ -234,6 +239,7 @@ final class StoreHeartbeats {
             .addAllDamagedRegionsId(activity.corruptRegions())
             .addAllLeaderlessRegionIds(stillLeaderless(views))
             .setSlowScore(slowScore)
+            .setDataVersion(dataVersion.getAsLong())
             .setInterval(
                 TimeInterval.newBuilder().setStartTimestamp(lastSeconds).setEndTimestamp(now));
     lastSeconds = now;

@@ -79,7 +79,7 @@ final class StoreIdentity {
     }
   }
 
-  private void persistVersion(ProtocolVersion lowest) {
+  private synchronized void persistVersion(ProtocolVersion lowest) {
     if (cluster.isClusterIdRequired()) {
       return;
     }
@@ -90,6 +90,13 @@ final class StoreIdentity {
         .addKeyValue("store", known.getStoreId())
         .addKeyValue("version", lowest)
         .log("All nodes now send their cluster id; rejecting calls without one");
+  }
+
+  /** Increments the version of the data directory durably, and returns it. */
+  synchronized long nextDataVersion() {
+    StoreIdent known = RegionRecords.ident(engine).orElseThrow();
+    return persist(known.toBuilder().setDataVersion(known.getDataVersion() + 1).build())
+        .getDataVersion();
   }
 
   private CompletableFuture<StoreIdent> findIn(long clusterId) {

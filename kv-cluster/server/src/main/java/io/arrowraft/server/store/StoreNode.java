@@ -325,6 +325,7 @@ public final class StoreNode implements AutoCloseable {
             .setStatusAddress(config.listen().advertise(config.listen().statusAddress()))
             .setVersion(PROTOCOL_VERSION)
             .setApiVersion(config.services().api().number())
+            .setEnforcesGrants(grants != GrantGuard.NONE)
             .setStartTimestamp(environment.time().wallMillis() / 1000);
     config
         .listen()
@@ -343,7 +344,9 @@ public final class StoreNode implements AutoCloseable {
                 pdRetry.call(
                     () ->
                         Async.on(
-                            worker, new DuplicateStoreCheck(pd, client).requireNoDuplicate(store))))
+                            worker,
+                            new DuplicateStoreCheck(pd, client)
+                                .requireOriginal(store, verified.getDataVersion()))))
         .thenCompose(none -> pdRetry.call(() -> bootstrap.run(store)))
         .thenCompose(none -> pdRetry.call(() -> Async.on(worker, pd.putStore(store))))
         // The placement driver may be withholding timestamps until a store responds.
@@ -352,6 +355,8 @@ public final class StoreNode implements AutoCloseable {
         .thenAccept(
             none -> {
               regions.openHeartbeatStream();
+              DataVersion dataVersion =
+                  new DataVersion(identity, environment.loops().newPool("store-version", 1, 2));
               heartbeats =
                   new StoreHeartbeats(
                       config,
@@ -360,7 +365,8 @@ public final class StoreNode implements AutoCloseable {
                           store.getStartTimestamp(),
                           regions,
                           disk,
-                          services.flow().slowness()),
+                          services.flow().slowness(),
+                          dataVersion::report),
                       pd,
                       transportLoop,
                       environment.time(),
